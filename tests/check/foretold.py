@@ -64,8 +64,16 @@ location g-net g rule -inf: not_defined pingd or pingd lte 0
 property stonith-enabled=false
 rsc_defaults resource-stickiness=100
 """
+SITES: Final = f"""\
+primitive switch stonith:fence_apc \\
+    params ip={SWITCH} username=apc pcmk_host_map="node1:1;node2:2;node3:3;node4:4"
+{VIP}{APP}group g vip app
+location prefer-node1 g 100: node1
+property stonith-enabled=true no-quorum-policy=stop
+"""
 FAILS: Final = Event("fails", "node1", "httpd", 3)
 CUT: Final = Event("cut", "node1", "node2")
+SITE: Final = ("node1", "node2"), ("node3", "node4")
 OFF: Final = {node: Event("power-off", node) for node in ("node1", "node2")}
 PLAYS: Final[dict[str, tuple[str, tuple[Event, ...]]]] = {
     "link-cut": ("", (CUT,)),
@@ -85,6 +93,9 @@ PLAYS: Final[dict[str, tuple[str, tuple[Event, ...]]]] = {
     "promoted-link-cut": (PROMOTED, (CUT,)),
     "promoted-controller-dies": (PROMOTED, (Event("killed", "node2", "pacemaker-controld"),)),
     "promoted-forgotten-move-then-power": (PROMOTED, (Event("move", other="dbs"), OFF["node1"])),
+    "site-of-the-service-off": (SITES, (Event("site-off", other="site=one", among=SITE[0]),)),
+    "other-site-off": (SITES, (Event("site-off", other="site=two", among=SITE[1]),)),
+    "sites-cut": (SITES, (Event("site-cut", other="site=one", among=SITE[0]),)),
     "pinged-gateway-unseen-then-power": (PINGED, (Event("unreachable", "node1", GATEWAY), OFF["node2"])),
 }
 """For each file what is configured in a cluster that has nothing ("": the tutorial's site), and what happens."""
@@ -93,7 +104,8 @@ PLAYS: Final[dict[str, tuple[str, tuple[Event, ...]]]] = {
 def played(configured: str, events: tuple[Event, ...]) -> str:
     """The text of a session file."""
     scenario = "two-servers" if configured else "tutorial"
-    session = Session(scenario, dialect="2.1", configure=configured or None)
+    nodes = [name for site in SITE for name in site] if any(each.among for each in events) else None
+    session = Session(scenario, dialect="2.1", configure=configured or None, nodes=nodes)
     session.settle()
     rows: list[dict[str, Any]] = [step.input.to_json() for step in session.history]
     world = session.world

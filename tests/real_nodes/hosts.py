@@ -26,8 +26,8 @@ from tests.real_nodes.switch import Outlets, Switch, door_in
 
 HERE = Path(__file__).parent
 GATEWAY = "192.168.0.1"
-ADDRESSES = {"node1": "192.168.0.201", "node2": "192.168.0.202", "node3": "192.168.0.204"}
-FREE = [*ADDRESSES.values(), "192.168.0.205", "192.168.0.206", "192.168.0.207"]
+ADDRESSES = {"node1": "192.168.0.201", "node2": "192.168.0.202", "node3": "192.168.0.204", "node4": "192.168.0.205"}
+FREE = [*ADDRESSES.values(), "192.168.0.206", "192.168.0.207"]
 """What hosts get in their order; Pacemaker Remote nodes come after the cluster's members."""
 REMOTED = os.environ.get("PACEMAKER_REMOTED", "/usr/sbin/pacemaker-remoted")
 """The program of the package pacemaker-remote, which cannot be installed beside Pacemaker."""
