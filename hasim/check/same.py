@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Mapping
 from dataclasses import fields, is_dataclass
+from functools import lru_cache
 from hashlib import blake2b
 from typing import Any, Final
 
@@ -28,11 +29,13 @@ _STATE: Final = ("uname", "in_ccm", "crmd", "join", "expected")
 def essence(world: World | Stage) -> str:
     """Equal for two worlds that go on in the same way, in whatever process they are."""
     machines = sorted(world.machines)
-    nodes = tuple((name, machine_part(world.machines[name]), _stack(world.stacks[name])) for name in machines)
-    return _digest((network_part(world), nodes, frozenset(world.brought.failures)))
+    nodes = tuple((name, _digest(machine_part(world.machines[name])), _stack(world.stacks[name])) for name in machines)
+    return _digest((_digest(network_part(world)), nodes, frozenset(world.brought.failures)))
 
 
+@lru_cache(maxsize=2000)
 def _digest(value: Hashable) -> str:
+    """Many worlds are made of few different parts, and to compare a part is quicker than to write it out."""
     return blake2b(_text(value).encode(), digest_size=16).hexdigest()
 
 
@@ -90,7 +93,7 @@ def _firm(value: Any) -> Hashable:
 
 def _stack(stack: NodeStack) -> Hashable:
     known = stack.cib or stack.disk
-    return stack_part(stack), known and _document(known), stack.cib is not None
+    return _digest(stack_part(stack)), known and _digest(_document(known)), stack.cib is not None
 
 
 def stack_part(stack: NodeStack) -> Hashable:
@@ -141,7 +144,7 @@ def _plain(element: Element) -> Hashable:
 def node_part(state: Element) -> Hashable:
     """What the status says of a node: its state, and how each operation went last."""
     history = frozenset(
-        (resource.id, *(one.get(name) for name in _OPERATION))
+        (resource.id, *map(one.attributes.get, _OPERATION))
         for resource in state.walk()
         if resource.tag == "lrm_resource"
         for one in resource.children

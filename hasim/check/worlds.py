@@ -16,7 +16,7 @@ from typing import Final, Protocol, TypeVar
 from hasim.check.events import Event, faults, steps
 from hasim.check.same import essence
 from hasim.check.services import Service, services
-from hasim.check.trial import Outcome, attempt
+from hasim.check.trial import Outcome, Trial, attempt
 from hasim.check.twins import different, twins
 from hasim.pacemaker.clients import end
 from hasim.pacemaker.world import World
@@ -71,6 +71,7 @@ class Worlds:
         self.start = end(start)
         self.services: tuple[Service, ...] = services(start)
         self._kept: OrderedDict[Path, World] = OrderedDict()
+        self._met: set[str] = set()
 
     def essence(self) -> str:
         """That of the first world."""
@@ -81,8 +82,19 @@ class Worlds:
         if not path:
             return self.start
         if path not in self._kept:
-            self.reached(path[:-1], path[-1])
+            trial = self._trial(path[:-1], path[-1])
+            if trial is not None:
+                self._keep(path, trial.world)
         return self._kept.get(path)
+
+    def _trial(self, path: Path, event: Event) -> Trial | None:
+        world = self.at(path)
+        return attempt(world, event, self.services) if world is not None else None
+
+    def _keep(self, path: Path, world: World) -> None:
+        self._kept[path] = world
+        if len(self._kept) > MOST_KEPT:
+            self._kept.popitem(last=False)
 
     def along(self, path: Path) -> tuple[World, ...]:
         """The worlds before each of these events, and the last one. KeyError where one of them cannot happen."""
@@ -106,14 +118,14 @@ class Worlds:
 
     def reached(self, path: Path, event: Event) -> Reached | None:
         """What the event does after those before it; None where it cannot happen."""
-        world = self.at(path)
-        trial = attempt(world, event, self.services) if world is not None else None
+        trial = self._trial(path, event)
         if trial is None:
             return None
-        self._kept[*path, event] = trial.world
-        if len(self._kept) > MOST_KEPT:
-            self._kept.popitem(last=False)
-        return Reached(event, trial.inputs, trial.outcomes, trial.before, essence(trial.world))
+        found = essence(trial.world)
+        if not path or found not in self._met:  # of equal worlds the search goes on from the first
+            self._met.add(found)
+            self._keep((*path, event), trial.world)
+        return Reached(event, trial.inputs, trial.outcomes, trial.before, found)
 
     def all_reached(self, task: tuple[Path, Sequence[Event]]) -> list[Reached | None]:
         """The same for several events, each of them alone."""

@@ -11,6 +11,7 @@ from hasim.cib.errors import CibError
 from hasim.cib.xml import parse_xml, write_xml
 
 SECTIONS = ("crm_config", "nodes", "resources", "constraints")
+_NO_CONFIGURATION, _NO_STATUS = Element("configuration"), Element("status")
 
 
 @dataclass(frozen=True)
@@ -35,15 +36,15 @@ class Cib:
         versions = {"epoch": "0", "num_updates": "0", "admin_epoch": "0"}
         return cls(Element("cib", {**attributes, **versions}, (configuration, Element("status"))))
 
-    @cached_property
+    @property
     def configuration(self) -> Element:
         """The configuration section: everything that an administrator sets."""
-        return self.root.first("configuration") or Element("configuration")
+        return self.root.first("configuration") or _NO_CONFIGURATION
 
-    @cached_property
+    @property
     def status(self) -> Element:
         """The status section, written by the cluster: node states, operation histories, transient attributes."""
-        return self.root.first("status") or Element("status")
+        return self.root.first("status") or _NO_STATUS
 
     def section(self, name: str) -> Element:
         """A section of the configuration, or ``status``; an empty element where it is absent."""

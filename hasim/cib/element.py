@@ -60,7 +60,8 @@ class Element:
         while stack:
             element = stack.pop()
             yield element
-            stack.extend(reversed(element.children))
+            if element.children:
+                stack += element.children[::-1]
 
     def with_attributes(self, changes: Mapping[str, str | None]) -> Element:
         """A copy with attributes set, or removed where the new value is None."""

@@ -74,8 +74,8 @@ class Stage:
         """The wall-clock time in epoch seconds."""
         return self.start + self.time / 1000
 
-    def freeze(self) -> World:
-        """The current state as a new world."""
+    def freeze(self, **more: Any) -> World:
+        """The current state as a new world; ``more`` are the fields that a subclass of it adds."""
         self._wake_changed()
         agenda = sorted(event for event in self._agenda if event.number not in self._cancelled)
         return replace(
@@ -88,6 +88,7 @@ class Stage:
             agenda=tuple(agenda),
             dormant=dict(self._dormant),
             records=tuple(self.records),
+            **more,
         )
 
     # -- the agenda -------------------------------------------------------------------------------------------------
@@ -143,7 +144,7 @@ class Stage:
         late = self.time - event.time
         if late <= 0:
             return event
-        return replace(event, time=event.time + -(-late // event.period) * event.period)
+        return event._replace(time=event.time + -(-late // event.period) * event.period)
 
     def _wake(self, number: int, event: Event) -> None:
         del self._dormant[number]

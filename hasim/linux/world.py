@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from hasim.cib import Dialect
 from hasim.linux.network import Network
@@ -18,8 +18,7 @@ if TYPE_CHECKING:
     from hasim.linux.machine import Machine
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class Event:
+class Event(NamedTuple):
     """An event on the agenda: at ``time`` (ms since the start) the handlers of ``kind`` are called.
 
     ``number`` identifies the event, for example to cancel it, and orders events of the same millisecond by age. A
@@ -28,11 +27,11 @@ class Event:
 
     time: int
     number: int
-    kind: str = field(compare=False)
-    node: str = field(compare=False, default="")
-    data: Mapping[str, Any] = field(compare=False, default_factory=dict)
-    period: int = field(compare=False, default=0)
-    wide: bool = field(compare=False, default=False)
+    kind: str
+    node: str
+    data: Mapping[str, Any]
+    period: int = 0
+    wide: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from typing import Any
 
 from hasim.linux import stage, world
-from hasim.linux.values import replace
 from hasim.pacemaker.sbd.disk import Disk
 from hasim.pacemaker.stack import NodeStack
 
@@ -69,8 +69,8 @@ class Stage(stage.Stage):
         self.stacks: dict[str, NodeStack] = dict(world.stacks)
         self.disks: dict[str, Disk] = dict(world.disks)
 
-    def freeze(self) -> World:
+    def freeze(self, **more: Any) -> World:
         """The present state as a frozen world."""
-        frozen = super().freeze()
+        frozen = super().freeze(stacks=dict(self.stacks), brought=self.brought, disks=dict(self.disks), **more)
         assert isinstance(frozen, World)
-        return replace(frozen, stacks=dict(self.stacks), brought=self.brought, disks=dict(self.disks))
+        return frozen

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 
 from hasim.cib import Element
+from hasim.cib.identity import by_identity
 from hasim.cib.names import is_id
 
 __all__ = ["shape_problems"]
@@ -217,7 +218,13 @@ def shape_problems(root: Element) -> Iterator[str]:
     configuration = root.first("configuration")
     if configuration is not None:
         yield from _children(configuration, _CONFIGURATION)
-        yield from (line for section in configuration.children for line in _of(section))
+        yield from (line for section in configuration.children for line in _of_section(section))
+
+
+@by_identity(50)
+def _of_section(section: Element) -> tuple[str, ...]:
+    """A command changes one section and shares the others, so these are not checked again."""
+    return tuple(_of(section))
 
 
 def _of(element: Element) -> Iterator[str]:

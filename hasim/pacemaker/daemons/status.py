@@ -13,8 +13,9 @@ def _replaced(parent: Element, old: Element | None, new: Element | None) -> Elem
     """Replace the child ``old`` of ``parent`` by ``new``; None for ``new`` removes it, for ``old`` it adds ``new``."""
     if old is None:
         return parent if new is None else parent.with_child(new)
-    kept = (new if child is old else child for child in parent.children)
-    return parent.with_children(child for child in kept if child is not None)
+    if new is None:
+        return parent.with_children([child for child in parent.children if child is not old])
+    return parent.with_children([new if child is old else child for child in parent.children])
 
 
 def node_state(status: Element, node_id: str) -> Element | None:
@@ -67,8 +68,8 @@ def put_resource(
     changed = _replaced(inner, old, history)
     if changed is inner:
         return status
-    status = put_state(status, node_id, values) if values else status
-    return put_section(status, node_id, "lrm", _replaced(section, section.first("lrm_resources"), changed))
+    new = _replaced(state, state.first("lrm"), _replaced(section, section.first("lrm_resources"), changed))
+    return _replaced(status, state, new if values.items() <= new.attributes.items() else new.with_attributes(values))
 
 
 def put_operation(history: Element, operation: Element) -> Element:
