@@ -1,12 +1,16 @@
 """Worlds that `hasim check` tries a second on one core, and how soon the first findings come.
 
     python benchmarks/check.py [SECONDS [FILE...]]
+    python benchmarks/check.py workers [WORLDS [FILE]]
     python benchmarks/check.py large [NODES [RESOURCES]]
 
 A world is what one event makes of another, left to settle. Seconds are of processor time. Without a file it is the
-tutorial's cluster.
+tutorial's cluster. Events differ in what they cost: a resource that fails up to its threshold is recovered from several
+times. So the figure is also given for the worlds of the four basic events alone: power, cable, link and standby.
 
-The second form says how long somebody waits for the whole answer about a made-up large cluster, with all processors.
+The second form makes the same search with one and with two processes, by the clock on the wall.
+
+The third form says how long somebody waits for the whole answer about a made-up large cluster, with all processors.
 """
 
 from __future__ import annotations
@@ -15,6 +19,7 @@ import gc
 import os
 import sys
 import time
+from concurrent.futures import ProcessPoolExecutor
 from contextlib import redirect_stdout
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -24,6 +29,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from made_up import cluster
 
 from hasim.check import Check
+from hasim.check.worlds import Reached
 from hasim.cib import Element
 from hasim.cib.xml import write_xml
 from hasim.cli import main as hasim
@@ -31,6 +37,31 @@ from hasim.cli.processes import SELDOM
 from hasim.host import read_text
 from hasim.intake import take
 from hasim.session import Session
+
+BASIC = ("power-off", "unplug", "cut", "standby")
+
+
+def session(name: str) -> Session:
+    """The cluster of a file; without a name the tutorial's."""
+    return take(read_text(name)).session() if name else Session("tutorial")
+
+
+def workers(worlds: int = 2000, name: str = "") -> None:
+    """The same search with one and with two processes; it must find the same."""
+    seconds, ways = [], []
+    for count in (1, 2):
+        with ProcessPoolExecutor(count, initializer=gc.set_threshold, initargs=SELDOM) as executor:
+            check = Check(session(name), executor)
+            begun = time.perf_counter()
+            for _ in check.run(lambda check=check: check.search.tried < worlds):  # type: ignore[misc]
+                pass
+            seconds.append(time.perf_counter() - begun)
+        ways.append(check.search.ways)
+        tried = len(check.table) + check.search.tried
+        print(f"processes: {count}, {tried / seconds[-1]:.0f} worlds a second, {len(ways[-1])} ways to an outage")
+    if ways[0] != ways[1]:
+        sys.exit("one process and two have found different ways")
+    print(f"two are {seconds[0] / seconds[1]:.2f} times as fast as one, and find the same")
 
 
 def large(nodes: int = 16, resources: int = 100) -> None:
@@ -50,13 +81,15 @@ def main() -> None:
     gc.set_threshold(*SELDOM)  # as the command does
     for name in sys.argv[2:] or [""]:
         begun = time.process_time()
-        check = Check(take(read_text(name)).session() if name else Session("tutorial"))
-        ready, found, faults = time.process_time(), 0.0, 0.0
-        for _ in check.run(lambda ready=ready: time.process_time() - ready < seconds):  # type: ignore[misc]
+        check = Check(session(name))
+        ready, faults = time.process_time(), 0.0
+        last, played, basic = ready, 0, []
+        for each in check.run(lambda ready=ready: time.process_time() - ready < seconds):  # type: ignore[misc]
             if not faults and len(check.table) == check.faults:
                 faults = time.process_time()
-            if not found and len(check.search.ways) > 1:
-                found = time.process_time()
+            if isinstance(each, Reached) and each.event.kind in BASIC and check.search.tried > played:
+                basic.append(time.process_time() - last)
+            last, played = time.process_time(), check.search.tried
         spent = time.process_time() - ready
         tried = len(check.table) + check.search.tried
         print(
@@ -64,10 +97,14 @@ def main() -> None:
             f"ready after {ready - begun:.1f} s, all {check.faults} single faults after {faults - ready:.1f} s; "
             f"{len(check.search.ways)} ways to an outage"
         )
+        if basic:
+            print(f"  power, cable, link and standby alone: {len(basic) / sum(basic):.0f} worlds a second")
 
 
 if __name__ == "__main__":
     if sys.argv[1:2] == ["large"]:
         large(*map(int, sys.argv[2:]))
+    elif sys.argv[1:2] == ["workers"]:
+        workers(*map(int, sys.argv[2:3]), *sys.argv[3:])
     else:
         main()
