@@ -4,7 +4,7 @@
 receipts the receipt of one score: each addition with its cause
 cause    one cause: a fact, how it reaches the resource, an edit that removes it, and its remedies
 state    what a decision means for a resource, so that two decisions can be compared
-walk     finds everything that may prevent a resource from running
+finding  finds the possible causes, with a module for each kind
 proof    removes causes in a copy of the configuration, and runs the scheduler again
 answer   the answer as text and as parts
 asking   `why` and `remedies`; `asking_node` has `why_node`

@@ -10,12 +10,12 @@ from hasim.cib import Cib
 from hasim.explain.advice import advisable
 from hasim.explain.answer import Answer, Remedy
 from hasim.explain.cause import Cause, Depth, merged
-from hasim.explain.circle import circle
 from hasim.explain.evidence import Evidence
-from hasim.explain.place import reason_here
+from hasim.explain.finding.circle import circle
+from hasim.explain.finding.place import reason_here
+from hasim.explain.finding.walk import Walk
 from hasim.explain.proof import Court, Reached, proven
 from hasim.explain.state import Outcome, State, instances, wanted
-from hasim.explain.walk import Walk
 from hasim.explain.whatif import Change, effects_of, risk_of, ways
 from hasim.explain.whatif.change import together
 from hasim.explain.witness import NOBODY, Witness

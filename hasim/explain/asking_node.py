@@ -7,8 +7,8 @@ from datetime import UTC, tzinfo
 from hasim.cib import Cib
 from hasim.explain.answer import Answer, Remedy
 from hasim.explain.evidence import Evidence
+from hasim.explain.finding.walk import Walk
 from hasim.explain.phrases import told
-from hasim.explain.walk import Walk
 from hasim.explain.witness import NOBODY, Witness
 from hasim.pacemaker.scheduler import Decision, schedule
 from hasim.pacemaker.scheduler.node import Node

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from hasim.cib.score import score_text
 from hasim.explain.cause import Cause, merged
+from hasim.explain.finding.restarts import reason_of_restart
+from hasim.explain.finding.walk import Walk
 from hasim.explain.receipts import reason
-from hasim.explain.restarts import reason_of_restart
 from hasim.explain.state import State
-from hasim.explain.walk import Walk
 from hasim.pacemaker.scheduler import Decision
 from hasim.pacemaker.scheduler.history.running import is_on_several
 from hasim.pacemaker.scheduler.node import Node

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from hasim.explain.cause import Link
+from hasim.explain.finding.walk import Walk
 from hasim.explain.phrases import told
-from hasim.explain.walk import Walk
 from hasim.pacemaker.scheduler.history.running import is_on_several
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.summary import ResourceRow

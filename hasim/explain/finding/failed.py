@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from hasim.cib import Cib
 from hasim.cib.duration import parse_duration
 from hasim.cib.score import score_text
-from hasim.explain.alone import lacked
 from hasim.explain.cause import Cause
+from hasim.explain.finding.alone import lacked
 from hasim.explain.results import NOT_INSTALLED, TIMED_OUT, result_of
 from hasim.explain.whatif import change
 from hasim.explain.whatif.candidates import Finder

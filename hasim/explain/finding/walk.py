@@ -11,9 +11,9 @@ from collections.abc import Callable, Iterable, Iterator
 from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.values import is_true, parse_boolean
 from hasim.explain.cause import Cause, Depth, Link
-from hasim.explain.failed import Failures
-from hasim.explain.lost import Lost
-from hasim.explain.rules import blamed
+from hasim.explain.finding.failed import Failures
+from hasim.explain.finding.lost import Lost
+from hasim.explain.finding.rules import blamed
 from hasim.explain.whatif import change, edits
 from hasim.explain.whatif.candidates import Finder, lineage, named_in
 from hasim.explain.witness import NOBODY, Witness
