@@ -35,7 +35,7 @@ def essence(world: World | Stage) -> str:
 
 @lru_cache(maxsize=2000)
 def _digest(value: Hashable) -> str:
-    """Many worlds are made of few different parts, and to compare a part is quicker than to write it out."""
+    """A hash of the value that is the same in every process; cached, since many worlds have equal parts."""
     return blake2b(_text(value).encode(), digest_size=16).hexdigest()
 
 

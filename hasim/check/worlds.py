@@ -72,6 +72,7 @@ class Worlds:
         self.services: tuple[Service, ...] = services(start)
         self._kept: OrderedDict[Path, World] = OrderedDict()
         self._met: set[str] = set()
+        """The essences of all worlds that were reached, also of those that are no longer kept."""
 
     def essence(self) -> str:
         """That of the first world."""
@@ -122,7 +123,8 @@ class Worlds:
         if trial is None:
             return None
         found = essence(trial.world)
-        if not path or found not in self._met:  # of equal worlds the search goes on from the first
+        # Of equal worlds the search goes on from the first. Those of single faults are needed for their causes.
+        if not path or found not in self._met:
             self._met.add(found)
             self._keep((*path, event), trial.world)
         return Reached(event, trial.inputs, trial.outcomes, trial.before, found)

@@ -91,12 +91,12 @@ def _duplicates(cib: Cib) -> Iterator[str]:
 
 def _dangling(cib: Cib) -> Iterator[str]:
     known = {element.id for element in cib.configuration.walk() if element.tag not in _WITHOUT_ID}
-    optional = known | {""}
+    known_or_absent = known | {""}
     for element in cib.configuration.walk():
         for name in ("id-ref", *(("template",) if element.tag == "primitive" else ())):
-            if element.get(name, "") not in optional:
+            if element.get(name, "") not in known_or_absent:
                 yield f"element {element.tag}: {_UNKNOWN.format(name, element.get(name))}"
-        if element.tag == "acl_permission" and element.get("reference", "") not in optional:
+        if element.tag == "acl_permission" and element.get("reference", "") not in known_or_absent:
             yield f"element acl_permission: {_UNKNOWN.format('reference', element.get('reference'))}"
         if element.tag == "role" and element.id not in known:
             yield f"element role: {_UNKNOWN.format('id', element.id)}"

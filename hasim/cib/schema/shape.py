@@ -223,7 +223,7 @@ def shape_problems(root: Element) -> Iterator[str]:
 
 @by_identity(50)
 def _of_section(section: Element) -> tuple[str, ...]:
-    """A command changes one section and shares the others, so these are not checked again."""
+    """The violations in one section; cached, since a command leaves most sections as they are."""
     return tuple(_of(section))
 
 

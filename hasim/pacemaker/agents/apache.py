@@ -10,7 +10,7 @@ from hasim.linux.process import HUP, KILL, TERM, WINCH, kill
 from hasim.linux.reach import NoAnswer, http_get, is_address
 from hasim.linux.services import httpd
 from hasim.pacemaker.agents.agent import ERROR, NOT_INSTALLED, NOT_RUNNING, OK, Again, Agent, Call, Done, Outcome, agent
-from hasim.pacemaker.agents.apache_pid import noted_pid, pid_file
+from hasim.pacemaker.agents.apache_pid import pid_file
 
 BINARY = "/usr/sbin/httpd"
 CONFIG = "/etc/httpd/conf/httpd.conf"
@@ -42,8 +42,12 @@ class Apache(Agent):
 
     def pid(self, machine: Machine, parameters: Mapping[str, str]) -> int:
         """The process ID from the pid file if that process is alive, else 0."""
-        pid = noted_pid(machine, self._config(parameters))
-        return pid if machine.process(pid) is not None else 0
+        path = self._config(parameters)
+        if machine.file(path) is None:
+            return 0
+        file = machine.file(pid_file(machine, path))
+        text = str(file.content).strip() if file else ""
+        return int(text) if text.isdecimal() and machine.process(int(text)) is not None else 0
 
     def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether the pid file's process is alive; if the configuration is gone, whether an httpd that used it is."""

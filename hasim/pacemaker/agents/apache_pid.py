@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from fnmatch import fnmatchcase
 
-from hasim.cib.identity import by_identity
 from hasim.linux.files import FileSystem
 from hasim.linux.machine import Machine
 
@@ -34,22 +33,6 @@ def pid_file(machine: Machine, config: str) -> str:
         aside = () if any(f"{_real(machine, one)}/".startswith(_ASIDE) for one in read) else _ASIDE
     _known[key] = machine.files, aside, path
     return path
-
-
-def noted_pid(machine: Machine, config: str) -> int:
-    """The number in the pid file; 0 if there is none, or no such configuration."""
-    known = _pids(machine.files)
-    if config not in known:
-        file = machine.file(config) and machine.file(pid_file(machine, config))
-        text = str(file.content).strip() if file else ""
-        known[config] = int(text) if text.isdecimal() else 0
-    return known[config]
-
-
-@by_identity(100)
-def _pids(files: FileSystem) -> dict[str, int]:
-    """What has been read from these files so far, by the path of the configuration."""
-    return {}
 
 
 def _real(machine: Machine, path: str) -> str:
