@@ -13,6 +13,7 @@ from weakref import WeakValueDictionary
 from comm import create_comm
 from IPython.core.getipython import get_ipython
 
+from hasim.lab import current
 from hasim.text import say
 
 if TYPE_CHECKING:
@@ -49,6 +50,12 @@ class Dock:
         if board.name in self._boards and not follows:
             self._put(board)
 
+    def choose(self, board: Board) -> None:
+        """Bring the Board that the learner has chosen to the front, and let the cells work on its session."""
+        if board.name in self._boards:
+            current.use(board.session, board)
+            self._put(board)
+
     def _put(self, board: Board) -> None:
         if self._front != board.name:
             self._front = board.name
@@ -77,9 +84,13 @@ class Dock:
         else:
             self._comm.send(self.news())
 
-    def _asked(self, _: object) -> None:
-        """Send the list of Boards to a page that was just opened."""
-        self._comm.send(self.news())
+    def _asked(self, message: dict[str, Any]) -> None:
+        """Choose the Board whose tab was clicked, or send the list of Boards to a page that was just opened."""
+        board = self._boards.get(message["content"]["data"].get("chosen", ""))
+        if board is not None:
+            self.choose(board)
+        else:
+            self.tell()
 
     def _closed(self, _: object) -> None:
         self._comm = None

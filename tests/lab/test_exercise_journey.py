@@ -1,4 +1,4 @@
-"""An exercise in a real browser: a key that is pressed once too often throws no solution away."""
+"""Exercises in a real browser: no solution is thrown away, and work goes to the exercise that was chosen."""
 
 import pytest
 
@@ -35,3 +35,17 @@ def test_shift_enter_after_a_check_keeps_the_solution(journey: Journey, lang: st
     journey.lacks(".hasim-exercise", say("exercise.done", lang))
     page.locator(".hasim-stage", has_text="httpd").wait_for()
     assert page.is_disabled(".hasim-act-undo button, button.hasim-act-undo")
+
+
+@pytest.mark.browser
+@pytest.mark.parametrize("chosen_by", [".hasim-exercise-check", ".hasim-dock-bar button"])
+def test_cells_work_on_the_exercise_that_the_learner_went_back_to(journey: Journey, chosen_by: str) -> None:
+    journey.page.set_viewport_size({"width": 1440, "height": 900})
+    journey.lab('from hasim.lab import exercise\nexercise("failover/bring-back")', 'exercise("failover/one-more")')
+    front = ".hasim-dock-bar [aria-pressed='true']"
+    journey.shows(front, "Exercise 2")
+    journey.page.click(chosen_by)
+    journey.shows(front, "Exercise 1")
+    journey.add_cell("%%on node1\ncrm resource cleanup httpd")
+    journey.page.click(".hasim-exercise-check")
+    journey.shows(".hasim-verdict", "no failures are remembered (reached)")

@@ -21,6 +21,7 @@ from hasim.course.exam import PRACTICE
 from hasim.course.made import SUPPLY
 from hasim.lab.board import Board
 from hasim.lab.controls import button, change
+from hasim.lab.dock import DOCK
 from hasim.lab.keeping.place import kept
 from hasim.lab.panels.base import SHEET
 from hasim.lab.teaching.lesson_language import language
@@ -127,8 +128,9 @@ class ExercisePanel:
         return made
 
     def _guarded(self, press: Callable[[], object]) -> None:
-        """Call `press`, and show an error that the widget would otherwise swallow."""
+        """Show this exercise's cluster and call `press`; show an error that the widget would otherwise swallow."""
         try:
+            DOCK.choose(self.board)
             press()
         except Exception as error:
             self._put(line(say("board.error", self.lang, error=f"{type(error).__name__}: {error}"), OPEN))

@@ -40,6 +40,7 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
       this.app = app;
       this.boards = new Map(); // key -> {title, model, lang, view}
       this.front = "";
+      this.comm = null;
       this.filling = false;
       this.lang = document.documentElement.lang.startsWith("ja") ? "ja" : "en";
       this.split = new SplitPanel({ spacing: 5 });
@@ -132,7 +133,7 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
         const tab = make("button", "", title);
         tab.type = "button";
         tab.setAttribute("aria-pressed", key === this.front);
-        tab.onclick = () => this.show(key);
+        tab.onclick = () => { this.show(key); this.comm.send({ chosen: key }); }; // cells then work on this Board
         return tab;
       });
       this.bar.node.replaceChildren(...tabs);
@@ -210,7 +211,7 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
       if (dock.ended) { dock.forget(); dock.ended = false; }
       dock.tell(data);
     };
-    const listen = (comm) => { comm.onMsg = ({ content }) => hear(content.data); return comm; };
+    const listen = (comm) => { comm.onMsg = ({ content }) => hear(content.data); dock.comm = comm; return comm; };
     const meet = async (kernel) => {
       if (!kernel) return dock.gone();
       if (kernel === met) return;
