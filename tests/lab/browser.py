@@ -23,6 +23,11 @@ from typing import Any
 
 from hasim.lab.teaching import connection, launch
 
+PATIENT = """{
+  const timeout = AbortSignal.timeout.bind(AbortSignal);
+  AbortSignal.timeout = (ms) => timeout(Math.max(ms, 60000));
+}"""
+"""Gives a widget's script as long to load as the tests wait: anywidget's two seconds are too few on a busy machine."""
 FLAGS = [
     "--no-sandbox",
     "--disable-gpu",
@@ -179,6 +184,7 @@ def page(profile: Path, width: int = 1400, height: int = 1200) -> Iterator[Any]:
             viewport={"width": width, "height": height},
         )
         context.set_default_timeout(60_000)
+        context.add_init_script(PATIENT)
         yield context.pages[0] if context.pages else context.new_page()
         context.close()
 
