@@ -17,11 +17,11 @@ from pathlib import Path
 
 from hasim.check.events import Event, faults, steps
 from hasim.check.same import essence
-from hasim.check.services import services
 from hasim.check.trial import attempt
 from hasim.cib import Cib, Unsupported
 from hasim.pacemaker.clients import end
 from hasim.pacemaker.scheduler import schedule
+from hasim.pacemaker.services import services
 from hasim.pacemaker.world import World
 from hasim.session import Session
 

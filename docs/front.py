@@ -13,8 +13,8 @@ from collections.abc import Callable
 from pathlib import Path
 
 from hasim import Session
-from hasim.draw.film import films
-from hasim.draw.film.animation import animated
+from hasim.export.animated_svg import animated
+from hasim.views.animation import films
 
 HERE = Path(__file__).resolve().parent
 NOTEBOOKS = HERE.parent / "notebooks"

@@ -13,13 +13,13 @@ from typing import Final
 from hasim.check.events import Event, deeds, steps
 from hasim.check.ideas import typed_into
 from hasim.check.search import Way
-from hasim.check.services import ADDRESSES, Service, Watcher
 from hasim.check.trial import SETTLE, Outcome, Trial, Verdict, attempt
 from hasim.check.worlds import Worlds
 from hasim.cib import Cib, Element
 from hasim.cib.identity import by_identity
 from hasim.cib.score import parse_score
 from hasim.cib.values import is_true
+from hasim.pacemaker.services import ADDRESSES, Service, Watcher
 from hasim.pacemaker.view import configuration
 from hasim.pacemaker.world import Stage, World
 from hasim.session.inputs import Input, read_input

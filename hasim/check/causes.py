@@ -13,7 +13,6 @@ from typing import Final
 from hasim.check.events import fences
 from hasim.check.ideas import QUORUM, typed_into, with_fencing, with_fencing_and_quorum, with_quorum_device
 from hasim.check.search import Way
-from hasim.check.services import Service, services
 from hasim.check.trial import Outcome, Verdict, attempt
 from hasim.check.worlds import Worlds
 from hasim.cib.duration import parse_duration
@@ -23,6 +22,7 @@ from hasim.explain.observed import witness
 from hasim.explain.why import answer
 from hasim.linux.clock import zone
 from hasim.pacemaker.references import primitives
+from hasim.pacemaker.services import Service, services
 from hasim.pacemaker.view import cib as cib_of
 from hasim.pacemaker.view import configuration, views
 from hasim.pacemaker.world import World

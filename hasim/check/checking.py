@@ -14,9 +14,9 @@ from hasim.check.bites import Bite, bites
 from hasim.check.causes import Reason, caused
 from hasim.check.events import Event, faults, small_faults
 from hasim.check.search import Search, Way
-from hasim.check.services import silent
 from hasim.check.table import Row
 from hasim.check.worlds import Player, Reached
+from hasim.pacemaker.services import silent
 from hasim.pacemaker.world import World
 from hasim.session import Session
 from hasim.session.inputs import Input, write_lines

@@ -8,13 +8,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.check.events import Event
-from hasim.check.services import WATCHERS
 from hasim.check.sites import sites
 from hasim.check.table import Row
 from hasim.check.trial import Outcome, Verdict
 from hasim.intake import Taken
 from hasim.intake.forecast import Forecast, Places
 from hasim.pacemaker.references import primitives
+from hasim.pacemaker.services import WATCHERS
 from hasim.session.scenarios.plan import remote_names
 
 

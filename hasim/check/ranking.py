@@ -7,8 +7,8 @@ from dataclasses import replace
 from typing import Final
 
 from hasim.check.checking import Finding
-from hasim.check.services import Kind
 from hasim.check.trial import Verdict
+from hasim.pacemaker.services import Kind
 
 MILD: Final = (Kind.PROGRAM,)
 """What may run twice without harm to users."""

@@ -12,11 +12,11 @@ from hasim.check.bites import Bite
 from hasim.check.causes import Reason, why_silent
 from hasim.check.checking import Check, Finding
 from hasim.check.decided import decided, parts
-from hasim.check.services import stopped
 from hasim.check.table import Row, likeness
 from hasim.check.trial import Verdict
 from hasim.cib.moment import moment_of
 from hasim.intake import Taken
+from hasim.pacemaker.services import stopped
 from hasim.text import say
 
 MOST_SINGLE: Final = 20

@@ -10,9 +10,9 @@ from typing import Any, Final
 
 from hasim.check.circle import Circle
 from hasim.check.events import Event, deeds
-from hasim.check.services import Kind, Served, Service, Watcher
 from hasim.linux.values import replace
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
+from hasim.pacemaker.services import Kind, Served, Service, Watcher
 from hasim.pacemaker.world import Stage, World
 from hasim.session.inputs import Input, read_input
 from hasim.session.steps import play

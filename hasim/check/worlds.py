@@ -15,10 +15,10 @@ from typing import Final, Protocol, TypeVar
 
 from hasim.check.events import Event, faults, steps
 from hasim.check.same import essence
-from hasim.check.services import Service, services
 from hasim.check.trial import Outcome, Trial, attempt
 from hasim.check.twins import different, twins
 from hasim.pacemaker.clients import end
+from hasim.pacemaker.services import Service, services
 from hasim.pacemaker.world import World
 from hasim.session import Session
 from hasim.session.inputs import Input

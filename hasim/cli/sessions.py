@@ -79,7 +79,7 @@ def report(arguments: list[str]) -> int:
     if isinstance(session, int):
         return session
     _warn(given, session)
-    from hasim.draw.report import report
+    from hasim.export.report import report
 
     target = options.get("-o") or ("session.html" if is_link(given) else f"{given.removesuffix('.jsonl')}.html")
     page = report(session, lang or session.lang, progress=Progress("writes"))
@@ -104,8 +104,8 @@ def film(arguments: list[str]) -> int:
     session = _loaded(given)
     if isinstance(session, int):
         return session
-    from hasim.draw.film import films
-    from hasim.draw.film.animation import animated
+    from hasim.export.animated_svg import animated
+    from hasim.views.animation import films
 
     steps = session.history
     first, last = max(int(numbers[0]), 1), int(options.get("--to", len(steps)))

@@ -9,7 +9,6 @@ from uuid import uuid4
 
 import ipywidgets as widgets
 
-from hasim.draw.state.pick import Pick
 from hasim.lab import current
 from hasim.lab.actions import Actions
 from hasim.lab.answer_card import AnswerCard
@@ -34,6 +33,7 @@ from hasim.lab.verbs import Verbs
 from hasim.lab.weakness.finder import Finder
 from hasim.session import Session
 from hasim.text import say
+from hasim.views.selection import Pick
 
 if TYPE_CHECKING:
     import pandas as pd

@@ -11,13 +11,13 @@ from dataclasses import dataclass
 from html import escape
 from types import EllipsisType
 
-from hasim.draw.state.configured import layout
-from hasim.draw.state.sentences import count_text
 from hasim.lab import current
 from hasim.lab.teaching.ledger import NOWHERE
 from hasim.pacemaker.view import View
 from hasim.session import Session
 from hasim.text import join, say
+from hasim.views.alt_text import count_text
+from hasim.views.configuration import layout
 
 Answer = str | int | None | EllipsisType
 

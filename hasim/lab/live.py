@@ -12,9 +12,6 @@ from typing import Any
 import anywidget
 import traitlets
 
-from hasim.draw.film import Film, Frame, film, scene, still
-from hasim.draw.film.outage import outage
-from hasim.draw.film.scene import Scene
 from hasim.draw.history.failcounts import Timeline, failcount_sentence, read_timeline
 from hasim.lab import current
 from hasim.linux.clock import local
@@ -22,6 +19,9 @@ from hasim.pacemaker import World
 from hasim.session import Session
 from hasim.session.steps import Step
 from hasim.text import say
+from hasim.views.animation import Film, Frame, film, scene, still
+from hasim.views.animation.outage import outage
+from hasim.views.animation.scene import Scene
 
 STATIC = Path(__file__).with_name("static")
 WORDS = ("region", "visitor", "gateway", "network", "nowhere", "again", "keep", "hint")
@@ -54,7 +54,7 @@ class Live(anywidget.AnyWidget):
 
     def _asked(self, *_: object) -> None:
         """Send the film to the page as one animated SVG, to be saved as a file."""
-        from hasim.draw.film.animation import animated
+        from hasim.export.animated_svg import animated
 
         self.send({"svg": animated(self.film.frames, self.shown["lang"], self.film.sentence)})
 

@@ -6,11 +6,11 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from hasim.cib import Cib
-from hasim.draw.state.configured import layout
-from hasim.draw.state.pick import Pick
 from hasim.lab.offers import killable, movable
 from hasim.linux.storage.disks import SHARED, disk_of
 from hasim.text import say
+from hasim.views.configuration import layout
+from hasim.views.selection import Pick
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board

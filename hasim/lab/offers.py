@@ -1,9 +1,9 @@
 """Which resources of a session can be killed or moved."""
 
-from hasim.draw.state.configured import layout
 from hasim.pacemaker.references import primitives
 from hasim.pacemaker.vital import kill_line
 from hasim.session import Session
+from hasim.views.configuration import layout
 
 
 def killable(session: Session, node: str) -> dict[str, str]:

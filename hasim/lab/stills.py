@@ -14,14 +14,14 @@ from html import escape
 from importlib import import_module
 from typing import Final
 
-from hasim.draw.film import scene
 from hasim.draw.history.failcounts import Timeline, read_timeline
 from hasim.lab import current
 from hasim.lab.live import Reel, Told
 from hasim.lab.output import show
 from hasim.session import Session
+from hasim.views.animation import scene
 
-AHEAD: Final = ("hasim.draw.film.deeds", "hasim.draw.history.before_after", "hasim.tools.completion")
+AHEAD: Final = ("hasim.views.animation.deeds", "hasim.draw.history.before_after", "hasim.tools.completion")
 """Modules that the first steps need, but not the first picture of a cluster.
 
 The last one loads matplotlib, which takes half a second.

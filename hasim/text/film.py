@@ -1,6 +1,6 @@
 """The sentences about the moments of a film, and the texts in its pictures.
 
-Most messages are clauses that can be used within a sentence (see `hasim.draw.film.clauses`). English ones are in the
+Most messages are clauses for use within a sentence (see `hasim.views.animation.clauses`). English ones are in the
 past tense, with verbs that fit singular and plural; Japanese ones end where ました completes them.
 """
 

@@ -15,8 +15,8 @@ from pathlib import Path
 from typing import Any, Final
 
 from hasim.check.events import Event
-from hasim.check.services import services
 from hasim.check.trial import attempt
+from hasim.pacemaker.services import services
 from hasim.session import Session
 
 GATEWAY, SWITCH = "192.168.0.1", "192.168.0.250"

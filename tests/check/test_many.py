@@ -10,11 +10,11 @@ from hasim.check.checking import Check
 from hasim.check.events import Event
 from hasim.check.formats import as_json, as_junit
 from hasim.check.result import MOST_SINGLE, result_of
-from hasim.check.services import Kind
 from hasim.check.table import MOST_LINES, Row, lines, shortened
 from hasim.check.trial import Outcome, Verdict
 from hasim.check.words import MOST_ALIKE, text
 from hasim.intake import take
+from hasim.pacemaker.services import Kind
 
 NODES = "abcdefg"
 """So many that there are more pairs of them than findings that are told one by one."""

@@ -12,11 +12,11 @@ from hasim import Session
 from hasim.check.checking import Check
 from hasim.check.events import Event, faults, steps
 from hasim.check.search import Search, Way
-from hasim.check.services import Kind
 from hasim.check.trial import Verdict, attempt
 from hasim.check.twins import exchanged, twins, whole
 from hasim.check.worlds import Player
 from hasim.intake import take
+from hasim.pacemaker.services import Kind
 from hasim.pacemaker.world import World
 
 FENCED = """\

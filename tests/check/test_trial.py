@@ -14,9 +14,9 @@ from hasim import Session
 from hasim.check.circle import PATIENCE, Circle
 from hasim.check.events import Event, daemons, faults, small_faults, steps
 from hasim.check.same import essence
-from hasim.check.services import Kind, Watcher, services
 from hasim.check.trial import Outcome, Verdict, attempt
 from hasim.intake import take
+from hasim.pacemaker.services import Kind, Watcher, services
 from hasim.pacemaker.settle import LIMIT
 from hasim.pacemaker.world import Stage, World
 from hasim.session.inputs import Input

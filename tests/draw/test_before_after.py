@@ -9,11 +9,11 @@ from xml.etree import ElementTree
 import pytest
 
 from hasim.draw import svg
-from hasim.draw.film import scene
 from hasim.draw.history.before_after import MOST_NODES, MOST_ROWS, before_and_after, differ, in_words, table
 from hasim.draw.history.failcounts import read_timeline
 from hasim.session import Session
 from hasim.text import LANGUAGES
+from hasim.views.animation import scene
 from tests.draw.looks import faults, texts
 
 DEEDS: dict[str, Callable[[Session], Any]] = {

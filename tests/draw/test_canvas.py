@@ -9,7 +9,7 @@ import pytest
 
 from hasim.draw import PICTURES, svg
 from hasim.draw.drawing.canvas import sheet
-from tests.draw.stories import story
+from tests.plotting.scenarios import story
 
 SVG = "{http://www.w3.org/2000/svg}"
 

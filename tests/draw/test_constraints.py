@@ -8,11 +8,11 @@ from hasim.cib import Cib
 from hasim.draw import constraint_graph, constraint_sentence
 from hasim.draw.decision.bonds import Web, read_web
 from hasim.draw.decision.constraints import MOST
-from hasim.draw.decision.decided import moment
 from hasim.pacemaker.scheduler.names import resolve
 from hasim.text import LANGUAGES
+from hasim.views.scheduler_input import moment
 from tests.draw.looks import faults, texts
-from tests.draw.stories import RECORDED, decidable, large, recorded, story
+from tests.plotting.scenarios import RECORDED, decidable, large, recorded, story
 
 CONFIGURATION = """<cib validate-with="pacemaker-3.9"><configuration><crm_config/>
 <nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes>

@@ -4,12 +4,12 @@ import pytest
 
 from hasim.cib.moment import moment_of
 from hasim.draw import placement, placement_sentence
-from hasim.draw.state.gather import gather
 from hasim.pacemaker.scheduler import unpack_cluster
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.session import Session
+from hasim.views.collect import gather
 from tests.draw.looks import texts
-from tests.draw.stories import RECORDED, STORIES, decidable, recorded, story
+from tests.plotting.scenarios import RECORDED, STORIES, decidable, recorded, story
 
 
 @pytest.fixture(scope="module")

@@ -16,7 +16,7 @@ from hasim.session import Session
 from hasim.text import LANGUAGES
 from tests import support
 from tests.draw.looks import faults, texts
-from tests.draw.stories import KILL, STORIES, story
+from tests.plotting.scenarios import KILL, STORIES, story
 
 SESSIONS = support.recordings("real-cluster", "*.session.jsonl")
 

@@ -11,7 +11,7 @@ from hasim.draw import PICTURES, png, save, svg
 from hasim.session import Session
 from hasim.text import LANGUAGES
 from tests.draw.looks import faults
-from tests.draw.stories import RECORDED, STORIES, decidable, large, recorded, story
+from tests.plotting.scenarios import RECORDED, STORIES, decidable, large, recorded, story
 
 OF_DECISIONS = ("placement", "transition", "constraints", "scores")
 """The pictures that a bare configuration has."""

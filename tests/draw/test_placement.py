@@ -7,11 +7,11 @@ from matplotlib.figure import Figure
 
 from hasim.cib import INFINITY, Cib
 from hasim.draw import placement, placement_sentence, png, svg
-from hasim.draw.state.configured import bans, layout, threshold
 from hasim.draw.state.placement_figure import box_height, lines_in_box
-from hasim.draw.state.snapshot import NodeShot, ResourceShot, Snapshot
 from hasim.draw.state.wires import network
 from hasim.text import LANGUAGES
+from hasim.views.cluster import NodeShot, ResourceShot, Snapshot
+from hasim.views.configuration import bans, layout, threshold
 from tests.draw.looks import faults
 
 VIP = ResourceShot("vip", ("web",), {"node2": "Started"}, {}, 3, {"node1": "cli-ban-web-on-node1"})

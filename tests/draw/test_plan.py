@@ -6,14 +6,14 @@ import networkx as nx
 import pytest
 
 from hasim.draw import transition, transition_sentence
-from hasim.draw.decision.decided import moment
 from hasim.draw.decision.plan import Plan, Task, read_plan
 from hasim.draw.decision.planned import read_planned
 from hasim.draw.decision.transition_figure import MOST
 from hasim.pacemaker.scheduler import Transition
 from hasim.text import LANGUAGES
+from hasim.views.scheduler_input import moment
 from tests.draw.looks import texts
-from tests.draw.stories import RECORDED, decidable, large, recorded, story
+from tests.plotting.scenarios import RECORDED, decidable, large, recorded, story
 
 
 def graph_of(case: str) -> Transition:

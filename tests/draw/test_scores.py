@@ -6,12 +6,12 @@ import pytest
 
 from hasim.cib import INFINITY
 from hasim.draw import score_map, score_sentence
-from hasim.draw.decision.decided import moment
 from hasim.draw.decision.scores import MOST
 from hasim.draw.decision.worth import Worth, Worths, read_worths
 from hasim.text import LANGUAGES
+from hasim.views.scheduler_input import moment
 from tests.draw.looks import faults, texts
-from tests.draw.stories import RECORDED, decidable, large, recorded, story
+from tests.plotting.scenarios import RECORDED, decidable, large, recorded, story
 
 
 @pytest.mark.parametrize("case", RECORDED)

@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from hasim.draw.film.recorded import chapters
 from hasim.intake.incident import Incident, incident, is_input
 from hasim.session import Session
+from hasim.views.animation.recorded import chapters
 
 ROW = re.compile(r"\s*(\* )?(Start|Stop|Move|Migrate|Recover|Restart|Reload|Promote|Re-promote|Demote|Fence)\b.*\(")
 

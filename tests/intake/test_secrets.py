@@ -8,7 +8,7 @@ import pytest
 
 from hasim.cib import Cib, CibError, Element
 from hasim.cib.secrets import MASK, masked
-from hasim.draw.report import report
+from hasim.export.report import report
 from hasim.intake import IntakeError, take
 from hasim.intake.digests import OTHER, redigested
 from hasim.intake.forecast import forecast

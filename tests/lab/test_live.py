@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.draw.film.outage import outage
 from hasim.lab import Board, live
 from hasim.session import Session
 from hasim.text import say
+from hasim.views.animation.outage import outage
 from tests.lab.seen import items
 
 

@@ -2,11 +2,11 @@
 
 import pytest
 
-from hasim.draw.state.pick import Pick
 from hasim.lab import Board
 from hasim.lab.menus import offers
 from hasim.session import Session
 from hasim.text import LANGUAGES
+from hasim.views.selection import Pick
 from tests.lab.seen import picks
 
 

@@ -16,11 +16,11 @@ from hasim.check.checking import Check
 from hasim.check.decided import decided
 from hasim.check.events import Event, faults, small_faults
 from hasim.check.search import Way
-from hasim.check.services import Kind, Watcher
 from hasim.check.trial import Outcome, Verdict, attempt
 from hasim.cib.duration import parse_duration
 from hasim.intake import Taken
 from hasim.intake.forecast import has_status, started
+from hasim.pacemaker.services import Kind, Watcher
 from hasim.pacemaker.view import configuration
 from hasim.pacemaker.world import World
 from hasim.session.inputs import Input, Wait

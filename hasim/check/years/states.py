@@ -12,9 +12,9 @@ from dataclasses import dataclass, field
 from typing import Any, Final
 
 from hasim.check.events import Event, deeds
-from hasim.check.services import Kind, Service, Watcher
 from hasim.check.trial import AT_REST, SETTLE, UNREST, Clock
 from hasim.cib.duration import parse_duration
+from hasim.pacemaker.services import Kind, Service, Watcher
 from hasim.pacemaker.view import View, configuration, running, unpacked, view, views
 from hasim.pacemaker.world import Stage, World
 from hasim.session.inputs import read_input

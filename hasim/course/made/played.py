@@ -9,9 +9,9 @@ from typing import Final
 
 from hasim.check import Check
 from hasim.check.events import Event
-from hasim.check.services import Service, services
 from hasim.check.trial import attempt
 from hasim.cib import Element
+from hasim.pacemaker.services import Service, services
 from hasim.pacemaker.view import configuration, running
 from hasim.pacemaker.world import World
 from hasim.session import Session

@@ -5,7 +5,6 @@ from dataclasses import dataclass, replace
 
 from hasim.cib import Cib, Element
 from hasim.cib.score import score_text
-from hasim.draw.decision.decided import Decidable, moment
 from hasim.draw.decision.orders import order_bonds
 from hasim.draw.decision.things import Bond, Thing, things
 from hasim.pacemaker.scheduler import Decision
@@ -13,6 +12,7 @@ from hasim.pacemaker.scheduler.constraints import Colocation, Location
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import CauseKind
 from hasim.tools.crmsh.writing.phrases import Setting, rule
+from hasim.views.scheduler_input import Decidable, moment
 
 
 @dataclass(frozen=True)

@@ -4,7 +4,6 @@ from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
 from hasim.draw.decision.bonds import Web, read_web
-from hasim.draw.decision.decided import Decidable
 from hasim.draw.decision.things import Bond, Thing
 from hasim.draw.drawing import style
 from hasim.draw.drawing.artists import Figure
@@ -13,9 +12,10 @@ from hasim.draw.drawing.frame import FOOT, HEAD, MARGIN, empty, flowed, folded, 
 from hasim.draw.drawing.graphs import LINE, Drawing, best, box, edges
 from hasim.draw.drawing.layers import Point
 from hasim.draw.drawing.measure import fit, squeeze, strong, width, wrap
-from hasim.draw.source import language_of
-from hasim.draw.words import some
 from hasim.text import join, say
+from hasim.views.formatting import some
+from hasim.views.scheduler_input import Decidable
+from hasim.views.source import language_of
 
 MOST: Final = 36
 """The greatest number of constraints that are drawn, in the order of the configuration."""

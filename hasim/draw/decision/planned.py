@@ -4,11 +4,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from hasim.cib import Cib
-from hasim.draw.decision.decided import Decidable, Moment, moment
 from hasim.draw.decision.plan import Plan, read_plan
 from hasim.linux.world import Record
 from hasim.pacemaker import World
 from hasim.pacemaker.scheduler import Decision, Transition
+from hasim.views.scheduler_input import Decidable, Moment, moment
 
 
 @dataclass(frozen=True)

@@ -4,15 +4,15 @@ from typing import Any, Final
 
 from hasim.cib import INFINITY
 from hasim.cib.score import score_text
-from hasim.draw.decision.decided import Decidable
 from hasim.draw.decision.worth import Worth, Worths, read_worths
 from hasim.draw.drawing import style
 from hasim.draw.drawing.artists import Figure
 from hasim.draw.drawing.canvas import Plane, look, sheet
 from hasim.draw.drawing.frame import FOOT, HEAD, MARGIN, empty, folded, heading, notes
 from hasim.draw.drawing.measure import squeeze, strong, width
-from hasim.draw.source import language_of
 from hasim.text import join, say
+from hasim.views.scheduler_input import Decidable
+from hasim.views.source import language_of
 
 MOST: Final = (30, 16)
 """The greatest numbers of resources and of nodes that are drawn."""

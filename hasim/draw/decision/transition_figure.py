@@ -4,7 +4,6 @@ from collections.abc import Iterable, Mapping
 from typing import Any, Final
 
 from hasim.cib.values import natural_key
-from hasim.draw.decision.decided import Decidable
 from hasim.draw.decision.plan import Plan, Task
 from hasim.draw.decision.planned import Planned, read_planned
 from hasim.draw.drawing import style
@@ -15,9 +14,10 @@ from hasim.draw.drawing.frame import FOOT, HEAD, MARGIN, empty, folded, heading,
 from hasim.draw.drawing.graphs import LINE, Drawing, best, box, edges
 from hasim.draw.drawing.layers import Point
 from hasim.draw.drawing.measure import squeeze, strong, width, wrap
-from hasim.draw.source import language_of
-from hasim.draw.words import some
 from hasim.text import join, say
+from hasim.views.formatting import some
+from hasim.views.scheduler_input import Decidable
+from hasim.views.source import language_of
 
 MOST: Final = 48
 """The greatest number of tasks that are drawn; of more, probes and monitors are left out first."""

@@ -3,8 +3,8 @@
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from hasim.draw.decision.decided import Decidable, moment
 from hasim.pacemaker.scheduler import Decision
+from hasim.views.scheduler_input import Decidable, moment
 
 
 @dataclass(frozen=True, slots=True)

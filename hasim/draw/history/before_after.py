@@ -15,13 +15,13 @@ from hasim.draw.drawing import style
 from hasim.draw.drawing.artists import FancyBboxPatch, Figure
 from hasim.draw.drawing.canvas import Plane, look, sheet
 from hasim.draw.drawing.measure import fit, squeeze, strong, width
-from hasim.draw.film.hearing import heard
 from hasim.draw.history.failcounts import Timeline
 from hasim.draw.history.timeline import count_line, highest
 from hasim.text import join, say
+from hasim.views.animation.hearing import heard
 
 Scene = Mapping[str, Any]
-"""A moment in plain values, as `hasim.draw.film.scene` gives it."""
+"""A moment in plain values, as `hasim.views.animation.scene` gives it."""
 
 # all lengths in inches
 WIDE: Final = 5.0

@@ -6,16 +6,16 @@ from dataclasses import dataclass
 from typing import Protocol
 
 from hasim.cib import Cib
-from hasim.draw.decision.decided import moment
 from hasim.draw.drawing.clocks import clock
-from hasim.draw.source import language_of
-from hasim.draw.state.condition import conditions
-from hasim.draw.state.configured import layout, threshold
-from hasim.draw.state.sentences import timeline_sentence
 from hasim.linux.world import Record
 from hasim.pacemaker import World
 from hasim.pacemaker.view import View
 from hasim.text import say
+from hasim.views.alt_text import timeline_sentence
+from hasim.views.conditions import conditions
+from hasim.views.configuration import layout, threshold
+from hasim.views.scheduler_input import moment
+from hasim.views.source import language_of
 
 
 @dataclass(frozen=True, slots=True)

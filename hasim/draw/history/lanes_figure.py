@@ -11,9 +11,9 @@ from hasim.draw.drawing.clocks import clock
 from hasim.draw.drawing.frame import FOOT, HEAD, MARGIN, empty, folded, heading, notes
 from hasim.draw.drawing.measure import squeeze, strong, width
 from hasim.draw.history.past import STARTED, Mark, Past, Played, Row, Span, read_past, rows
-from hasim.draw.source import language_of
-from hasim.draw.state.sentences import seen_words
 from hasim.text import join, say
+from hasim.views.alt_text import seen_words
+from hasim.views.source import language_of
 
 WIDE: Final = 10.0
 ROW: Final = 0.24

@@ -6,11 +6,11 @@ from dataclasses import dataclass, field
 from typing import Any, Final, Protocol
 from weakref import WeakKeyDictionary
 
-from hasim.draw.source import Glance
 from hasim.linux.world import Record
 from hasim.pacemaker import World
 from hasim.pacemaker.clients import Outage, outages
 from hasim.session.steps import Step
+from hasim.views.source import Glance
 
 Place = tuple[str, str]
 """A primitive and a node."""

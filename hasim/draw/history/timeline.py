@@ -9,8 +9,8 @@ from hasim.draw.drawing.axes import SMALL, against_time, key
 from hasim.draw.drawing.canvas import Plane, look
 from hasim.draw.drawing.measure import fit
 from hasim.draw.history.failcounts import Line, Recorded, Timeline, expiry_text, read_timeline
-from hasim.draw.source import language_of
 from hasim.text import say
+from hasim.views.source import language_of
 
 LEAD: Final = 30.0
 """Seconds shown before the first failure."""

@@ -2,8 +2,8 @@
 
 from hasim.draw.drawing import style
 from hasim.draw.drawing.canvas import Plane
-from hasim.draw.state.pick import Pick
-from hasim.draw.state.snapshot import Snapshot
+from hasim.views.cluster import Snapshot
+from hasim.views.selection import Pick
 
 
 def mark(plane: Plane, snapshot: Snapshot, pick: Pick, box: tuple[float, float, float, float]) -> None:

@@ -10,10 +10,10 @@ from hasim.draw.drawing.artists import FancyBboxPatch
 from hasim.draw.drawing.canvas import Plane
 from hasim.draw.drawing.measure import squeeze, strong, width
 from hasim.draw.state.marks import mark
-from hasim.draw.state.pick import Pick
-from hasim.draw.state.snapshot import NodeShot, ResourceShot, Snapshot
 from hasim.draw.state.wires import BOX, COLUMNS, HEADER
 from hasim.text import say
+from hasim.views.cluster import NodeShot, ResourceShot, Snapshot
+from hasim.views.selection import Pick
 
 ROW: Final = 0.27
 """The height of a line, in inches."""

@@ -8,14 +8,9 @@ from hasim.draw.drawing import style
 from hasim.draw.drawing.artists import Figure
 from hasim.draw.drawing.canvas import Plane, look, sheet
 from hasim.draw.drawing.measure import fit, width
-from hasim.draw.source import Source, language_of
 from hasim.draw.state import sentences
-from hasim.draw.state.gather import gather
 from hasim.draw.state.marks import mark
 from hasim.draw.state.node_box import ROW, draw_node
-from hasim.draw.state.pick import Pick
-from hasim.draw.state.sentences import seen_words
-from hasim.draw.state.snapshot import ClientShot, Snapshot
 from hasim.draw.state.wires import (
     BOX,
     COLUMNS,
@@ -31,9 +26,14 @@ from hasim.draw.state.wires import (
     mark_paths,
     wires,
 )
-from hasim.draw.words import some
 from hasim.pacemaker import World
 from hasim.text import join, say
+from hasim.views.alt_text import seen_words
+from hasim.views.cluster import ClientShot, Snapshot
+from hasim.views.collect import gather
+from hasim.views.formatting import some
+from hasim.views.selection import Pick
+from hasim.views.source import Source, language_of
 
 MOST_ROWS: Final = (12, 9, 7, 6, 4, 4, 4, 4)
 """The greatest number of lines in a box, by the number of rows of boxes."""

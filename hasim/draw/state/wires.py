@@ -7,9 +7,9 @@ from typing import Final
 from hasim.draw.drawing import style
 from hasim.draw.drawing.canvas import Plane
 from hasim.draw.state.marks import mark
-from hasim.draw.state.pick import Pick
-from hasim.draw.state.snapshot import Snapshot
 from hasim.text import say
+from hasim.views.cluster import Snapshot
+from hasim.views.selection import Pick
 
 # all lengths in inches
 BOX: Final = 2.9

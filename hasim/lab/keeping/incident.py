@@ -8,14 +8,14 @@ from datetime import UTC, datetime, tzinfo
 from html import escape
 from typing import Any
 
-from hasim.draw.film import Frame
-from hasim.draw.film.recorded import Chapter, chapters
 from hasim.draw.history.failcounts import Timeline, changes_to_lines
-from hasim.draw.state.gather import gather
 from hasim.intake.incident import Incident
 from hasim.lab.live import STATIC, counts_of, words
 from hasim.text import say
 from hasim.text.typed import typed
+from hasim.views.animation import Frame
+from hasim.views.animation.recorded import Chapter, chapters
+from hasim.views.collect import gather
 
 
 def page(incident: Incident, lang: str, zone: tzinfo = UTC) -> str:

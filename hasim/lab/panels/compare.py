@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING
 import ipywidgets as widgets
 
 from hasim.draw import placement, svg
-from hasim.draw.state.gather import gather
-from hasim.draw.state.sentences import placement_sentence
 from hasim.lab.controls import change
 from hasim.lab.panels.base import SHEET, choose, label
 from hasim.lab.parts.differences import Difference, differences
 from hasim.session import Session
 from hasim.text import say
+from hasim.views.alt_text import placement_sentence
+from hasim.views.collect import gather
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board

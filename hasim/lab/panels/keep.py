@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 import ipywidgets as widgets
 
 from hasim.cib import CibError
-from hasim.draw.report import Prediction, report
+from hasim.export.report import Prediction, report
 from hasim.lab.controls import button, change
 from hasim.lab.keeping.autosave import differing
 from hasim.lab.keeping.download import download

@@ -8,8 +8,6 @@ from typing import TYPE_CHECKING
 import ipywidgets as widgets
 
 from hasim.course.facts import as_good
-from hasim.draw.state.configured import layout
-from hasim.draw.state.sentences import count_text
 from hasim.explain.bills import comparison, resources
 from hasim.explain.origins import Origins
 from hasim.lab.controls import button, change
@@ -19,6 +17,8 @@ from hasim.lab.teaching.ledger import NOWHERE, SEVERAL, Judged, Ledger, Predicti
 from hasim.linux.clock import zone
 from hasim.session import Session
 from hasim.text import join, say
+from hasim.views.alt_text import count_text
+from hasim.views.configuration import layout
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board

@@ -5,14 +5,14 @@ from dataclasses import dataclass
 from itertools import chain
 from typing import Any
 
-from hasim.draw.state.gather import gather
-from hasim.draw.state.pick import Pick
-from hasim.draw.state.sentences import count_text
-from hasim.draw.state.snapshot import NodeShot, ResourceShot, Snapshot
 from hasim.session import Session
 from hasim.text import say
 from hasim.tools.crmsh.schema import Schema
 from hasim.tools.crmsh.writing.show import Presenter, shown_order
+from hasim.views.alt_text import count_text
+from hasim.views.cluster import NodeShot, ResourceShot, Snapshot
+from hasim.views.collect import gather
+from hasim.views.selection import Pick
 
 
 @dataclass(frozen=True, slots=True)

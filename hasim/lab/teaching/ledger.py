@@ -4,9 +4,9 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from hasim.draw.state.sentences import count_text
 from hasim.session import Session
 from hasim.session.table import table
+from hasim.views.alt_text import count_text
 
 if TYPE_CHECKING:
     import pandas as pd

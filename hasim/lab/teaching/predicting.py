@@ -19,13 +19,13 @@ from IPython.core.error import UsageError
 from IPython.core.getipython import get_ipython
 
 from hasim.course.facts import as_good
-from hasim.draw.state.configured import layout
 from hasim.lab import current
 from hasim.lab.controls import button, change
 from hasim.lab.output import cell_id, show
 from hasim.lab.panels.predict import places
 from hasim.lab.teaching.ledger import NOWHERE, SEVERAL, Judged, Prediction
 from hasim.text import join, say
+from hasim.views.configuration import layout
 
 USAGE = "%%predict where RESOURCE | fail-count RESOURCE NODE | online NODE"
 ASKING = "HASIM_PREDICT"

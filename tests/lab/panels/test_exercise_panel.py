@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from hasim.course import grade
-from hasim.draw.report import report
+from hasim.export.report import report
 from hasim.lab.keeping import place
 from hasim.lab.panels import terminal
 from hasim.lab.panels.events import happenings

@@ -1,0 +1,1 @@
+"""matplotlib plots of a session, also available as methods of ``session.plot``."""

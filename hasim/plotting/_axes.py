@@ -1,0 +1,155 @@
+"""Figure creation, colors, fonts and text measurement shared by all plots."""
+
+from __future__ import annotations
+
+import sys
+from functools import cache, lru_cache
+from importlib.util import find_spec
+from pathlib import Path
+from typing import Any, cast
+from unicodedata import east_asian_width
+
+import matplotlib as mpl
+from matplotlib import font_manager
+from matplotlib.axes import Axes
+from matplotlib.colors import to_hex, to_rgb, to_rgba
+from matplotlib.figure import Figure
+from matplotlib.font_manager import FontProperties
+from matplotlib.textpath import text_to_path
+from matplotlib.typing import ColorType
+
+from hasim.views.palette import DARK, LIGHT, Palette
+
+
+class DescribedFigure(Figure):
+    """A figure that a notebook displays exactly once, with alternative text."""
+
+    def _repr_mimebundle_(self, **_: object) -> tuple[dict[str, str], dict[str, Any]]:
+        pyplot = sys.modules.get("matplotlib.pyplot")
+        if pyplot is not None and "inline" in mpl.get_backend():
+            pyplot.close(self)  # Otherwise the backend displays it again when the cell ends.
+        alt = get_alt_text(self)
+        return {"text/plain": alt}, {"image/png": {"alt": alt}}
+
+
+def create_figure(size: tuple[float, float], **options: Any) -> Figure:
+    """Create a figure of `size` inches that pyplot manages, so that notebooks and ``plt.show()`` display it."""
+    from matplotlib import pyplot
+
+    return pyplot.figure(figsize=size, FigureClass=DescribedFigure, **options)
+
+
+def create_axes(size: tuple[float, float]) -> Axes:
+    """Create the Axes for a plot that was called without ``ax``."""
+    return create_figure(size, layout="constrained").add_subplot()
+
+
+def finish_axes(ax: Axes, title: str, alt_text: str) -> Axes:
+    """Set the title and the alternative text (the label of the Axes), and give Japanese text a font."""
+    ax.set_label(alt_text)
+    # An explicit position saves matplotlib a layout pass over the ticks.
+    texts = [ax.set_title(title, loc="left", y=1), *ax.texts, ax.xaxis.label, ax.yaxis.label]
+    if legend := ax.get_legend():
+        texts += [*legend.get_texts(), legend.get_title()]
+    if ax.axison:
+        texts += [tick.label1 for axis in (ax.xaxis, ax.yaxis) for tick in axis.majorTicks]
+    for text in texts:
+        text.set_parse_math(False)  # Names come from the user and may contain "$".
+        if any(map(_is_wide, text.get_text())):
+            text.set_fontfamily([*text.get_fontfamily(), *_load_japanese_font()])
+            text.set_fontweight("normal")  # The font has no bold face.
+    return ax
+
+
+def show_message(ax: Axes, title: str, message: str) -> Axes:
+    """Show a message in place of a plot that has no data."""
+    ax.set_axis_off()
+    ax.text(0.5, 0.5, message, transform=ax.transAxes, ha="center", va="center", wrap=True, color=get_palette(ax).muted)
+    return finish_axes(ax, title, message)
+
+
+def get_alt_text(figure: Figure) -> str:
+    """Return the descriptions of all hasim plots in a figure."""
+    labels = (str(ax.get_label()) for ax in figure.axes)
+    return " ".join(label for label in labels if label and not label.startswith("<"))
+
+
+def get_background(ax: Axes) -> str:
+    """Return the color behind a plot."""
+    colors = [ax.get_facecolor()] if ax.axison else []
+    for color in (*colors, cast(Figure, ax.figure).get_facecolor()):
+        if to_rgba(color)[3]:
+            return to_hex(color)
+    return LIGHT.background if is_dark(mpl.rcParams["text.color"]) else DARK.background
+
+
+def is_dark(color: ColorType) -> bool:
+    """Return whether light text is easier to read on `color` than dark text."""
+    red, green, blue = to_rgb(color)
+    return 0.299 * red + 0.587 * green + 0.114 * blue < 0.5
+
+
+def get_palette(ax: Axes) -> Palette:
+    """Return the palette that contrasts with the background of `ax`."""
+    return DARK if is_dark(get_background(ax)) else LIGHT
+
+
+def blend(ax: Axes, color: ColorType, opacity: float) -> str:
+    """Mix `color` with the background. Unlike transparency, this works in every file format."""
+    pairs = zip(to_rgb(color), to_rgb(get_background(ax)), strict=True)
+    red, green, blue = (opacity * front + (1 - opacity) * back for front, back in pairs)
+    return to_hex((red, green, blue))
+
+
+def get_size(ax: Axes) -> tuple[float, float]:
+    """Return the width and height of the Axes in points."""
+    scale = 72 / ax.figure.dpi
+    return ax.bbox.width * scale, ax.bbox.height * scale
+
+
+def get_font_size(name: str | float = "medium") -> float:
+    """Convert a font size such as ``"small"`` to points, according to ``rcParams``."""
+    return FontProperties(size=name).get_size_in_points()
+
+
+def measure_text(text: str, size: float, *, bold: bool = False) -> float:
+    """Return the width in points of one line of text in the current font."""
+    family = tuple(mpl.rcParams["font.family"])
+    return size * sum(_measure_character(character, family, bold) for character in text)
+
+
+def shorten_text(text: str, width: float, size: float, *, bold: bool = False) -> str:
+    """Elide the middle of a text that is wider than `width` points: names often differ only at the end."""
+    if measure_text(text, size, bold=bold) <= width:
+        return text
+    for kept in range(min(len(text) - 1, int(4 * width / size)), 0, -1):
+        tail = min(kept // 2, 6)
+        short = f"{text[: kept - tail]}…{text[len(text) - tail :]}"
+        if measure_text(short, size, bold=bold) <= width:
+            return short
+    return "…"
+
+
+def _is_wide(character: str) -> bool:
+    return east_asian_width(character) in "WF"
+
+
+@lru_cache(maxsize=4096)
+def _measure_character(character: str, family: tuple[str, ...], bold: bool) -> float:
+    if _is_wide(character):
+        return 1.0
+    font = FontProperties(family=list(family), weight="bold" if bold else "normal", size=100)
+    # Between two bars, the side bearings and spaces count as well.
+    full, empty = (text_to_path.get_text_width_height_descent(t, font, False)[0] for t in (f"|{character}|", "||"))
+    return (full - empty) / 100
+
+
+@cache
+def _load_japanese_font() -> tuple[str, ...]:
+    """Register the font of matplotlib-fontja without importing it, which would change the user's ``rcParams``."""
+    spec = find_spec("matplotlib_fontja")
+    for folder in (spec.submodule_search_locations or ()) if spec else ():
+        for path in Path(folder).glob("fonts/*.ttf"):
+            font_manager.fontManager.addfont(path)
+            return (FontProperties(fname=path).get_name(),)
+    return ()

@@ -1,0 +1,13 @@
+"""Plot tests use a non-interactive backend and leave no figures open."""
+
+from collections.abc import Iterator
+
+import pytest
+from matplotlib import pyplot
+
+
+@pytest.fixture(autouse=True)
+def close_figures() -> Iterator[None]:
+    pyplot.switch_backend("agg")
+    yield
+    pyplot.close("all")
