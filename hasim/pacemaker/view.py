@@ -18,7 +18,7 @@ from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.stack import held
-from hasim.pacemaker.world import World
+from hasim.pacemaker.world import Stage, World
 
 Table = dict[str, dict[str, str]]
 
@@ -50,7 +50,7 @@ class View:
         }
 
 
-def cib(world: World, node: str) -> Cib | None:
+def cib(world: World | Stage, node: str) -> Cib | None:
     """The node's copy of the CIB; None if no CIB manager is running."""
     return world.stacks[node].cib if node in world.stacks and world.machines[node].on else None
 
@@ -158,7 +158,33 @@ def _pairs(state: Element) -> tuple[Element, ...]:
     return section.children if section is not None else ()
 
 
-def configuration(world: World) -> Cib | None:
+def read_fail_counts(world: World | Stage) -> dict[tuple[str, str], int]:
+    """Return the non-zero fail counts by (primitive, node), as ``crm_failcount`` reports them on that node.
+
+    Copies of the CIB differ during a network partition. For a node without a copy, such as a remote or powered-off
+    node, the first node with quorum is asked, or else the first node that has a copy.
+    """
+    copies = {name: copy for name in sorted(world.nodes) if (copy := cib(world, name)) is not None}
+    fallback = max(copies.values(), key=lambda copy: copy.root.get("have-quorum") == "1", default=None)
+    return {
+        (resource, node): count
+        for copy in {id(copy): copy for copy in copies.values()}.values()
+        for resource, counts in _transient(copy)[1].items()
+        for node, count in counts.items()
+        if copies.get(node, fallback) is copy
+    }
+
+
+def read_thresholds(copy: Cib, now: int, timezone: str = "UTC") -> dict[str, int]:
+    """Return the effective ``migration-threshold`` of each primitive that has a finite one."""
+    return {
+        leaf.configured_id: leaf.migration_threshold
+        for leaf in unpacked(copy, now, timezone).leaves()
+        if 0 < leaf.migration_threshold < INFINITY and not leaf.removed
+    }
+
+
+def configuration(world: World | Stage) -> Cib | None:
     """The present configuration: the CIB of the first node that has one, else the newest saved one."""
     live = (cib(world, name) for name in sorted(world.nodes))
     found = next((one for one in live if one is not None), None)
