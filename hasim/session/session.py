@@ -21,6 +21,7 @@ from hasim.pacemaker import Stage, World
 from hasim.pacemaker.clients import outages
 from hasim.pacemaker.telling import told
 from hasim.pacemaker.view import View, cib, fingerprint, running, view, views
+from hasim.session.frames import build_frame
 from hasim.session.inputs import (
     KEPT,
     Action,
@@ -39,7 +40,6 @@ from hasim.session.prepared import prepared
 from hasim.session.scenarios import start_world
 from hasim.session.steps import Step, play
 from hasim.session.storage import storage
-from hasim.session.table import table
 from hasim.tools.runner import Result
 
 if TYPE_CHECKING:
@@ -405,15 +405,30 @@ class Session:
         return [(r.time / 1000, r.node, r.details["resource"], r.details["value"], r.details["cause"]) for r in changes]
 
     def events(self) -> pd.DataFrame:
-        """All visible events of the inputs as a table: time (s), node, kind, text (in the session's language)."""
+        """Return the events that occurred since the session started.
+
+        Returns
+        -------
+        pandas.DataFrame
+            One row per event, oldest first. The columns are ``time`` (float, simulated seconds), ``node``, ``kind``
+            (an identifier such as ``"monitor-failed"``) and ``text`` (a description in the session's language).
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> _ = session.run("node1", "pkill -9 httpd")
+        >>> _ = session.settle()
+        >>> session.events().query("kind == 'monitor-failed'")["node"].tolist()
+        ['node1']
+        """
         records = (record for step in self._steps for record in step.records)
         rows = [(record.time / 1000, record.node, record.kind, told(record, self.lang)) for record in records]
-        return table(rows, ["time", "node", "kind", "text"])
+        return build_frame(rows, {"time": float, "node": str, "kind": str, "text": str})
 
     def failcounts(self) -> pd.DataFrame:
         """The history of the fail counts: time (s), node, resource, fail_count (INFINITY is 1000000), cause."""
-        columns = ["time", "node", "resource", "fail_count", "cause"]
-        return table(self.failcount_changes(), columns)
+        dtypes = {"time": float, "node": str, "resource": str, "fail_count": "int64", "cause": str}
+        return build_frame(self.failcount_changes(), dtypes)
 
     def downtime(self) -> pd.DataFrame:
         """The outages that a client of the floating address saw: start, end, duration (s), seen, address."""
@@ -421,15 +436,35 @@ class Session:
             (one.start, one.end, (self.time if one.end is None else one.end) - one.start, one.seen, one.address)
             for one in outages(self.records())
         ]
-        return table(rows, ["start", "end", "duration", "seen", "address"])
+        return build_frame(rows, {"start": float, "end": float, "duration": float, "seen": str, "address": str})
 
     def scores(self, node: str | None = None) -> pd.DataFrame:
-        """The scheduler's present scores, as the DC would compute them now: step, resource, node, score."""
+        """Return the scores that the scheduler computes for the current CIB, as ``crm_simulate -s`` lists them.
+
+        Parameters
+        ----------
+        node : str, optional
+            The node whose copy of the CIB is used; by default, the first node that has one. The copies can differ
+            while the cluster is partitioned.
+
+        Returns
+        -------
+        pandas.DataFrame
+            One row per score, in the order of computation; empty if there is no CIB. The columns are ``step`` (the
+            Pacemaker function that reports the score), ``resource``, ``node`` and ``score`` (int; INFINITY is
+            1000000). A resource and node can appear in several steps.
+
+        Examples
+        --------
+        >>> scores = Session("tutorial").scores()
+        >>> int(scores.query("resource == 'httpd' and node == 'node2'")["score"].iloc[-1])
+        -1000000
+        """
         from hasim.explain import score_rows
 
         found = self.cib(node)
         rows = score_rows(found, int(self.clock()), zone=zone(self.world.timezone)) if found is not None else []
-        return table(rows, ["step", "resource", "node", "score"])
+        return build_frame(rows, {"step": str, "resource": str, "node": str, "score": "int64"})
 
     @overload
     def why(self, resource: str, *, moment: int | None = None, lang: str = "") -> Answer: ...

@@ -12,7 +12,7 @@ from hasim.check.years.playing import Life, Year
 from hasim.check.years.rates import HOUR, YEAR, Rates
 from hasim.check.years.states import States
 from hasim.session import Session
-from hasim.session.table import table
+from hasim.session.frames import build_frame
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -80,12 +80,12 @@ class Estimate:
 
     def table(self) -> pd.DataFrame:
         """A row for each service, in hours a year."""
-        columns = ["service", "available", "hours_down", "low", "high", "outages", "data_torn"]
+        measures = ["available", "hours_down", "low", "high", "outages", "data_torn"]
         rows = (
             (one.name, one.available, one.down.mean, one.down.low, one.down.high, one.outages, one.torn)
             for one in self.services
         )
-        return table(rows, columns)
+        return build_frame(rows, {"service": str, **dict.fromkeys(measures, float)})
 
     def causes(self) -> pd.DataFrame:
         """A row for each service and cause: hours a year, and the share of all its hours."""
@@ -94,7 +94,7 @@ class Estimate:
             for one in self.services
             for cause, hours in sorted(one.causes.items(), key=lambda each: -each[1])
         ]
-        return table(rows, ["service", "cause", "hours_down", "share"])
+        return build_frame(rows, {"service": str, "cause": str, "hours_down": float, "share": float})
 
 
 def availability(

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from hasim.session import Session
-from hasim.session.table import table
+from hasim.session.frames import build_frame
 from hasim.views.alt_text import count_text
 
 if TYPE_CHECKING:
@@ -14,7 +14,16 @@ if TYPE_CHECKING:
 NOWHERE = "nowhere"
 SEVERAL = "several"
 """The answer "on more than one node", whichever they are."""
-COLUMNS = ["predicted_at", "revealed_at", "kind", "resource", "node", "answer", "truth", "hit"]
+COLUMNS = {
+    "predicted_at": float,
+    "revealed_at": float,
+    "kind": str,
+    "resource": str,
+    "node": str,
+    "answer": str,
+    "truth": str,
+    "hit": bool,
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -130,7 +139,7 @@ class Ledger:
 
     def table(self) -> "pd.DataFrame":
         """All revealed predictions, one row each; times in simulated seconds since the start."""
-        return table([each.row() for each in self.judged], COLUMNS)
+        return build_frame([each.row() for each in self.judged], COLUMNS)
 
 
 def _said(one: Prediction) -> tuple[str, str, str, str, float]:

@@ -34,7 +34,7 @@ def test_hits_and_misses_with_the_receipt_of_the_miss(start: Session, lang: str)
     reached = {"en": "fail count", "ja": "フェイルカウント"}[lang] + " 3 &gt;= migration-threshold 3"
     assert reached in panel._page.value
     found = board.predictions()
-    assert list(found.columns) == COLUMNS
+    assert list(found.columns) == list(COLUMNS)
     assert found[["resource", "answer", "truth", "hit"]].to_numpy().tolist() == [
         ["httpd", "node1", "node2", False],
         ["httpd", "3", "3", True],
