@@ -20,6 +20,7 @@ from hasim.text.lab.commands import MESSAGES as COMMANDS
 from hasim.text.lab.configuring import MESSAGES as CONFIGURING
 from hasim.text.lab.keeping import MESSAGES as KEEPING
 from hasim.text.lab.lessons import MESSAGES as LESSONS
+from hasim.text.lab.libraries import MESSAGES as LIBRARIES
 from hasim.text.lab.live import MESSAGES as LIVE
 from hasim.text.lab.panels import MESSAGES as PANELS
 from hasim.text.lab.picks import MESSAGES as PICKS
@@ -55,6 +56,7 @@ CATALOGUE: dict[str, Message] = {
     **INCIDENT,
     **KEEPING,
     **LESSONS,
+    **LIBRARIES,
     **LIVE,
     **OWN,
     **PANELS,
