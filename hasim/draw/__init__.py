@@ -1,7 +1,6 @@
 """Figures of a session, each with a sentence that says the same.
 
 ============================ ==================================================================================
-`placement`                  machines, what runs where, failures, bans, quorum, the network, the client
 `lanes`                      where each resource ran over time, what happened, when the client was not served
 `failcount_timeline`         the fail counts over time, the migration-threshold, the clean-ups
 `transition`                 the actions of a transition (under way, planned or past), and what waits for what
@@ -28,7 +27,6 @@ if TYPE_CHECKING:
     from hasim.draw.history.lanes_figure import lanes, lanes_sentence
     from hasim.draw.history.timeline import failcount_timeline
     from hasim.draw.pictures import PICTURES, Picture, save
-    from hasim.draw.state.placement_figure import placement, placement_sentence
 
 __all__ = [
     "PICTURES",
@@ -39,8 +37,6 @@ __all__ = [
     "failcount_timeline",
     "lanes",
     "lanes_sentence",
-    "placement",
-    "placement_sentence",
     "png",
     "save",
     "score_map",
@@ -59,8 +55,6 @@ _PLACES = {
     "failcount_timeline": "hasim.draw.history.timeline",
     "lanes": "hasim.draw.history.lanes_figure",
     "lanes_sentence": "hasim.draw.history.lanes_figure",
-    "placement": "hasim.draw.state.placement_figure",
-    "placement_sentence": "hasim.draw.state.placement_figure",
     "png": "hasim.draw.drawing.canvas",
     "save": "hasim.draw.pictures",
     "score_map": "hasim.draw.decision.scores",

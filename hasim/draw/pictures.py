@@ -13,7 +13,6 @@ from hasim.draw.drawing.canvas import png, svg
 from hasim.draw.history.failcounts import failcount_sentence
 from hasim.draw.history.lanes_figure import lanes, lanes_sentence
 from hasim.draw.history.timeline import failcount_timeline
-from hasim.draw.state.placement_figure import placement, placement_sentence
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,7 +24,6 @@ class Picture:
 
 
 PICTURES: Final[Mapping[str, Picture]] = {
-    "placement": Picture(placement, placement_sentence),
     "lanes": Picture(lanes, lanes_sentence),
     "node_lanes": Picture(lambda session, lang: lanes(session, lang, by="node"), lanes_sentence),
     "failcounts": Picture(failcount_timeline, failcount_sentence),

@@ -17,7 +17,7 @@ from hasim.pacemaker.view import View
 from hasim.session import Session
 from hasim.text import join, say
 from hasim.views.alt_text import count_text
-from hasim.views.configuration import layout
+from hasim.views.configuration import read_bans
 
 Answer = str | int | None | EllipsisType
 
@@ -96,7 +96,7 @@ def banned(resource: str, answer: Answer = ...) -> Verdict:
 
     def truth(session: Session) -> tuple[str, str]:
         cib = session.cib()
-        bans = layout(cib).bans if cib else []
+        bans = read_bans(cib) if cib else {}
         nodes = sorted({ban.node for ban in bans if ban.resource == resource})
         if not nodes:
             return NOWHERE, say("check.fact.not_banned", session.lang, resource=resource)

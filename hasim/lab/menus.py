@@ -9,7 +9,7 @@ from hasim.cib import Cib
 from hasim.lab.offers import killable, movable
 from hasim.linux.storage.disks import SHARED, disk_of
 from hasim.text import say
-from hasim.views.configuration import layout
+from hasim.views.configuration import list_primitives
 from hasim.views.selection import Pick
 
 if TYPE_CHECKING:
@@ -138,7 +138,7 @@ def _fault(board: "Board", kind: str, link: int = 0, **where: object) -> Offer:
 
 def outermost(cib: Cib, resource: str) -> str:
     """The id of the group or clone that contains a resource and moves with it, or of the resource itself."""
-    for each in layout(cib).primitives:
+    for each in list_primitives(cib):
         if resource in (element.id for element in each.lineage):
             return each.lineage[-1].id
     return resource

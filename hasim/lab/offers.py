@@ -3,7 +3,7 @@
 from hasim.pacemaker.references import primitives
 from hasim.pacemaker.vital import kill_line
 from hasim.session import Session
-from hasim.views.configuration import layout
+from hasim.views.configuration import list_primitives
 
 
 def killable(session: Session, node: str) -> dict[str, str]:
@@ -20,6 +20,6 @@ def killable(session: Session, node: str) -> dict[str, str]:
 def movable(session: Session) -> tuple[str, ...]:
     """The ids of all resources that can be moved or cleaned up: outermost groups and clones, then primitives."""
     cib = session.cib()
-    primitives = layout(cib).primitives if cib else []
+    primitives = list_primitives(cib) if cib else []
     outer = [each.parents[0].id for each in primitives if each.parents]
     return tuple(dict.fromkeys([*outer, *(each.id for each in primitives)]))

@@ -43,6 +43,7 @@ from hasim.session.storage import storage
 from hasim.tools.runner import Result
 
 if TYPE_CHECKING:
+    import networkx as nx
     import pandas as pd
 
     from hasim.explain import Receipt
@@ -207,6 +208,34 @@ class Session:
     def running(self) -> dict[str, list[str]]:
         """All configured primitives and the nodes on which each really runs."""
         return running(self.world)
+
+    def placement_graph(self) -> nx.DiGraph[str]:
+        """Return a graph with an edge from each primitive to each node on which it really runs.
+
+        Returns
+        -------
+        networkx.DiGraph
+            The vertices are resource ids and node names, with the flags ``is_resource`` and ``is_node``. A remote
+            node has the name of its connection resource, so their shared vertex has both flags set.
+
+            * Nodes have ``state``, ``dc``, ``quorate``, ``partition`` (0 unless the cluster is split) and
+              ``node_type`` ("member", "remote" or "guest").
+            * Resources have ``parents`` (outermost first), ``managed``, ``migration_threshold`` (None without a
+              limit) and ``fail_counts`` (by node).
+            * Edges have ``role`` (None if the cluster knows of none), ``fail_count`` and ``state``: "running",
+              "duplicate", "untracked" (unknown to the cluster), "pending", "failed" or "blocked".
+
+        Examples
+        --------
+        >>> graph = Session("tutorial").placement_graph()
+        >>> list(graph.predecessors("node1"))
+        ['vip', 'httpd', 'ping']
+        >>> graph.edges["httpd", "node1"]["role"]
+        'Started'
+        """
+        from hasim.views.placement import build_placement_graph
+
+        return build_placement_graph(self)
 
     # -- inputs -------------------------------------------------------------------------------------------------------
 

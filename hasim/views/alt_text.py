@@ -1,31 +1,36 @@
-"""The figures in words, made from the same data, as alternative texts."""
+"""Alternative text for the placement plot."""
 
 from collections.abc import Iterable, Iterator
 
 from hasim.cib import INFINITY
 from hasim.text import join, say
-from hasim.views.cluster import NodeShot, ResourceShot, Snapshot
+from hasim.views.cluster import ClusterView, NodeView, ResourceView
 
 
-def placement_sentence(snapshot: Snapshot, lang: str) -> str:
-    """The placement figure in words."""
-    if all(node.state in ("off", "booting", "stopped") for node in snapshot.nodes):
-        names = join([node.name for node in snapshot.nodes], lang)
-        return say("placement.sentence.nothing", lang, nodes=names)
-    parts = [_node(node, lang) for node in snapshot.nodes]
-    parts += [part for resource in snapshot.resources for part in _resource(resource, lang)]
-    parts += list(_network(snapshot, lang))
-    parts += list(_client(snapshot, lang))
-    return say("sentence.join", lang).join(parts) + say("sentence.end", lang)
+def describe_placement(view: ClusterView, lang: str) -> str:
+    """Describe the nodes, the resources, the network and the client in the language `lang`."""
+    separator, end = say("sentence.join", lang), say("sentence.end", lang)
+    if all(node.state in ("off", "booting", "stopped") for node in view.nodes):
+        sentences = [say("placement.sentence.nothing", lang, nodes=join([node.name for node in view.nodes], lang))]
+        sentences += [_describe_location(resource, lang) + end for resource in view.resources if resource.running]
+        return ("" if lang == "ja" else " ").join(sentences)
+    clauses = [_describe_node(node, lang) for node in view.nodes]
+    clauses += [clause for resource in view.resources for clause in _describe_resource(resource, lang)]
+    return separator.join([*clauses, *_describe_network(view, lang), *_describe_client(view, lang)]) + end
 
 
-def _node(node: NodeShot, lang: str) -> str:
+def _describe_node(node: NodeView, lang: str) -> str:
     dc = say("placement.sentence.dc", lang) if node.dc else ""
     return say("placement.sentence.node", lang, node=node.name, state=say(f"node.{node.state}", lang), dc=dc)
 
 
-def _resource(resource: ResourceShot, lang: str) -> Iterator[str]:
-    yield where(resource.id, sorted(resource.roles), lang)
+def _describe_resource(resource: ResourceView, lang: str) -> Iterator[str]:
+    yield _describe_location(resource, lang)
+    for node, instance in resource.classify_instances().items():
+        if instance == "untracked":
+            yield say("placement.sentence.untracked", lang, resource=resource.id, node=node)
+        elif instance == "running" and resource.roles[node] in ("Promoted", "Master"):
+            yield say("placement.sentence.promoted", lang, resource=resource.id, node=node)
     for node in sorted(resource.dead):
         yield say("placement.sentence.dead", lang, resource=resource.id, node=node)
     for state, nodes in (("blocked", resource.blocked), ("failed_now", resource.failed)):
@@ -37,20 +42,20 @@ def _resource(resource: ResourceShot, lang: str) -> Iterator[str]:
         if holds:
             yield say(f"placement.sentence.{state}", lang, resource=resource.id)
     for node, count in sorted(resource.fail_counts.items()):
-        yield failed(resource.id, node, count, lang)
+        yield _describe_failures(resource.id, node, count, lang)
     for node, constraint in sorted(resource.banned.items()):
         yield say("placement.sentence.banned", lang, resource=resource.id, node=node, constraint=constraint)
 
 
-def where(resource: str, nodes: list[str], lang: str) -> str:
-    """Where a resource runs, as a clause."""
+def _describe_location(resource: ResourceView, lang: str) -> str:
+    # Orphans cannot be observed, so the cluster's report counts for them.
+    nodes = sorted({*resource.running, *(resource.roles.keys() - resource.dead - resource.pending.keys())})
     if not nodes:
-        return say("placement.sentence.nowhere", lang, resource=resource)
-    return say("placement.sentence.runs", lang, resource=resource, nodes=join(nodes, lang))
+        return say("placement.sentence.nowhere", lang, resource=resource.id)
+    return say("placement.sentence.runs", lang, resource=resource.id, nodes=join(nodes, lang))
 
 
-def failed(resource: str, node: str, count: int, lang: str) -> str:
-    """How often a resource failed on a node, as a clause."""
+def _describe_failures(resource: str, node: str, count: int, lang: str) -> str:
     if count >= INFINITY:
         return say("placement.sentence.failed_for_good", lang, resource=resource, node=node)
     if count == 1:
@@ -58,31 +63,30 @@ def failed(resource: str, node: str, count: int, lang: str) -> str:
     return say("placement.sentence.failed", lang, resource=resource, node=node, count=count)
 
 
-def _network(snapshot: Snapshot, lang: str) -> Iterator[str]:
-    for node, host in sorted(snapshot.lost):
-        if host in snapshot.others:
-            yield say("placement.sentence.cut", lang, one=node, other=host)
-        else:
-            yield say("placement.sentence.unreachable", lang, node=node)
-    side_of = {node.name: node.side for node in snapshot.nodes}
-    within = [sorted(pair) for pair in snapshot.cut if len({side_of.get(name, 0) for name in pair}) == 1]
-    for pair in sorted(within):  # cuts between partitions follow from the partitions
-        yield say("placement.sentence.cut", lang, one=pair[0], other=pair[-1])
-    for side in sorted({node.side for node in snapshot.nodes if node.side}):
-        names = [node.name for node in snapshot.nodes if node.side == side]
+def _describe_network(view: ClusterView, lang: str) -> Iterator[str]:
+    for host in view.hosts:
+        for name in host.unreachable_from:
+            if host.gateway:
+                yield say("placement.sentence.unreachable", lang, node=name)
+            else:
+                yield say("placement.sentence.cut", lang, one=name, other=host.name)
+    for one, other in view.cut_within_partitions:
+        yield say("placement.sentence.cut", lang, one=one, other=other)
+    for side in sorted({node.partition for node in view.nodes if node.partition}):
+        names = [node.name for node in view.nodes if node.partition == side]
         yield say("placement.sentence.side", lang, side=side, nodes=join(names, lang))
-    for fenced in (node for node in snapshot.nodes if node.fencing):
+    for fenced in (node for node in view.nodes if node.fencing):
         yield say("placement.sentence.fencing", lang, node=fenced.name)
-    without = [node.name for node in snapshot.nodes if node.quorate is False]
+    without = [node.name for node in view.nodes if node.quorate is False]
     if without:
         yield say("placement.sentence.no_quorum", lang, nodes=join(without, lang))
 
 
-def _client(snapshot: Snapshot, lang: str) -> Iterator[str]:
-    client = snapshot.client
+def _describe_client(view: ClusterView, lang: str) -> Iterator[str]:
+    client = view.client
     if client is not None:
         key = "placement.sentence.client" if client.servers else "placement.sentence.client.nobody"
-        servers, seen = join(list(client.servers), lang), seen_words(client.seen, lang)
+        servers, seen = join(list(client.servers), lang), seen_words(client.result, lang)
         yield say(key, lang, address=client.address, seen=seen, servers=servers)
 
 

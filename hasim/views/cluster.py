@@ -1,19 +1,47 @@
-"""The data of the placement figure as plain values; both its picture and its sentence are made from them."""
+"""The view model of a cluster: what Pacemaker believes and what really runs, independent of language and renderer."""
+
+from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from functools import cached_property
+from typing import Final, Literal, TypeAlias
 
-UP = frozenset({"online", "standby", "maintenance"})
-"""States in which a node takes part in the cluster."""
+from hasim.cib import INFINITY
+
+MEMBER_STATES: Final = frozenset({"online", "standby", "maintenance"})
+"""The states of a node that is a cluster member."""
+ABSENT_STATES: Final = frozenset({"off", "booting", "stopped", "offline"})
+"""The states of a node that is known to be outside the cluster."""
+ROLE_OPERATIONS: Final = frozenset({"start", "stop", "promote", "demote", "migrate_to", "migrate_from"})
+"""The operations that change the role or location of a resource."""
+
+ADDRESS, FENCE, CLONE, CONNECTION = "address", "fence", "each", "connection"
+"""The values of `ResourceView.kind`, which the live view also uses as CSS selectors."""
+
+InstanceState: TypeAlias = Literal["running", "duplicate", "untracked", "pending", "dead", "failed", "blocked"]
 
 
 @dataclass(frozen=True, slots=True)
-class NodeShot:
-    """A machine as it is seen: `state` is a state of crm_mon, or "off", "booting" or "stopped" (no cluster running).
+class NodeView:
+    """The state of a node.
 
-    `quorate` is what the node itself says, None if it says nothing. `kind` is "remote" or "guest", "" for an ordinary
-    node; `inside` is the machine on which a guest node runs; `side` is the number of its partition, from 1, or 0 if
-    there is only one; `fencing` is True while it is being fenced.
+    Attributes
+    ----------
+    name : str
+    state : str
+        A node state of ``crm_mon``, or "off", "booting" or "stopped" (no cluster software is running).
+    dc : bool
+        Whether the node is the Designated Controller of its partition.
+    quorate : bool or None
+        The quorum state that the node reports, or None if it reports none.
+    kind : {"", "remote", "guest"}
+    host : str
+        The node on which a guest node runs.
+    partition : int
+        The number of its Corosync partition, starting at 1, or 0 if the cluster is not split.
+    fencing : bool
+        Whether the node is being fenced.
     """
 
     name: str
@@ -21,20 +49,38 @@ class NodeShot:
     dc: bool = False
     quorate: bool | None = None
     kind: str = ""
-    inside: str = ""
-    side: int = 0
+    host: str = ""
+    partition: int = 0
     fencing: bool = False
 
 
 @dataclass(frozen=True, slots=True)
-class ResourceShot:
-    """A primitive: where the cluster believes that it runs, and what keeps it from running on other nodes.
+class ResourceView:
+    """The state of a primitive, including all of its clone instances. Mappings are keyed by node name.
 
-    `parents` are the ids of the resources that contain it, outermost first. `threshold` is its migration-threshold,
-    None if there is none. `banned` maps a node to the constraint that bans the resource or a parent from it; `dead` are
-    the nodes where it died unnoticed, `blocked` those where the cluster has given up acting on it, `failed` those where
-    it failed and waits for its recovery. `pending` maps a node to the operation that is under way there. `orphan` says
-    that it is active but not configured.
+    Attributes
+    ----------
+    id : str
+    parents : tuple of str
+        The enclosing bundle, clone and group, outermost first.
+    roles : mapping of str to str
+        The roles according to the cluster.
+    fail_counts : mapping of str to int
+        The nonzero fail counts. INFINITY is 1000000.
+    threshold : int or None
+        The effective ``migration-threshold``, or None if there is no finite limit.
+    banned : mapping of str to str
+        The id of the location constraint that bans the primitive or one of its parents.
+    running : tuple of str
+        The nodes on which it really runs, as in ``Session.running()``.
+    dead, blocked, failed : frozenset of str
+        The nodes on which it has died undetected, cannot be recovered, or awaits recovery.
+    pending : mapping of str to str
+        The operations in progress.
+    managed, orphan : bool
+        Whether the cluster manages it, and whether it is active although it is no longer configured.
+    kind : str
+        `ADDRESS`, `FENCE`, `CLONE`, `CONNECTION`, or "" for any other primitive.
     """
 
     id: str
@@ -43,61 +89,155 @@ class ResourceShot:
     fail_counts: Mapping[str, int] = field(default_factory=dict)
     threshold: int | None = None
     banned: Mapping[str, str] = field(default_factory=dict)
+    running: tuple[str, ...] = ()
     dead: frozenset[str] = frozenset()
     blocked: frozenset[str] = frozenset()
     failed: frozenset[str] = frozenset()
     pending: Mapping[str, str] = field(default_factory=dict)
     managed: bool = True
     orphan: bool = False
+    kind: str = ""
+    cloned: bool = False
+    """Whether it may run on several nodes. Unlike `kind`, this also covers cloned addresses and fence devices."""
 
-    @property
-    def label(self) -> str:
-        """Its id, after those of its parents."""
-        return " > ".join((*self.parents, self.id))
+    def has_reached_threshold(self, node: str) -> bool:
+        """Return whether the fail count prevents the resource from running on `node`."""
+        return self.fail_counts.get(node, 0) >= (self.threshold or INFINITY)
 
-    def exhausted(self, node: str) -> bool:
-        """Whether its fail count on the node has reached the migration-threshold, so that it may not run there."""
-        return self.threshold is not None and self.fail_counts.get(node, 0) >= self.threshold
+    def classify_instances(self) -> dict[str, InstanceState]:
+        """Return the state on each node where the resource runs or is believed to run. See `InstanceView`."""
+        states: dict[str, InstanceState] = {}
+        tracked = {*self.roles, *self.failed, *self.pending, *self.blocked}
+        for node in sorted(tracked.union(self.running)):
+            if node not in tracked:
+                states[node] = "untracked"
+            elif self.pending.get(node) in ROLE_OPERATIONS:
+                states[node] = "pending"
+            elif node in self.dead:
+                states[node] = "dead"
+            elif node in self.blocked:
+                states[node] = "blocked"
+            elif node in self.failed:
+                states[node] = "failed"
+            elif node in self.roles:
+                states[node] = "running"
+            elif node in self.running:  # A probe is in progress and has not reported it yet.
+                states[node] = "untracked"
+        active = [node for node, state in states.items() if state in ("running", "untracked")]
+        if len(active) > 1 and not self.cloned and self.kind != FENCE:
+            states.update({node: "duplicate" for node in active if states[node] == "running"})
+        return states
 
 
 @dataclass(frozen=True, slots=True)
-class ClientShot:
-    """A client that requests a page from the floating address.
+class InstanceView:
+    """A resource on one node.
 
-    `seen` is what it sees (see `hasim.pacemaker.clients`), `servers` are the nodes that answered.
+    Attributes
+    ----------
+    resource : ResourceView
+    node : NodeView
+    state : str
+        "running"; "duplicate" (also runs elsewhere although it is not a clone); "untracked" (runs unknown to the
+        cluster); "pending" (is changing its role); "dead" (only believed to run); "failed"; or "blocked".
     """
 
+    resource: ResourceView
+    node: NodeView
+    state: InstanceState
+
+    @property
+    def role(self) -> str:
+        """The role according to the cluster, or "" if it has none."""
+        return self.resource.roles.get(self.node.name, "")
+
+    @property
+    def key(self) -> str:
+        """An identifier that stays the same when the resource moves, so that the move can be animated."""
+        return f"{self.resource.id}@{self.node.name}" if self.resource.kind == CLONE else self.resource.id
+
+
+@dataclass(frozen=True, slots=True)
+class HostView:
+    """A host outside the cluster, such as a gateway, and the nodes that cannot reach it."""
+
+    name: str
+    gateway: bool = True
+    down: bool = False
+    unreachable_from: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class ClientView:
+    """The result of a request to the floating address (see `hasim.pacemaker.clients`) and the nodes that answer."""
+
     address: str
-    seen: str
+    result: str
     servers: tuple[str, ...] = ()
 
     @property
     def served(self) -> bool:
-        """Whether it gets the page."""
-        return self.seen == "ok"
+        """Whether the request succeeds."""
+        return self.result == "ok"
 
 
-@dataclass(frozen=True, slots=True)
-class Snapshot:
-    """The cluster at one moment: machines, resources, and the paths between them.
+@dataclass(frozen=True)
+class ClusterView:
+    """The state of a cluster at one time. Views of the same state at different times compare equal.
 
-    `hosts` are other hosts on the network such as the gateway, `others` those of them that are not gateways. `lost` are
-    the pairs of a node and a host that it cannot reach, `cut` the pairs of nodes that cannot reach each other. `client`
-    is None if there is none. `wired` says whether the network is known. `marked` are the places to highlight, each a
-    `Pick` as a text.
+    Attributes
+    ----------
+    nodes : tuple of NodeView
+    resources : tuple of ResourceView
+        In configuration order.
+    hosts : tuple of HostView
+    cut : frozenset of frozenset of str
+        The pairs of nodes that cannot reach each other.
+    client : ClientView or None
+        None until a client has been served.
+    has_network : bool
+        False for a view of a CIB, which does not describe the network.
+    has_status : bool
+        False if no node runs the cluster software. The resources then only tell what really runs.
+    time : int
+        Milliseconds since the start of the session.
+    clock : str
+        The same time, formatted for display.
     """
 
-    nodes: tuple[NodeShot, ...]
-    resources: tuple[ResourceShot, ...] = ()
-    hosts: tuple[str, ...] = ()
-    lost: frozenset[tuple[str, str]] = frozenset()
+    nodes: tuple[NodeView, ...]
+    resources: tuple[ResourceView, ...] = ()
+    hosts: tuple[HostView, ...] = ()
     cut: frozenset[frozenset[str]] = frozenset()
-    others: frozenset[str] = frozenset()
-    client: ClientShot | None = None
-    wired: bool = True
-    marked: frozenset[str] = frozenset()
+    client: ClientView | None = None
+    has_network: bool = True
+    has_status: bool = True
+    time: int = field(default=0, compare=False)
+    clock: str = field(default="", compare=False)
+
+    @cached_property
+    def instances(self) -> tuple[InstanceView, ...]:
+        """Every instance that runs or is believed to run, ordered by node and then by resource."""
+        classified = [(resource, resource.classify_instances()) for resource in self.resources]
+        return tuple(
+            InstanceView(resource, node, states[node.name])
+            for node in self.nodes
+            for resource, states in classified
+            if node.name in states
+        )
 
     @property
-    def nowhere(self) -> tuple[ResourceShot, ...]:
-        """The resources that the cluster runs on no node."""
-        return tuple(resource for resource in self.resources if not (resource.roles or resource.failed))
+    def inactive(self) -> tuple[ResourceView, ...]:
+        """The resources to which the cluster attributes no role and that do not await recovery."""
+        return tuple(each for each in self.resources if self.has_status and not (each.roles or each.failed))
+
+    @property
+    def unreachable(self) -> list[tuple[str, str]]:
+        """The pairs of a node and an outside host that it cannot reach."""
+        return sorted((node, host.name) for host in self.hosts for node in host.unreachable_from)
+
+    @property
+    def cut_within_partitions(self) -> list[tuple[str, str]]:
+        """The cut links that do not already follow from the partitions."""
+        partitions = {node.name: node.partition for node in self.nodes}
+        return sorted((a, b) for a, b in map(sorted, self.cut) if partitions[a] == partitions[b])

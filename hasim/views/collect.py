@@ -1,95 +1,144 @@
-"""Collects the data of the placement figure from a session, a world or a CIB."""
+"""Build the `ClusterView` of a session, a world or a CIB."""
 
 import re
-from collections.abc import Iterator, Mapping
+from collections import deque
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import Final, TypeVar
+from typing import Final, TypeAlias, TypeVar
 
 from hasim.cib import Cib
 from hasim.cib.moment import moment_of
-from hasim.pacemaker import World
+from hasim.linux.clock import local
+from hasim.pacemaker import Stage, World
+from hasim.pacemaker.clients import asked, floating_address
 from hasim.pacemaker.sbd.state import storages
-from hasim.pacemaker.view import View, view_of
-from hasim.views.cluster import UP, ClientShot, NodeShot, ResourceShot, Snapshot
+from hasim.pacemaker.view import View, configuration, read_thresholds, running, view, view_of
+from hasim.views.cluster import (
+    MEMBER_STATES,
+    ROLE_OPERATIONS,
+    ClientView,
+    ClusterView,
+    HostView,
+    NodeView,
+    ResourceView,
+)
 from hasim.views.conditions import Condition, Conditions, conditions
-from hasim.views.configuration import Configured, Layout, layout, threshold
+from hasim.views.configuration import list_primitives, read_bans
 from hasim.views.scheduler_input import Moment, moment
-from hasim.views.source import Glance, Source
+from hasim.views.source import Source
 
-Value = TypeVar("Value")
+ViewSource: TypeAlias = Source | World | Cib | ClusterView
+_T = TypeVar("_T")
 
-WORD: Final = re.compile(r"[\w.:-]+")
-"""A part of a parameter's value that could be the address or name of a host."""
-
-
-NOTHING: Final[Mapping[tuple[str, str], str]] = {}
-CHANGES: Final = frozenset({"start", "stop", "promote", "demote", "migrate_to", "migrate_from"})
-"""Operations that are shown while they are under way."""
+_HOST_NAME: Final = re.compile(r"[\w.:-]+")
+# Several renderers read each world, and an animation starts where the previous one ended. Worlds are not hashable.
+_RECENT: Final[deque[tuple[World, ClusterView]]] = deque(maxlen=4)
 
 
-def gather(source: Source | World | Cib) -> Snapshot:
-    """The present state of the cluster: each node as it sees itself, or as the first node with a view sees it.
+def build_cluster_view(source: ViewSource) -> ClusterView:
+    """Collect the current state of a cluster.
 
-    For a bare CIB, it is what the CIB says of all nodes; the network is unknown.
+    Where nodes disagree, as in a split cluster, each node's CIB describes that node. The first node that has a CIB
+    describes the nodes that have none.
+
+    Parameters
+    ----------
+    source : Session, World, Cib or ClusterView
+        For a CIB, the resources are assumed to run where its status section says. A view is returned unchanged.
+
+    Returns
+    -------
+    ClusterView
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> vip = build_cluster_view(Session("tutorial")).resources[0]
+    >>> vip.id, vip.running, vip.threshold
+    ('vip', ('node1',), 3)
     """
+    if isinstance(source, ClusterView):
+        return source
     if isinstance(source, Cib):
-        return _bare(source)
-    session = Glance(source) if isinstance(source, World) else source
-    world = session.world
-    seen = {name: found for name in world.nodes if (found := session.view(name)) is not None}
-    decided = moment(session)
-    known = conditions(decided) if decided is not None else Conditions()
-    sides, fenced = _sides(world), _fenced(world)
+        return _collect_cib(source)
+    world = source if isinstance(source, World) else source.world
+    for cached, result in tuple(_RECENT):
+        if cached is world:
+            return result
+    result = _collect_world(world)
+    _RECENT.append((world, result))
+    return result
+
+
+def _collect_cib(cib: Cib) -> ClusterView:
+    current = Moment(cib, moment_of(cib))
+    report, status = view_of(cib, current.now, current.timezone), conditions(current)
+    nodes = tuple(
+        NodeView(name, state, report.dc == name, report.quorate if report.dc == name else None, status.kinds[name])
+        for name, state in report.nodes.items()
+    )
+    actual = {name: sorted(roles) for name, roles in report.resources.items()}
+    return ClusterView(nodes, tuple(_collect_resources(cib, current, {"": report}, actual, {})), has_network=False)
+
+
+def _collect_world(world: World) -> ClusterView:
+    reports = {name: report for name in world.nodes if (report := view(world, name)) is not None}
+    current, cib = moment(world), configuration(world)
+    kinds = conditions(current).kinds if current else {}
+    partitions, targets = _number_partitions(world), _find_fencing_targets(world)
     nodes = [
         replace(
-            _node(name, str(world.machines[name].power), seen, known.kinds.get(name, "")),
-            side=sides.get(name, 0),
-            fencing=name in fenced,
+            _collect_node(name, str(world.machines[name].power), reports, kinds.get(name, "")),
+            partition=partitions.get(name, 0),
+            fencing=name in targets,
         )
         for name in world.nodes
     ]
-    document = session.cib() if seen else None
-    hosts = tuple(sorted(_hosts(world, document)))
-    gateways = {machine.gateway for machine in world.machines.values()}
+    actual = running(world)
+    nodes += _collect_remote_nodes(world, reports, kinds)
+    # A guest keeps running its services after the cluster software on its host has gone.
+    unlisted = {name for names in actual.values() for name in names} - {node.name for node in nodes}
+    nodes += [NodeView(name, "stopped", host=world.network.carriers.get(name, "")) for name in sorted(unlisted)]
     on = [name for name in world.nodes if world.machines[name].power != "off"]
-    return Snapshot(
-        nodes=(*nodes, *_hosted(world, seen, known)),
-        resources=_resources(document, seen, session.running(), known, _doing(world)) if document is not None else (),
-        hosts=hosts,
-        others=frozenset(hosts) - gateways,
-        lost=frozenset((n, h) for n in world.nodes for h in hosts if not world.network.host_answers(n, h)),
+    return ClusterView(
+        nodes=tuple(nodes),
+        resources=tuple(_collect_resources(cib, current, reports, actual, _find_pending(world))) if cib else (),
+        hosts=tuple(_collect_hosts(world, cib if reports else None)),
         cut=frozenset(frozenset((a, b)) for a in on for b in on if a < b and not world.network.joined(a, b)),
-        client=_client(world),
+        client=_collect_client(world),
+        has_status=bool(reports),
+        time=world.time,
+        clock=f"{local(world.now, world.timezone):%H:%M:%S}",
     )
 
 
-def _bare(cib: Cib) -> Snapshot:
-    """What a CIB says of its nodes and resources."""
-    found = Moment(cib, moment_of(cib))
-    view, known = view_of(cib, found.now, found.timezone), conditions(found)
-    nodes = tuple(
-        NodeShot(name, state, view.dc == name, view.quorate if view.dc == name else None, known.kinds.get(name, ""))
-        for name, state in view.nodes.items()
-    )
-    truth = {name: list(roles) for name, roles in view.resources.items()}
-    return Snapshot(nodes, _resources(cib, {"": view}, truth, known), wired=False)
+def _collect_node(name: str, power: str, reports: Mapping[str, View], kind: str) -> NodeView:
+    if power != "on":
+        return NodeView(name, power, kind=kind)
+    if not reports:
+        return NodeView(name, "stopped", kind=kind)
+    own = None if kind else reports.get(name)
+    report = own or next(iter(reports.values()))
+    state = report.nodes.get(name, "offline")
+    if kind:
+        return NodeView(name, state, kind=kind)
+    if own is None and state not in MEMBER_STATES:
+        return NodeView(name, "stopped" if state == "offline" else state)
+    return NodeView(name, state, dc=report.dc == name, quorate=own.quorate if own else None)
 
 
-def _hosted(world: World, seen: Mapping[str, View], known: Conditions) -> Iterator[NodeShot]:
-    """Guest nodes, which are machines inside others, and remote nodes without a machine."""
-    told = next(iter(seen.values()), None)
-    for name, state in told.nodes.items() if told is not None else ():
-        if name in world.nodes or not known.kinds.get(name):
-            continue
-        machine = world.machines.get(name)
-        runs = machine is not None and machine.power != "off"
-        booting = machine is not None and machine.power == "booting"
-        inside = world.network.carriers.get(name, "") if runs else ""
-        yield NodeShot(name, "booting" if booting else state, kind=known.kinds[name], inside=inside)
+def _collect_remote_nodes(world: World, reports: Mapping[str, View], kinds: Mapping[str, str]) -> Iterator[NodeView]:
+    """Yield the guest nodes, and the remote nodes that have no simulated machine."""
+    report = next(iter(reports.values()), None)
+    for name, state in report.nodes.items() if report else ():
+        if name not in world.nodes and kinds.get(name):
+            power = str(world.machines[name].power) if name in world.machines else "off"
+            host = world.network.carriers.get(name, "") if power != "off" else ""
+            yield NodeView(name, power if power == "booting" else state, kind=kinds[name], host=host)
 
 
-def _sides(world: World) -> dict[str, int]:
-    """The number of each node's partition of Corosync; empty if there is only one partition."""
+def _number_partitions(world: World) -> dict[str, int]:
+    """Map nodes to their Corosync partition, if there are several."""
     rings = {name: stack.corosync.members for name, stack in world.stacks.items() if stack.corosync is not None}
     groups = list(dict.fromkeys(rings[name] for name in world.nodes if rings.get(name)))
     if len(groups) < 2:
@@ -97,110 +146,86 @@ def _sides(world: World) -> dict[str, int]:
     return {name: groups.index(members) + 1 for name, members in rings.items() if members}
 
 
-def _fenced(world: World) -> set[str]:
-    """The nodes that are being fenced."""
+def _find_fencing_targets(world: World) -> set[str]:
     fencers = (stack.fencer for stack in world.stacks.values() if stack.fencer is not None)
-    operations = (one for fencer in fencers for one in fencer.operations.values())
-    return {one.target for one in operations if not one.ended and one.action != "on"}
+    operations = (operation for fencer in fencers for operation in fencer.operations.values())
+    return {operation.target for operation in operations if not operation.ended and operation.action != "on"}
 
 
-def _doing(world: World) -> dict[tuple[str, str], str]:
-    """The operations under way, by primitive and node."""
-    controllers = (stack.controller for stack in world.stacks.values() if stack.controller is not None)
-    flying = (each for one in controllers if one.run is not None for each in one.run.in_flight())
-    return {
-        (each.primitive.id, each.node): each.operation
-        for each in flying
-        if each.primitive is not None and each.operation in CHANGES
-    }
+def _find_pending(world: World) -> dict[str, dict[str, str]]:
+    """Return the role changes in progress, by primitive and node."""
+    pending: dict[str, dict[str, str]] = {}
+    for stack in world.stacks.values():
+        if stack.controller is not None and stack.controller.run is not None:
+            for action in stack.controller.run.in_flight():
+                if action.primitive is not None and action.operation in ROLE_OPERATIONS:
+                    pending.setdefault(action.primitive.id, {})[action.node] = action.operation
+    return pending
 
 
-def _client(world: World) -> ClientShot | None:
-    """What the client saw last; None if it has never been served."""
+def _collect_client(world: World) -> ClientView | None:
+    """Make a request now, because the result of the last periodic one may contradict the rest of the view."""
     events = (event for event in (*world.agenda, *world.dormant.values()) if event.kind == "client")
-    last = next((event.data["last"] for event in events), None)
-    return ClientShot(last.address, last.seen, last.servers) if last is not None else None
+    if next((event.data["last"] for event in events), None) is None:
+        return None
+    stage = Stage(world)
+    if not (address := floating_address(stage)):
+        return None
+    response = asked(stage, address)
+    return ClientView(address, response.seen, response.servers)
 
 
-def _hosts(world: World, document: Cib | None) -> set[str]:
-    """The hosts to show: gateways, storages of SBD, those that the configuration names, and those that are lost."""
+def _collect_hosts(world: World, cib: Cib | None) -> Iterator[HostView]:
+    """Yield gateways, SBD storage, unreachable hosts and the hosts that the configuration mentions."""
     network = world.network
-    shown = {machine.gateway for machine in world.machines.values()}
-    shown |= network.down | {host for _, host in network.unreachable} | set(storages(world).values())
-    pairs = document.configuration.walk() if document is not None else ()
-    for pair in pairs:
-        if pair.tag == "nvpair":
-            shown |= set(WORD.findall(pair.get("value") or ""))
-    return shown & network.hosts
+    gateways = {machine.gateway for machine in world.machines.values()}
+    names = gateways | network.down | {host for _, host in network.unreachable} | set(storages(world).values())
+    for element in cib.configuration.walk() if cib else ():
+        if element.tag == "nvpair":
+            names.update(_HOST_NAME.findall(element.get("value") or ""))
+    for name in sorted(names & network.hosts):
+        nodes = sorted(node for node in world.nodes if not network.host_answers(node, name))
+        yield HostView(name, name in gateways, name in network.down, tuple(nodes))
 
 
-def _node(name: str, power: str, seen: Mapping[str, View], kind: str = "") -> NodeShot:
-    if power != "on":
-        return NodeShot(name, power, kind=kind)
-    if not seen:
-        return NodeShot(name, "stopped", kind=kind)
-    if kind:
-        return NodeShot(name, next(iter(seen.values())).nodes.get(name, "offline"), kind=kind)
-    own = seen.get(name)
-    told = own or next(iter(seen.values()))
-    state = told.nodes.get(name, "offline")
-    if own is None and state not in UP:
-        return NodeShot(name, "stopped" if state == "offline" else state)
-    return NodeShot(name, state, dc=told.dc == name, quorate=own.quorate if own else None)
+def _collect_resources(
+    cib: Cib,
+    current: Moment | None,
+    reports: Mapping[str, View],
+    actual: Mapping[str, Sequence[str]],
+    operations: Mapping[str, Mapping[str, str]],
+) -> Iterator[ResourceView]:
+    """Yield the configured primitives, followed by orphans and the implicit members of bundles."""
+    status = conditions(current) if current else Conditions()
+    thresholds = read_thresholds(current.cib, current.now, current.timezone) if current else {}
+    bans = read_bans(cib) if current else {}
+    primitives = {primitive.id: primitive for primitive in list_primitives(cib)}
+    for name in dict.fromkeys((*primitives, *status.resources)):
+        primitive, flags = primitives.get(name), status.resources.get(name, Condition())
+        parents = [parent.id for parent in primitive.parents] if primitive else [flags.bundle] if flags.bundle else []
+        roles = _merge_reports({node: report.resources.get(name, {}) for node, report in reports.items()})
+        pending = {**flags.pending, **operations.get(name, {})}
+        yield ResourceView(
+            id=name,
+            parents=tuple(parents),
+            roles=roles,
+            fail_counts=_merge_reports({node: report.failcounts.get(name, {}) for node, report in reports.items()}),
+            threshold=thresholds.get(name),
+            banned={node: ban for target in (*parents, name) for node, ban in bans.get(target, {}).items()},
+            running=tuple(actual.get(name, ())),
+            dead=frozenset(roles.keys() - actual.get(name, roles) - pending.keys()),
+            blocked=frozenset(flags.blocked),
+            failed=frozenset(flags.failed - roles.keys() - flags.blocked),
+            pending=pending,
+            managed=flags.managed,
+            orphan=flags.orphan,
+            kind=primitive.kind if primitive else "",
+            cloned=primitive is not None and primitive.cloned,
+        )
 
 
-def _resources(
-    document: Cib,
-    seen: Mapping[str, View],
-    truth: Mapping[str, list[str]],
-    known: Conditions,
-    doing: Mapping[tuple[str, str], str] = NOTHING,
-) -> tuple[ResourceShot, ...]:
-    plan = layout(document)
-    shots = [_resource(primitive, plan, document, seen, truth) for primitive in plan.primitives]
-    configured = {shot.id for shot in shots}
-    for name in (name for name in known.resources if name not in configured):
-        roles = _merged(name, [each.resources for each in seen.values()], tuple(seen))
-        bundle = known.resources[name].bundle
-        shots.append(ResourceShot(name, (bundle,) if bundle else (), roles))
-    return tuple(_conditioned(shot, known.resources.get(shot.id, Condition()), doing) for shot in shots)
-
-
-def _conditioned(shot: ResourceShot, found: Condition, doing: Mapping[tuple[str, str], str]) -> ResourceShot:
-    """Add to a primitive its condition and the operations that are under way."""
-    pending = {**found.pending, **{node: task for (name, node), task in doing.items() if name == shot.id}}
-    return replace(
-        shot,
-        blocked=frozenset(found.blocked),
-        failed=frozenset(found.failed - shot.roles.keys() - found.blocked),
-        pending=pending,
-        dead=shot.dead - pending.keys(),
-        managed=found.managed,
-        orphan=found.orphan,
-    )
-
-
-def _resource(
-    primitive: Configured, plan: Layout, document: Cib, seen: Mapping[str, View], truth: Mapping[str, list[str]]
-) -> ResourceShot:
-    name = primitive.id
-    roles = _merged(name, [each.resources for each in seen.values()], tuple(seen))
-    covered = {element.id for element in primitive.lineage}
-    return ResourceShot(
-        name,
-        tuple(parent.id for parent in primitive.parents),
-        roles,
-        _merged(name, [each.failcounts for each in seen.values()], tuple(seen)),
-        threshold(primitive, document),
-        {ban.node: ban.constraint for ban in plan.bans if ban.resource in covered},
-        frozenset(node for node in roles if node not in truth.get(name, ())),
-    )
-
-
-def _merged(name: str, tables: list[Mapping[str, Mapping[str, Value]]], owners: tuple[str, ...]) -> dict[str, Value]:
-    """Merge the nodes' views of a resource: each is believed about itself, the first one about nodes without a view."""
-    if not tables:
-        return {}
-    silent = {node: value for node, value in tables[0].get(name, {}).items() if node not in owners}
-    told = {node: table[name][node] for node, table in zip(owners, tables, strict=True) if node in table.get(name, {})}
-    return {**silent, **told}
+def _merge_reports(reports: Mapping[str, Mapping[str, _T]]) -> dict[str, _T]:
+    """Take each node's value from its own report, or from the first report if it has none."""
+    first: Mapping[str, _T] = next(iter(reports.values()), {})
+    others = {node: value for node, value in first.items() if node not in reports}
+    return others | {node: report[node] for node, report in reports.items() if node in report}

@@ -1,81 +1,69 @@
-"""What the placement figure needs of the configuration: parents, thresholds, bans."""
+"""Read the resource hierarchy and the explicit bans from a CIB."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import Final
 
-from hasim.cib import INFINITY, Cib, Element
+from hasim.cib import Cib, Element
+from hasim.pacemaker.clients import AGENTS
+from hasim.pacemaker.scheduler.remote import is_connection
+from hasim.views.cluster import ADDRESS, CLONE, CONNECTION, FENCE
 
 CONTAINERS: Final = ("group", "clone", "master", "bundle")
 
 
 @dataclass(frozen=True, slots=True)
-class Configured:
-    """A primitive in the configuration. `parents` are the elements that contain it, outermost first."""
+class ConfiguredPrimitive:
+    """A ``primitive`` element and the elements that enclose it, outermost first."""
 
     element: Element
     parents: tuple[Element, ...] = ()
 
     @property
     def id(self) -> str:
-        """The primitive's id."""
+        """The resource id."""
         return self.element.id
 
     @property
     def lineage(self) -> tuple[Element, ...]:
-        """The primitive and the elements that contain it, innermost first."""
+        """The primitive and its parents, innermost first."""
         return (self.element, *reversed(self.parents))
 
+    @property
+    def cloned(self) -> bool:
+        """Whether the primitive belongs to a clone or a bundle."""
+        return any(parent.tag != "group" for parent in self.parents)
 
-@dataclass(frozen=True, slots=True)
-class Ban:
-    """A location constraint that forbids a resource on a node."""
-
-    constraint: str
-    resource: str
-    node: str
-
-
-@dataclass(slots=True)
-class Layout:
-    """The primitives of a CIB in their order, and the explicit bans."""
-
-    primitives: list[Configured] = field(default_factory=list)
-    bans: list[Ban] = field(default_factory=list)
-
-
-def layout(cib: Cib) -> Layout:
-    """Read from the CIB what a placement figure shows of the configuration."""
-    return Layout(list(primitives(cib.resources)), list(bans(cib.constraints)))
+    @property
+    def kind(self) -> str:
+        """The value of `ResourceView.kind`."""
+        if self.element.get("type") in AGENTS:
+            return ADDRESS
+        if self.element.get("class") == "stonith":
+            return FENCE
+        if is_connection(self.element):
+            return CONNECTION
+        return CLONE if self.cloned else ""
 
 
-def primitives(container: Element, parents: tuple[Element, ...] = ()) -> Iterator[Configured]:
-    """The primitives in a container, in the order of the configuration."""
+def list_primitives(cib: Cib) -> list[ConfiguredPrimitive]:
+    """Return all primitives in configuration order."""
+    return list(_walk(cib.resources, ()))
+
+
+def _walk(container: Element, parents: tuple[Element, ...]) -> Iterator[ConfiguredPrimitive]:
     for child in container.children:
         if child.tag == "primitive":
-            yield Configured(child, parents)
+            yield ConfiguredPrimitive(child, parents)
         elif child.tag in CONTAINERS:
-            yield from primitives(child, (*parents, child))
+            yield from _walk(child, (*parents, child))
 
 
-def bans(constraints: Element) -> Iterator[Ban]:
-    """The location constraints of score -INFINITY that name a node, such as `move --force` and `ban` create."""
-    for location in constraints.all("rsc_location"):
+def read_bans(cib: Cib) -> dict[str, dict[str, str]]:
+    """Return the ids of the -INFINITY location constraints that name a node, by resource and node."""
+    bans: dict[str, dict[str, str]] = {}
+    for location in cib.constraints.all("rsc_location"):
         node, resource, score = (location.get(name) for name in ("node", "rsc", "score"))
-        if node and resource and score is not None and score.upper() == "-INFINITY":
-            yield Ban(location.id, resource, node)
-
-
-def threshold(primitive: Configured, cib: Cib) -> int | None:
-    """The primitive's migration-threshold: its own, that of a parent, or the default; None for no limit."""
-    sets = [element.all("meta_attributes") for element in primitive.lineage]
-    for group in (*sets, cib.rsc_defaults.all("meta_attributes")):
-        for pair in (pair for nvset in group for pair in nvset.all("nvpair")):
-            if pair.get("name") == "migration-threshold":
-                return _limit(pair.get("value") or "")
-    return None
-
-
-def _limit(text: str) -> int | None:
-    number = int(text) if text.strip().lstrip("+").isdecimal() else 0
-    return number if 0 < number < INFINITY else None
+        if node and resource and score and score.upper() == "-INFINITY":
+            bans.setdefault(resource, {})[node] = location.id
+    return bans

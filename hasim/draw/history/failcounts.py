@@ -12,8 +12,8 @@ from hasim.pacemaker import World
 from hasim.pacemaker.view import View
 from hasim.text import say
 from hasim.views.alt_text import timeline_sentence
+from hasim.views.collect import build_cluster_view
 from hasim.views.conditions import conditions
-from hasim.views.configuration import layout, threshold
 from hasim.views.scheduler_input import moment
 from hasim.views.source import language_of
 
@@ -88,7 +88,9 @@ def read_timeline(session: Recorded) -> Timeline:
     cib = session.cib()
     names = {line.resource for line in lines}
     limits = (
-        {threshold(each, cib) for each in layout(cib).primitives if not names or each.id in names} if cib else set()
+        {each.threshold for each in build_cluster_view(cib).resources if not names or each.id in names}
+        if cib
+        else set()
     )
     bans = [(each.time / 1000, each.details["resource"], each.node) for each in session.records() if each.kind == "ban"]
     decided = moment(session)

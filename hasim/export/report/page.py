@@ -10,8 +10,6 @@ from hasim.draw import (
     failcount_timeline,
     lanes,
     lanes_sentence,
-    placement,
-    placement_sentence,
 )
 from hasim.explain.why import troubles
 from hasim.export.report.look import STYLE
@@ -19,8 +17,9 @@ from hasim.export.report.pieces import events, picture, printed, table, text, ti
 from hasim.linux.clock import local
 from hasim.session import Session, Step
 from hasim.text import say
-from hasim.views.cluster import Snapshot
-from hasim.views.collect import gather
+from hasim.views.alt_text import describe_placement
+from hasim.views.cluster import ClusterView
+from hasim.views.collect import build_cluster_view
 
 Progress = Callable[[int, int], None]
 SECTIONS: Final = ("summary", "over", "end", "steps", "predictions", "file")
@@ -102,20 +101,19 @@ class _Report:
         )
 
     def _end(self) -> Iterator[str]:
-        yield self._placement(gather(self.session.world), "end")
+        yield self._placement(build_cluster_view(self.session.world), "end")
 
-    def _placement(self, snapshot: Snapshot, name: str) -> str:
+    def _placement(self, snapshot: ClusterView, name: str) -> str:
         lang = self.lang
-        draw, sentence = lambda: placement(snapshot, lang), lambda: placement_sentence(snapshot, lang)
-        return picture(draw, sentence, f"placement-{name}", lang)
+        return f'<p id="placement-{name}">{text(describe_placement(snapshot, lang))}</p>'
 
     def _steps(self) -> Iterator[str]:
         steps = self.session.history
         before = self.session.origin
-        shown = gather(before)
+        shown = build_cluster_view(before)
         yield f"<h3>{self.say('start')}</h3>" + self._placement(shown, "start")
         for number, step in enumerate(steps, 1):
-            snapshot = gather(step.world)
+            snapshot = build_cluster_view(step.world)
             drawn = self._placement(snapshot, str(number)) + self._why(step, number) if snapshot != shown else ""
             yield self._step(number, step, title(step.input.action, before, self.lang), drawn)
             before, shown = step.world, snapshot

@@ -15,7 +15,7 @@ from hasim.text import say
 from hasim.text.typed import typed
 from hasim.views.animation import Frame
 from hasim.views.animation.recorded import Chapter, chapters
-from hasim.views.collect import gather
+from hasim.views.collect import build_cluster_view
 
 
 def page(incident: Incident, lang: str, zone: tzinfo = UTC) -> str:
@@ -66,7 +66,7 @@ def _failures(incident: Incident) -> Timeline:
     changes = []
     limits: set[int] = set()
     for each in incident.decisions:
-        shots = gather(each.cib).resources
+        shots = build_cluster_view(each.cib).resources
         limits |= {shot.threshold for shot in shots if shot.threshold and shot.fail_counts}
         found = {(shot.id, node): count for shot in shots for node, count in shot.fail_counts.items()}
         for place in dict.fromkeys((*seen, *found)):

@@ -1,20 +1,20 @@
 """Two branches side by side on the Board: a picture of each, what differs marked, and the differences as a table."""
 
+from base64 import b64encode
 from collections.abc import Sequence
-from dataclasses import replace
 from html import escape
+from io import BytesIO
 from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
-from hasim.draw import placement, svg
 from hasim.lab.controls import change
 from hasim.lab.panels.base import SHEET, choose, label
 from hasim.lab.parts.differences import Difference, differences
 from hasim.session import Session
 from hasim.text import say
-from hasim.views.alt_text import placement_sentence
-from hasim.views.collect import gather
+from hasim.views.alt_text import describe_placement
+from hasim.views.collect import build_cluster_view
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board
@@ -60,17 +60,17 @@ class ComparePanel:
             change(self._shown, value=f'<div class="hasim-compare" style="{SHEET}">{text}</div>')
             return
         sides = ((self._left.value, left), (self._right.value, right))
-        change(self._shown, value=side_by_side(sides, self._lang, self._board.name))
+        change(self._shown, value=side_by_side(sides, self._lang))
 
 
-def side_by_side(sides: Sequence[tuple[str, Session]], lang: str, name: str) -> str:
+def side_by_side(sides: Sequence[tuple[str, Session]], lang: str) -> str:
     """Two named sessions as pictures beside each other, and a table of what differs, as HTML."""
     found = differences(sides[0][1], sides[1][1], lang)
     picks = {pick for each in found for pick in each.picks}
     pictures = [
         f'<figure style="flex:1 1 360px;min-width:0;margin:0"><figcaption><b>{escape(_caption(side, lang))}</b>'
-        f"</figcaption>{_picture(side[1], lang, f'{name}-compare{i}', picks)}</figure>"
-        for i, side in enumerate(sides)
+        f"</figcaption>{_render_placement(side[1], lang, picks)}</figure>"
+        for side in sides
     ]
     row = f'<div style="display:flex;flex-wrap:wrap;gap:12px">{"".join(pictures)}</div>'
     return f'<div class="hasim-compare" lang="{lang}" style="{SHEET}">{row}{table(found, sides, lang)}</div>'
@@ -80,9 +80,20 @@ def _caption(side: tuple[str, Session], lang: str) -> str:
     return say("compare.caption", lang, name=side[0], seconds=f"{side[1].time:.0f}")
 
 
-def _picture(session: Session, lang: str, name: str, picks: set[str]) -> str:
-    snapshot = replace(gather(session), marked=frozenset(picks))
-    return svg(placement(snapshot, lang), placement_sentence(snapshot, lang), name)
+def _render_placement(session: Session, lang: str, highlight: set[str]) -> str:
+    alt = escape(describe_placement(build_cluster_view(session), lang))
+    try:
+        from matplotlib.figure import Figure
+
+        from hasim.plotting.placement import plot_placement, suggest_size
+    except ImportError as error:
+        return f"<p>{alt}</p><p>{escape(say('placement.unavailable', lang, library=error.name))}</p>"
+    figure, image = Figure(suggest_size(session, lang=lang)), BytesIO()
+    ax = plot_placement(session, ax=figure.add_axes((0.01, 0.01, 0.98, 0.98)), lang=lang, highlight=highlight)
+    ax.set_title("", loc="left")
+    figure.savefig(image, format="png", dpi=192)
+    size = f'width="{96 * figure.get_figwidth():.0f}" style="max-width:100%"'
+    return f'<img alt="{alt}" {size} src="data:image/png;base64,{b64encode(image.getvalue()).decode()}">'
 
 
 def table(found: Sequence[Difference], sides: Sequence[tuple[str, Session]], lang: str) -> str:

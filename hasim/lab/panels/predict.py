@@ -18,7 +18,7 @@ from hasim.linux.clock import zone
 from hasim.session import Session
 from hasim.text import join, say
 from hasim.views.alt_text import count_text
-from hasim.views.configuration import layout
+from hasim.views.configuration import list_primitives
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board
@@ -63,7 +63,7 @@ class PredictPanel:
         """Update the list of resources, and show the predictions so far."""
         cib = self._board.session.cib()
         if cib is not None:
-            names = [each.id for each in layout(cib).primitives]
+            names = [each.id for each in list_primitives(cib)]
             self._following = True
             try:
                 choose(self._resource, tuple(names))

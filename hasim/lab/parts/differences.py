@@ -10,8 +10,8 @@ from hasim.text import say
 from hasim.tools.crmsh.schema import Schema
 from hasim.tools.crmsh.writing.show import Presenter, shown_order
 from hasim.views.alt_text import count_text
-from hasim.views.cluster import NodeShot, ResourceShot, Snapshot
-from hasim.views.collect import gather
+from hasim.views.cluster import ClusterView, NodeView, ResourceView
+from hasim.views.collect import build_cluster_view
 from hasim.views.selection import Pick
 
 
@@ -28,7 +28,7 @@ class Difference:
 
 def differences(here: Session, there: Session, lang: str) -> list[Difference]:
     """All differences, in the order: nodes, placement, bans, fail counts, network, configuration."""
-    one, other = gather(here), gather(there)
+    one, other = build_cluster_view(here), build_cluster_view(there)
     found = chain(
         _nodes(one, other, lang),
         _resources(one, other, lang),
@@ -38,13 +38,13 @@ def differences(here: Session, there: Session, lang: str) -> list[Difference]:
     return list(found)
 
 
-def _nodes(one: Snapshot, other: Snapshot, lang: str) -> Iterator[Difference]:
+def _nodes(one: ClusterView, other: ClusterView, lang: str) -> Iterator[Difference]:
     for name, here, there in _pairs({n.name: n for n in one.nodes}, {n.name: n for n in other.nodes}):
         pick = str(Pick("node", (name,)))
         yield from _unlike("node", name, _node(here, lang), _node(there, lang), (pick,))
 
 
-def _node(node: NodeShot | None, lang: str) -> str:
+def _node(node: NodeView | None, lang: str) -> str:
     if node is None:
         return say("compare.absent", lang)
     words = [say(f"node.{node.state}", lang)] + ([say("placement.dc", lang)] if node.dc else [])
@@ -53,7 +53,7 @@ def _node(node: NodeShot | None, lang: str) -> str:
     return " · ".join(words)
 
 
-def _resources(one: Snapshot, other: Snapshot, lang: str) -> Iterator[Difference]:
+def _resources(one: ClusterView, other: ClusterView, lang: str) -> Iterator[Difference]:
     pairs = list(_pairs({r.id: r for r in one.resources}, {r.id: r for r in other.resources}))
     for name, here, there in pairs:
         places = _changed(here.roles if here else {}, there.roles if there else {})
@@ -73,7 +73,7 @@ def _resources(one: Snapshot, other: Snapshot, lang: str) -> Iterator[Difference
             yield Difference("fail-count", where, texts[0], texts[1], (pick,))
 
 
-def _roles(resource: ResourceShot | None, lang: str) -> str:
+def _roles(resource: ResourceView | None, lang: str) -> str:
     if resource is None:
         return say("compare.absent", lang)
     words = [node if role == "Started" else f"{node} ({role})" for node, role in sorted(resource.roles.items())]
@@ -81,10 +81,8 @@ def _roles(resource: ResourceShot | None, lang: str) -> str:
     return ", ".join(words + dead) or say("moment.nowhere", lang)
 
 
-def _network(one: Snapshot, other: Snapshot, lang: str) -> Iterator[Difference]:
-    broken = [
-        {tuple(sorted(pair)) for pair in each.cut} | {(node, host) for node, host in each.lost} for each in (one, other)
-    ]
+def _network(one: ClusterView, other: ClusterView, lang: str) -> Iterator[Difference]:
+    broken = [{tuple(sorted(pair)) for pair in each.cut} | set(each.unreachable) for each in (one, other)]
     words = {True: say("compare.broken", lang), False: say("compare.whole", lang)}
     for ends in sorted(broken[0] ^ broken[1]):
         what = say("pick.link", lang, one=ends[0], other=ends[-1])

@@ -25,7 +25,7 @@ from hasim.lab.output import cell_id, show
 from hasim.lab.panels.predict import places
 from hasim.lab.teaching.ledger import NOWHERE, SEVERAL, Judged, Prediction
 from hasim.text import join, say
-from hasim.views.configuration import layout
+from hasim.views.configuration import list_primitives
 
 USAGE = "%%predict where RESOURCE | fail-count RESOURCE NODE | online NODE"
 ASKING = "HASIM_PREDICT"
@@ -148,7 +148,7 @@ class Question:
     def _is_clone(self) -> bool:
         """Whether the resource may run on several nodes."""
         cib = self._board.session.cib()
-        known = layout(cib).primitives if cib else []
+        known = list_primitives(cib) if cib else []
         return any(each.id == self._resource and any(p.tag == "clone" for p in each.parents) for each in known)
 
     def _choice(self, label: str, answer: str) -> widgets.Button:

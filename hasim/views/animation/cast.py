@@ -7,15 +7,13 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from hasim.cib import Cib
+from hasim.cib.moment import moment_of
 from hasim.pacemaker import World
-from hasim.pacemaker.clients import AGENTS
-from hasim.pacemaker.scheduler.remote import is_connection
-from hasim.pacemaker.view import configuration
+from hasim.pacemaker.view import configuration, read_thresholds
 from hasim.text import join, say
-from hasim.views.configuration import Configured, layout, threshold
+from hasim.views.cluster import ADDRESS, CLONE, FENCE
+from hasim.views.configuration import list_primitives
 
-ADDRESS, FENCE, EACH, CONNECTION = "address", "fence", "each", "connection"
-"""The kinds of resources that are shown in a special way; those of kind `EACH` run on every node."""
 NAMED: Final = 4
 """The greatest number of things that are named one by one; of more, only the number is given."""
 
@@ -35,7 +33,7 @@ class Cast:
 
     def quiet(self, resource: str) -> bool:
         """Whether it runs on every node or is a fencing device, so that films do not follow it."""
-        return self.kinds.get(resource) in (FENCE, EACH)
+        return self.kinds.get(resource) in (FENCE, CLONE)
 
     def names(self, resources: Iterable[str], lang: str) -> str:
         """Resources as running text: "the address vip and httpd", "12 resources"."""
@@ -70,29 +68,26 @@ def listed(found: list[str], lang: str) -> str:
 
 def cast(*worlds: World) -> Cast:
     """The cast of a film that shows these worlds; the configuration of later worlds takes precedence."""
-    documents = [found for world in worlds if (found := configuration(world)) is not None]
+    documents = [
+        (found, int(world.now), world.timezone) for world in worlds if (found := configuration(world)) is not None
+    ]
     gateways = frozenset(machine.gateway for world in worlds for machine in world.machines.values())
-    return cast_of(*documents, gateways=gateways)
+    return _build_cast(documents, gateways)
 
 
-def cast_of(*documents: Cib, gateways: frozenset[str] = frozenset()) -> Cast:
+def cast_of(*documents: Cib) -> Cast:
     """The same of configurations alone."""
+    return _build_cast([(document, moment_of(document), "UTC") for document in documents], frozenset())
+
+
+def _build_cast(documents: Iterable[tuple[Cib, int, str]], gateways: frozenset[str]) -> Cast:
     kinds: dict[str, str] = {}
     limits: dict[str, int | None] = {}
     asked: set[str] = set()
-    for document in documents:
-        for each in layout(document).primitives:
-            kinds[each.id] = _kind(each)
-            limits[each.id] = threshold(each, document)
+    for document, now, timezone in documents:
+        thresholds = read_thresholds(document, now, timezone)
+        for each in list_primitives(document):
+            kinds[each.id] = each.kind
+            limits[each.id] = thresholds.get(each.id)
         asked |= {each.get("attribute") or "" for each in document.constraints.walk() if each.tag == "expression"}
     return Cast(kinds, limits, gateways, frozenset(asked))
-
-
-def _kind(primitive: Configured) -> str:
-    if primitive.element.get("type") in AGENTS:
-        return ADDRESS
-    if primitive.element.get("class") == "stonith":
-        return FENCE
-    if is_connection(primitive.element):
-        return CONNECTION
-    return EACH if any(parent.tag in ("clone", "master", "bundle") for parent in primitive.parents) else ""

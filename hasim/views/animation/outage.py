@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from hasim.text import say
-from hasim.views.animation.cast import EACH, FENCE, Cast
+from hasim.views.animation.cast import Cast
 from hasim.views.animation.clauses import text
 from hasim.views.animation.scene import Scene
-from hasim.views.cluster import UP
+from hasim.views.cluster import CLONE, FENCE, MEMBER_STATES
 
 
 def outage(seen: Scene, lang: str) -> str:
@@ -17,10 +17,12 @@ def outage(seen: Scene, lang: str) -> str:
     client = seen["client"]
     if client is None or client["served"]:
         return ""
-    down = [each for each in seen["nowhere"] if each["kind"] not in (EACH, FENCE)]
+    down = [each for each in seen["nowhere"] if each["kind"] not in (CLONE, FENCE)]
     told = say(f"film.visitors.{client['seen']}", lang)
     if not down:
-        unnoticed = any(i["look"] == "dead" for node in seen["nodes"] if node["state"] in UP for i in node["items"])
+        unnoticed = any(
+            i["look"] == "dead" for node in seen["nodes"] if node["state"] in MEMBER_STATES for i in node["items"]
+        )
         return text([told, say("film.unnoticed", lang) if unnoticed else ""], lang)
     why = next((each["why"] for each in down if each["why"]), "")
     same = [each["id"] for each in down if each["why"] == why]

@@ -21,8 +21,8 @@ from hasim.views.animation.cut import LETTER, Frame
 from hasim.views.animation.deeds import configured
 from hasim.views.animation.lines import CAUSE, RESULT, STEP, Line
 from hasim.views.animation.scene import recorded_scene
-from hasim.views.cluster import UP, Snapshot
-from hasim.views.collect import gather
+from hasim.views.cluster import MEMBER_STATES, ClusterView
+from hasim.views.collect import build_cluster_view
 
 ASKED: Final = 3
 """So many causes are looked for of one decision: what moves together has one."""
@@ -94,26 +94,26 @@ def _news(before: Decided, after: Decided, lang: str) -> str:
     """What was done and what happened between two decisions, as far as the second one knew."""
     known = cast_of(before.cib, after.cib)
     found = configured(before.cib, after.cib, partial(Line, weight=CAUSE))
-    old, new = gather(before.cib), gather(after.cib)
+    old, new = build_cluster_view(before.cib), build_cluster_view(after.cib)
     found += [*_members(old, new, after.node), *_failures(old, new, known), *_attributes(before, after, known)]
     names = {name for line in found for name in line.names}
     return sentences(dict.fromkeys(line.words(known, lang) for line in found), lang, names)
 
 
-def _members(old: Snapshot, new: Snapshot, witness: str) -> Iterator[Line]:
+def _members(old: ClusterView, new: ClusterView, witness: str) -> Iterator[Line]:
     """Nodes that came and went."""
     states = {node.name: node.state for node in old.nodes}
     for node in new.nodes:
         was = states.get(node.name, "offline")
-        if was in UP and node.state == "unclean":
+        if was in MEMBER_STATES and node.state == "unclean":
             yield Line("left", STEP, (), (witness,), {"others": (node.name,)})
-        elif was in UP and node.state not in UP:
+        elif was in MEMBER_STATES and node.state not in MEMBER_STATES:
             yield Line("leaves", STEP, (), (node.name,))
-        elif was not in UP and node.state in UP:
+        elif was not in MEMBER_STATES and node.state in MEMBER_STATES:
             yield Line("joined", STEP, (), (node.name,))
 
 
-def _failures(old: Snapshot, new: Snapshot, known: Cast) -> Iterator[Line]:
+def _failures(old: ClusterView, new: ClusterView, known: Cast) -> Iterator[Line]:
     """Fail counts that rose or were forgotten."""
     counts = {shot.id: shot.fail_counts for shot in old.resources}
     for shot in new.resources:

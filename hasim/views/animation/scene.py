@@ -12,10 +12,10 @@ from hasim.pacemaker import Stage, World
 from hasim.pacemaker.clients import OK, asked, floating_address
 from hasim.pacemaker.view import running
 from hasim.text import join, say
-from hasim.views.animation.cast import CONNECTION, EACH, FENCE, Cast, cast, cast_of, nodes
+from hasim.views.animation.cast import Cast, cast, cast_of, nodes
 from hasim.views.animation.hearing import broken, sides
-from hasim.views.cluster import NodeShot, ResourceShot, Snapshot
-from hasim.views.collect import CHANGES, gather
+from hasim.views.cluster import CLONE, CONNECTION, FENCE, ROLE_OPERATIONS, ClusterView, NodeView, ResourceView
+from hasim.views.collect import build_cluster_view
 from hasim.views.selection import Pick
 
 Scene = dict[str, Any]
@@ -45,20 +45,20 @@ def scene(world: World, lang: str) -> Scene:
 
 
 def _made(world: World, lang: str) -> Scene:
-    seen, known = gather(world), cast(world)
+    seen, known = build_cluster_view(world), cast(world)
     machines = _machines(seen, known, running(world), lang)
-    up = [each.name for each in seen.nodes if not each.inside and each.state not in ("off", "booting")]
+    up = [each.name for each in seen.nodes if not each.host and each.state not in ("off", "booting")]
     groups = sides(up, seen.cut)
     return {
         "time": world.time,
         "clock": f"{local(world.now, world.timezone):%H:%M:%S}",
         "nodes": machines,
-        "hosts": [_host(host, seen, world) for host in seen.hosts],
+        "hosts": [_host(host.name, seen, world) for host in seen.hosts],
         "cut": [sorted(pair) for pair in seen.cut],
         "sides": groups,
         "broken": broken(groups, seen.cut),
         "client": _client(world, seen, lang),
-        "nowhere": [_nowhere(each, seen, known, lang) for each in seen.nowhere],
+        "nowhere": [_nowhere(each, seen, known, lang) for each in seen.inactive],
     }
 
 
@@ -67,7 +67,7 @@ def recorded_scene(cib: Cib, time: int, clock: str, lang: str) -> Scene:
 
     `time` is in ms since the beginning of the film, `clock` the same as a learner reads it.
     """
-    seen, known = gather(cib), cast_of(cib)
+    seen, known = build_cluster_view(cib), cast_of(cib)
     return {
         "time": time,
         "clock": clock,
@@ -77,16 +77,16 @@ def recorded_scene(cib: Cib, time: int, clock: str, lang: str) -> Scene:
         "sides": None,
         "broken": [],
         "client": None,
-        "nowhere": [_nowhere(each, seen, known, lang) for each in seen.nowhere],
+        "nowhere": [_nowhere(each, seen, known, lang) for each in seen.inactive],
     }
 
 
-def _machines(seen: Snapshot, known: Cast, truth: Mapping[str, Collection[str]], lang: str) -> list[Scene]:
+def _machines(seen: ClusterView, known: Cast, truth: Mapping[str, Collection[str]], lang: str) -> list[Scene]:
     """The machines with what is on them; `truth` is where each resource runs, whatever the cluster believes."""
     items: dict[str, list[Scene]] = {node.name: [] for node in seen.nodes}
     lost = {node.name for node in seen.nodes if node.state in ("off", "booting", "stopped", "offline", "unclean")}
     # without any cluster software, nobody tells of resources, but what it left running goes on
-    unheard = () if seen.resources else tuple(ResourceShot(name) for name, where in truth.items() if where)
+    unheard = () if seen.resources else tuple(ResourceView(name) for name, where in truth.items() if where)
     for resource in (*seen.resources, *unheard):
         believed = dict.fromkeys([*resource.roles, *resource.failed, *resource.pending, *resource.blocked])
         for node in dict.fromkeys([*believed, *truth.get(resource.id, ())]):
@@ -102,7 +102,7 @@ def _mark_twice(items: Iterable[Scene], lang: str) -> None:
     """Mark what runs on several machines at the same time, although it may run only once."""
     places: dict[str, list[Scene]] = {}
     for item in items:
-        if item["kind"] not in (EACH, FENCE) and (item["stray"] or not item["look"]):
+        if item["kind"] not in (CLONE, FENCE) and (item["stray"] or not item["look"]):
             places.setdefault(item["id"], []).append(item)
     for same in places.values():
         for item in same if len(same) > 1 else ():
@@ -110,7 +110,7 @@ def _mark_twice(items: Iterable[Scene], lang: str) -> None:
                 item.update(look="twice", note=say("film.twice", lang))
 
 
-def _node(node: NodeShot, items: list[Scene], lang: str) -> Scene:
+def _node(node: NodeView, items: list[Scene], lang: str) -> Scene:
     state = "fencing" if node.fencing else node.state
     said = say(f"film.node.{node.state}", lang)
     words = [
@@ -124,21 +124,21 @@ def _node(node: NodeShot, items: list[Scene], lang: str) -> Scene:
         "name": node.name,
         "state": state,
         "kind": node.kind,
-        "inside": node.inside,
+        "inside": node.host,
         "words": ("、" if lang == "ja" else ", ").join(words),
         "brief": words[-1].partition(":")[0].partition("（")[0],
         "dc": node.dc,
         "quorate": node.quorate,
-        "side": node.side,
+        "side": node.partition,
         "pick": str(Pick("node", (node.name,))),
         "items": items,
     }
 
 
-def _item(resource: ResourceShot, node: str, configured: Mapping[str, str], lost: Iterable[str], lang: str) -> Scene:
+def _item(resource: ResourceView, node: str, configured: Mapping[str, str], lost: Iterable[str], lang: str) -> Scene:
     kind = configured.get(resource.id, "")
     doing, fails = resource.pending.get(node), resource.fail_counts.get(node, 0)
-    doing = doing if doing in CHANGES else None  # a monitor that has no result yet changes nothing
+    doing = doing if doing in ROLE_OPERATIONS else None  # a monitor that has no result yet changes nothing
     look, note = "", ""
     if doing:
         look, note = "busy", say(f"film.doing.{doing}", lang)
@@ -160,7 +160,7 @@ def _item(resource: ResourceShot, node: str, configured: Mapping[str, str], lost
     role = resource.roles.get(node, "")
     return {
         "id": resource.id,
-        "key": f"{resource.id}@{node}" if kind == EACH else resource.id,
+        "key": f"{resource.id}@{node}" if kind == CLONE else resource.id,
         "kind": kind,
         "role": role if role in ("Promoted", "Unpromoted", "Master", "Slave") else "",
         "look": look,
@@ -170,7 +170,7 @@ def _item(resource: ResourceShot, node: str, configured: Mapping[str, str], lost
     }
 
 
-def _barred(node: str, seen: Snapshot, lang: str) -> list[Scene]:
+def _barred(node: str, seen: ClusterView, lang: str) -> list[Scene]:
     """What may not run on a node, or failed there. A ban is listed once, for the group or clone that it is about."""
     found: dict[str, Scene] = {}
     for resource in seen.resources:
@@ -179,7 +179,7 @@ def _barred(node: str, seen: Snapshot, lang: str) -> list[Scene]:
         count = resource.fail_counts.get(node, 0)
         if count >= INFINITY:
             found[resource.id] = {"id": resource.id, "note": say("film.given_up.once", lang)}
-        elif resource.exhausted(node):
+        elif resource.has_reached_threshold(node):
             found[resource.id] = {"id": resource.id, "note": say("film.given_up", lang, count=count)}
         elif count:
             of = f"/{resource.threshold}" if resource.threshold else ""
@@ -191,7 +191,7 @@ def _barred(node: str, seen: Snapshot, lang: str) -> list[Scene]:
     return [each | {"pick": str(Pick("resource", (each["id"], node)))} for each in found.values()]
 
 
-def _nowhere(resource: ResourceShot, seen: Snapshot, known: Cast, lang: str) -> Scene:
+def _nowhere(resource: ResourceView, seen: ClusterView, known: Cast, lang: str) -> Scene:
     return {
         "id": resource.id,
         "kind": known.kinds.get(resource.id, ""),
@@ -200,7 +200,7 @@ def _nowhere(resource: ResourceShot, seen: Snapshot, known: Cast, lang: str) -> 
     }
 
 
-def _kept_down(resource: ResourceShot, seen: Snapshot, lang: str) -> str:
+def _kept_down(resource: ResourceView, seen: ClusterView, lang: str) -> str:
     """What keeps a resource from every machine, in a few words; "" if the picture does not show it for each of them."""
     found: dict[str, list[str]] = {}
     for node in seen.nodes:
@@ -208,7 +208,7 @@ def _kept_down(resource: ResourceShot, seen: Snapshot, lang: str) -> str:
             key = "absent"
         elif node.state == "standby":
             key = "standby"
-        elif resource.exhausted(node.name) or resource.fail_counts.get(node.name, 0) >= INFINITY:
+        elif resource.has_reached_threshold(node.name) or resource.fail_counts.get(node.name, 0) >= INFINITY:
             key = "failed"
         elif resource.banned.get(node.name):
             key = "forbidden"
@@ -218,17 +218,17 @@ def _kept_down(resource: ResourceShot, seen: Snapshot, lang: str) -> str:
     return join([say(f"film.kept.{key}", lang, node=nodes(names, lang)) for key, names in found.items()], lang)
 
 
-def _host(host: str, seen: Snapshot, world: World) -> Scene:
+def _host(host: str, seen: ClusterView, world: World) -> Scene:
     return {
         "name": host,
-        "gateway": host not in seen.others,
+        "gateway": any(each.gateway for each in seen.hosts if each.name == host),
         "down": host in world.network.down,
-        "lost": sorted(node for node, other in seen.lost if other == host),
+        "lost": sorted(node for node, other in seen.unreachable if other == host),
         "pick": str(Pick("host", (host,))),
     }
 
 
-def _client(world: World, seen: Snapshot, lang: str) -> Scene | None:
+def _client(world: World, seen: ClusterView, lang: str) -> Scene | None:
     """What a client would get if it asked at this moment, so that it agrees with the rest of the scene."""
     stage = Stage(world)
     address = floating_address(stage)

@@ -12,7 +12,7 @@ from hasim.views.animation.cast import Cast, apart, nodes
 from hasim.views.animation.clauses import sentences, text
 from hasim.views.animation.lines import CAUSE, Line
 from hasim.views.animation.scene import Scene
-from hasim.views.cluster import UP
+from hasim.views.cluster import MEMBER_STATES
 
 Places = Mapping[str, frozenset[str]]
 """The nodes where each resource runs."""
@@ -222,7 +222,7 @@ def _moves(
         elif new:
             key = "over" if old else "started"
         elif look == "dead":
-            key, new = ("unnoticed", new) if node["state"] in UP else ("waits", frozenset((node["name"],)))
+            key, new = ("unnoticed", new) if node["state"] in MEMBER_STATES else ("waits", frozenset((node["name"],)))
         else:
             key = "blocked" if look == "failed" else "gone"
         yield name, key, old, new

@@ -13,8 +13,9 @@ from hasim.pacemaker.view import running
 from hasim.session import Session
 from hasim.text.film import MESSAGES
 from hasim.views.animation import Film
-from hasim.views.animation.cast import EACH, FENCE, cast
+from hasim.views.animation.cast import cast
 from hasim.views.animation.scene import Scene
+from hasim.views.cluster import CLONE, FENCE
 from tests.pacemaker.random_inputs import Data, begin
 from tests.views.animation.test_film import made, typed
 
@@ -23,7 +24,7 @@ RUNS: Final = (
     *("gone", "waits", "unnoticed"),
 )
 """The ends of the keys of sentences about where something runs; the last three say that it runs nowhere."""
-QUIET: Final = (EACH, FENCE)
+QUIET: Final = (CLONE, FENCE)
 LATER: Final = re.compile(r"^\d+ s later: ")
 STOP: Final = "systemctl stop pacemaker corosync"
 

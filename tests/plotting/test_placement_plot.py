@@ -3,22 +3,22 @@
 import re
 
 import pytest
+from hasim.draw.state.placement_figure import box_height, lines_in_box
+from hasim.draw.state.wires import network
 from matplotlib.figure import Figure
 
 from hasim.cib import INFINITY, Cib
 from hasim.draw import placement, placement_sentence, png, svg
-from hasim.draw.state.placement_figure import box_height, lines_in_box
-from hasim.draw.state.wires import network
 from hasim.text import LANGUAGES
-from hasim.views.cluster import NodeShot, ResourceShot, Snapshot
-from hasim.views.configuration import bans, layout, threshold
+from hasim.views.cluster import ClusterView, NodeView, ResourceView
+from hasim.views.configuration import bans, list_primitives
 from tests.draw.looks import faults
 
-VIP = ResourceShot("vip", ("web",), {"node2": "Started"}, {}, 3, {"node1": "cli-ban-web-on-node1"})
-HTTPD = ResourceShot("httpd", ("web",), {}, {"node1": 3, "node2": INFINITY}, 3, {"node1": "cli-ban-web-on-node1"})
-PING = ResourceShot("ping", ("clone_ping",), {"node1": "Started", "node2": "Started"}, dead=frozenset({"node2"}))
-NODES = (NodeShot("node1", "online", dc=True, quorate=True), NodeShot("node2", "standby", quorate=False))
-BROKEN = Snapshot(
+VIP = ResourceView("vip", ("web",), {"node2": "Started"}, {}, 3, {"node1": "cli-ban-web-on-node1"})
+HTTPD = ResourceView("httpd", ("web",), {}, {"node1": 3, "node2": INFINITY}, 3, {"node1": "cli-ban-web-on-node1"})
+PING = ResourceView("ping", ("clone_ping",), {"node1": "Started", "node2": "Started"}, dead=frozenset({"node2"}))
+NODES = (NodeView("node1", "online", dc=True, quorate=True), NodeView("node2", "standby", quorate=False))
+BROKEN = ClusterView(
     NODES,
     (VIP, HTTPD, PING),
     ("192.168.0.1",),
@@ -66,24 +66,24 @@ def test_no_glyph_is_missing(lang: str, recwarn: pytest.WarningsRecorder) -> Non
 
 
 def test_the_picture_does_not_jump_when_things_move() -> None:
-    elsewhere = ResourceShot("vip", ("web",), {"node1": "Started"}, {}, 3, {})
-    moved = Snapshot(NODES, (elsewhere, ResourceShot("httpd", ("web",)), PING), ("192.168.0.1",))
-    before = Snapshot(NODES, (ResourceShot("vip"), ResourceShot("httpd"), PING), ("192.168.0.1",))
+    elsewhere = ResourceView("vip", ("web",), {"node1": "Started"}, {}, 3, {})
+    moved = ClusterView(NODES, (elsewhere, ResourceView("httpd", ("web",)), PING), ("192.168.0.1",))
+    before = ClusterView(NODES, (ResourceView("vip"), ResourceView("httpd"), PING), ("192.168.0.1",))
     assert box_height(moved) == box_height(before)
 
 
 @pytest.mark.parametrize("count", [1, 2, 3, 5, 16, 32])
 def test_clusters_of_any_size_are_drawn_with_every_node(count: int) -> None:
-    nodes = tuple(NodeShot(f"node{i}", "online") for i in range(count))
-    many = tuple(ResourceShot(f"dummy{i}", (), {"node0": "Started"}) for i in range(40))
-    shown = words(placement(Snapshot(nodes, many), "en"))
+    nodes = tuple(NodeView(f"node{i}", "online") for i in range(count))
+    many = tuple(ResourceView(f"dummy{i}", (), {"node0": "Started"}) for i in range(40))
+    shown = words(placement(ClusterView(nodes, many), "en"))
     assert all(node.name in shown for node in nodes)
-    assert f"... and {40 - lines_in_box(Snapshot(nodes, many)) + 1} more" in shown
+    assert f"... and {40 - lines_in_box(ClusterView(nodes, many)) + 1} more" in shown
 
 
 def test_a_cut_between_machines_that_are_not_neighbours_is_drawn() -> None:
-    nodes = tuple(NodeShot(f"node{i}", "online") for i in range(3))
-    cut = network(Snapshot(nodes, cut=frozenset({frozenset(("node0", "node2"))})))
+    nodes = tuple(NodeView(f"node{i}", "online") for i in range(3))
+    cut = network(ClusterView(nodes, cut=frozenset({frozenset(("node0", "node2"))})))
     assert [pair for pair, broken in cut.items() if broken] == [("node0", "node2")]
 
 
@@ -120,7 +120,7 @@ CIB = """<cib><configuration><crm_config/><nodes/>
 
 def test_thresholds_come_from_the_nearest_place() -> None:
     cib = Cib.parse(CIB)
-    found = {each.id: threshold(each, cib) for each in layout(cib).primitives}
+    found = {each.id: threshold(each, cib) for each in list_primitives(cib)}
     assert found == {"vip": 2, "httpd": 5, "ping": 3, "free": None}
 
 
@@ -132,7 +132,7 @@ def test_bans_are_read_from_the_constraints() -> None:
 @pytest.mark.parametrize("lang", LANGUAGES)
 @pytest.mark.parametrize("names", [["ClusterIP", "a", "b"], ["a" * 90], [f"resource-number-{n}" for n in range(30)]])
 def test_what_runs_nowhere_fits_below_a_single_node(lang: str, names: list[str]) -> None:
-    resources = tuple(ResourceShot(name) for name in names)
-    figure = placement(Snapshot((NodeShot("node1", "online"),), resources), lang)
+    resources = tuple(ResourceView(name) for name in names)
+    figure = placement(ClusterView((NodeView("node1", "online"),), resources), lang)
     assert faults(figure) == []
     assert "runs nowhere" in words(figure) or "どこでも動いていない" in words(figure)

@@ -1,1 +1,0 @@
-"""Figures of the cluster at one moment: machines, what runs on them, the network."""
