@@ -12,7 +12,7 @@ import ipywidgets as widgets
 
 from hasim.lab.controls import button, change
 from hasim.lab.menus import outermost
-from hasim.lab.offers import killable, movable
+from hasim.lab.offers import choose_resource, find_kill_node, movable
 from hasim.text import say
 
 if TYPE_CHECKING:
@@ -29,7 +29,9 @@ class Actions:
         self._resource.observe(lambda _: self._follow(), "value")
         self._node = widgets.Dropdown(options=list(board.session.nodes), layout=slim)
         self._kill = button(say("live.kill", lang), self._do_kill, style="danger", icon="bolt")
-        self._cleanup = button(say("live.cleanup", lang), lambda: board.cleanup(self._chosen), icon="eraser")
+        self._cleanup = button(
+            say("live.cleanup", lang), lambda: board.click(board.cleanup, self._chosen), icon="eraser"
+        )
         self._move = button(say("live.move", lang), self._do_move, icon="arrow-right")
         self._undo = button(say("board.undo", lang), board.undo, icon="undo")
         self._more = widgets.ToggleButton(description=say("live.more", lang), icon="ellipsis-h", layout=slim)
@@ -48,25 +50,20 @@ class Actions:
     def _chosen(self) -> str:
         return str(self._resource.value or "")
 
-    def _where(self) -> str:
-        """The node on which the chosen resource can be killed, "" for none."""
-        session = self._board.session
-        return next((node for node in session.nodes if self._chosen in killable(session, node)), "")
-
     def _do_kill(self) -> None:
-        self._board.kill(self._chosen, self._where())
+        self._board.click(self._board.kill, self._chosen, find_kill_node(self._board.session, self._chosen))
 
     def _do_move(self) -> None:
         cib = self._board.session.cib()
         whole = outermost(cib, self._chosen) if cib is not None else self._chosen
-        self._board.move(whole, str(self._node.value))
+        self._board.click(self._board.move, whole, str(self._node.value))
 
     def _follow(self) -> None:
         """Adapt the buttons to the selected resource, unless the picture is hidden: they would reveal the outcome."""
         if self._board.hidden:
             return
         session = self._board.session
-        change(self._kill, disabled=not self._where())
+        change(self._kill, disabled=find_kill_node(session, self._chosen) is None)
         here = {node for nodes in (session.running().get(self._chosen, ()),) for node in nodes}
         target = next((node for node in session.nodes if node not in here), session.nodes[0])
         change(self._node, value=target)
@@ -80,9 +77,8 @@ class Actions:
             return
         resources = movable(session)
         if tuple(self._resource.options) != resources:
-            chosen = self._resource.value
+            chosen = choose_resource(session, self._chosen)
             self._resource.options = resources
-            first = next((each for node in session.nodes for each in killable(session, node)), None)
-            self._resource.value = chosen if chosen in resources else first or next(iter(resources), None)
+            self._resource.value = chosen
         change(self._verbs.layout, display=None if resources else "none")
         self._follow()

@@ -9,7 +9,7 @@ import ipywidgets as widgets
 
 from hasim.explain.answer import Answer
 from hasim.lab.controls import button, change
-from hasim.lab.typing.commands import CRM, PCS
+from hasim.session.commands import CRM, PCS
 from hasim.text import say
 
 if TYPE_CHECKING:

@@ -228,7 +228,7 @@ class Board(Verbs):
         """Carry out the action `key` from the menu of the selection `pick`, if it is still possible."""
         for offer in offers(self, Pick.read(pick)):
             if offer.key == key:
-                offer.act()
+                self.click(offer.act)
 
     def _touched(self, told: dict[str, str]) -> None:
         """Handle a click or key that the page reports; errors are shown as for any other step."""

@@ -177,10 +177,10 @@ class Controls:
         self._sure = widgets.HBox([self._question, buttons], layout=widgets.Layout(display="none"))
         self._rows = {name: self._node_row(name) for name in board.session.nodes}
         verbs: dict[str, Callable[[str, str], None]] = {
-            "cleanup": lambda resource, _: board.cleanup(resource),
-            "unmove": lambda resource, _: board.unmove(resource),
-            "move": board.move,
-            "force": lambda resource, node: board.move(resource, node, force=True),
+            "cleanup": lambda resource, _: board.click(board.cleanup, resource),
+            "unmove": lambda resource, _: board.click(board.unmove, resource),
+            "move": lambda resource, node: board.click(board.move, resource, node),
+            "force": lambda resource, node: board.click(board.move, resource, node, True),
         }
         self._resources = ResourceRow(lang, board.session.nodes, verbs)
         rows = [row.widget for row in self._rows.values()]
@@ -191,9 +191,9 @@ class Controls:
         return NodeRow(
             name,
             board.lang,
-            lambda resource: board.kill(resource, name),
+            lambda resource: board.click(board.kill, resource, name),
             lambda on: board.power(name, on),
-            lambda on: board.standby(name) if on else board.online(name),
+            lambda on: board.click(board.standby if on else board.online, name),
         )
 
     def _ask(self, asking: bool) -> None:

@@ -3,28 +3,21 @@
 Every verb goes through `step`, which shows errors, makes each click one Undo, and refreshes the Board.
 """
 
-from collections.abc import Callable, Iterable, Sequence
-from contextlib import nullcontext
+from collections.abc import Callable, Iterable
+from contextlib import nullcontext, suppress
 from typing import Any
 
 from hasim.cib import Unsupported
 from hasim.lab.branches import BranchError, Branches
-from hasim.lab.offers import killable
-from hasim.lab.parts import units
 from hasim.lab.parts.moments import Moments
 from hasim.lab.parts.unfold import unfold, unfoldable
 from hasim.lab.teaching.lesson_language import tools
-from hasim.lab.typing.commands import NODE, RESOURCE, Command, line
-from hasim.lab.typing.deeds import Deed, Outcome, power, run
+from hasim.lab.typing.deeds import Deed, Outcome, power
 from hasim.pacemaker.telling import told
-from hasim.session import Session
-from hasim.session.inputs import Input
+from hasim.session import Result, Session, SessionError, VerbError
+from hasim.session.inputs import Fault, Input
 from hasim.session.journal import same_start
 from hasim.text import join, say
-
-
-class NoMember(Exception):
-    """Raised if no node can run a cluster command; the message is the name of the command."""
 
 
 class Verbs:
@@ -49,66 +42,87 @@ class Verbs:
 
     # -- nodes and resources ----------------------------------------------------------------------------------------
 
-    def kill(self, resource: str, node: str) -> None:
-        """Kill the resource's process on the node."""
-        self.act(lambda: self._killed(resource, node))
-
-    def _killed(self, resource: str, node: str) -> Deed | None:
-        """The deed that kills the resource; None, with a message in the log, if it does not run there."""
-        line = killable(self.session, node).get(resource)
-        if line:
-            return run(node, line)
-        self.outcome.lines.append(say("board.kill.command", self.lang, resource=resource, node=node))
-        self.outcome.printed = say("board.kill.absent", self.lang, resource=resource, node=node)
-        return None
+    def kill(self, resource: str, node: str | None = None) -> None:
+        """Call `Session.kill` and show the result."""
+        note = say("board.kill.command", self.lang, resource=resource)
+        self._apply(lambda: self.session.kill(resource, node, settle=False), attempt=note)
 
     def freeze_sbd(self, node: str) -> None:
         """Freeze sbd on the node, so that nothing feeds its watchdog; systemd would start a killed one again."""
-        self.act(lambda: run(node, "pkill -STOP sbd"))
+        self._apply(lambda: self.session.run(node, "pkill -STOP sbd"))
 
     def power(self, node: str, on: bool) -> None:
-        """Switch the machine on or off."""
-        self.act(lambda: power(node, on, self.lang))
+        """Call `Session.power` and show the result."""
+        self._apply(lambda: self.session.power(node, on, settle=False))
 
     def fault(self, kind: str, **where: Any) -> None:
-        """Break or repair the network: `kind` is a fault of the session format, `where` its arguments."""
-        names = [name for value in where.values() for name in (value if isinstance(value, list) else [str(value)])]
-        if where.get("link"):
-            names[-1] = say("panel.faults.link", self.lang)
-        verb = say(f"panel.faults.{kind}", self.lang)
-        note = say("panel.faults.command", self.lang, verb=verb, where=join(names, self.lang))
-        self.act(lambda: Deed({"fault": kind, **where}, note))
+        """Call `Session.fault` and show the result."""
+        self._apply(lambda: self.session.fault(kind, **where))
 
     def standby(self, node: str) -> None:
-        """Put the node into standby."""
-        self._typed(NODE, "standby", target=node)
+        """Call `Session.standby` and show the result."""
+        self._apply(lambda: self.session.standby(node, settle=False, tools=self.tools))
 
     def online(self, node: str) -> None:
-        """Take the node out of standby."""
-        self._typed(NODE, "online", target=node)
+        """Call `Session.online` and show the result."""
+        self._apply(lambda: self.session.online(node, settle=False, tools=self.tools))
 
-    def cleanup(self, resource: str) -> None:
-        """Clean up the resource's failures."""
-        self._typed(RESOURCE, "cleanup", target=resource)
+    def cleanup(self, resource: str, node: str | None = None) -> None:
+        """Call `Session.cleanup` and show the result."""
+        self._apply(lambda: self.session.cleanup(resource, node, settle=False, tools=self.tools))
 
     def move(self, resource: str, node: str, force: bool = False) -> None:
-        """Move the resource to the node; with `force`, also ban it from where it is."""
-        self._typed(RESOURCE, "force" if force else "move", target=resource, node=node)
+        """Call `Session.move` and show the result."""
+        note = f"({say('offer.move', self.lang, resource=resource, node=node)})"
+        self._apply(lambda: self.session.move(resource, node, force, settle=False, tools=self.tools), attempt=note)
 
     def unmove(self, resource: str) -> None:
-        """Remove the constraints that a move created."""
-        self._typed(RESOURCE, "clear", target=resource)
+        """Call `Session.unmove` and show the result."""
+        self._apply(lambda: self.session.unmove(resource, settle=False, tools=self.tools))
 
-    def _typed(self, table: Sequence[Command], key: str, **words: str) -> None:
-        """Run the command of a verb, in the tools of the class, on the first node that answers."""
-        self.act(lambda: run(self.member(self.tools), line(self.tools, table, key, self.session.dialect, **words)))
+    def click(self, verb: Callable[..., None], *arguments: object) -> None:
+        """Call a verb from a widget callback, where a rejection is logged but cannot be raised to anyone."""
+        with suppress(SessionError):
+            verb(*arguments)
 
-    def member(self, command: str) -> str:
-        """The first node that has a view of the cluster, to run `command` there. Raises NoMember if there is none."""
-        at = next((name for name in self.session.nodes if self.session.view(name) is not None), None)
-        if at is None:
-            raise NoMember(command)
-        return at
+    def _apply(self, verb: Callable[[], object], attempt: str = "") -> None:
+        """Call a session verb, log its inputs, show the first frame and settle; a SessionError is logged and raised.
+
+        With `attempt`, the error is logged as the output of that line, which a hidden Board does not reveal.
+        """
+        rejection: SessionError | None = None
+
+        def do() -> None:
+            nonlocal rejection
+            start = len(self.session.history)
+            try:
+                verb()
+            except SessionError as error:
+                rejection = error
+                self.outcome = Outcome([attempt], str(error)) if attempt else Outcome(error=str(error))
+                return
+            self.begin()
+            for step in self.session.history[start:]:
+                action = step.input.action
+                note = self._describe_fault(action) if isinstance(action, Fault) else ""
+                self._log_input(Deed(step.input.to_json(), note))
+                self._log_result(step.result)
+            if self.auto:
+                self._settle()
+
+        self.step("", do, unit=True)
+        if rejection is not None:
+            raise rejection
+
+    def _describe_fault(self, fault: Fault) -> str:
+        if fault.fault in ("power-on", "power-off"):
+            return power(fault.where["node"], fault.fault == "power-on", self.lang).note
+        values = (value for key, value in fault.where.items() if key != "link")
+        names = [name for value in values for name in (value if isinstance(value, list) else [value])]
+        if fault.where.get("link"):
+            names.append(say("panel.faults.link", self.lang))
+        verb = say(f"panel.faults.{fault.fault}", self.lang)
+        return say("panel.faults.command", self.lang, verb=verb, where=join(names, self.lang))
 
     # -- time -------------------------------------------------------------------------------------------------------
 
@@ -128,11 +142,11 @@ class Verbs:
 
     def undo(self) -> None:
         """Undo the last click, or the last cell that did something."""
-        self.step(say("board.undo.command", self.lang), lambda: units.undo(self.session))
+        self.step(say("board.undo.command", self.lang), self.session.undo)
 
     def redo(self) -> None:
         """Redo what was undone last."""
-        self.step(say("board.redo.command", self.lang), lambda: units.redo(self.session))
+        self.step(say("board.redo.command", self.lang), self.session.redo)
 
     def reset(self) -> None:
         """Go back to the beginning."""
@@ -260,14 +274,20 @@ class Verbs:
 
     def _do(self, deed: Deed) -> bool:
         """Do one deed; returns False if its command failed."""
-        self.outcome.lines += self.outcome.printed.splitlines()
-        self.outcome.lines.append(deed.shown(self.session.world))
+        self._log_input(deed)
         result = self.session.input(deed.data).result
         self.begin()
+        self._log_result(result)
+        return not result.exit
+
+    def _log_input(self, deed: Deed) -> None:
+        self.outcome.lines += self.outcome.printed.splitlines()
+        self.outcome.lines.append(deed.shown(self.session.world))
+
+    def _log_result(self, result: Result) -> None:
         self.outcome.printed = result.stdout + result.stderr
         if result.exit:
             self.outcome.printed += "# " + say("board.exit", self.lang, status=result.exit)
-        return not result.exit
 
     def step(self, note: str, do: Callable[[], Any], *, unit: bool = False) -> None:
         """Call `do`, and show its outcome or its error.
@@ -282,8 +302,8 @@ class Verbs:
             self.outcome.error = say("board.unsupported", self.lang, error=error)
         except BranchError as error:
             self.outcome = Outcome(error=str(error))
-        except NoMember as error:
-            self.outcome.error = say("board.no_member", self.lang, command=error)
+        except VerbError as error:
+            self.outcome.error = str(error)
         except Exception as error:
             self.outcome.error = self.fault_of_ours(error)
         self.refresh()

@@ -104,12 +104,6 @@ def pid_file(machine: Machine, process: Process) -> str:
     return ""
 
 
-def kill_line(primitive: Element, node: str, world: World) -> str | None:
-    """The command that kills the resource's process on the node; None for a resource that is no process there."""
-    thing = vital(world, node, primitive)
-    return signal_line(thing, world.machines[node], "9") if isinstance(thing, Process) else None
-
-
 def break_line(primitive: Element, node: str, world: World) -> str | None:
     """The command that takes from a resource what it lives by on the node; None where there is no such command."""
     match vital(world, node, primitive):

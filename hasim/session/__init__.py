@@ -7,11 +7,11 @@ has the history with undo, fork and files, `scenarios` creates the world in whic
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from hasim.session.session import Difference, Session, SessionError, Unplayable
+    from hasim.session.session import Difference, Session, SessionError, UnknownNameError, Unplayable, VerbError
     from hasim.session.steps import Step
     from hasim.tools.runner import Result
 
-__all__ = ["Difference", "Result", "Session", "SessionError", "Step", "Unplayable"]
+__all__ = ["Difference", "Result", "Session", "SessionError", "Step", "UnknownNameError", "Unplayable", "VerbError"]
 
 
 def __getattr__(name: str) -> Any:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any, overload
+from typing import TYPE_CHECKING, Any, Self, overload
 
 from hasim import __version__
 from hasim.cib import Cib
@@ -21,6 +21,7 @@ from hasim.pacemaker import Stage, World
 from hasim.pacemaker.clients import outages
 from hasim.pacemaker.telling import told
 from hasim.pacemaker.view import View, cib, fingerprint, running, view, views
+from hasim.session.errors import UnknownNameError, VerbError
 from hasim.session.frames import build_frame
 from hasim.session.inputs import (
     KEPT,
@@ -38,8 +39,9 @@ from hasim.session.inputs import (
 from hasim.session.link import pack, unpack
 from hasim.session.prepared import prepared
 from hasim.session.scenarios import start_world
-from hasim.session.steps import Step, play
+from hasim.session.steps import Step, count_joined, find_last_group, play
 from hasim.session.storage import storage
+from hasim.session.verbs import VerbMixin
 from hasim.tools.runner import Result
 
 if TYPE_CHECKING:
@@ -50,7 +52,17 @@ if TYPE_CHECKING:
     from hasim.explain.answer import Answer, Remedy
     from hasim.linux.world import Record
 
-__all__ = ["Difference", "Result", "Session", "SessionError", "Step", "Unplayable", "View"]
+__all__ = [
+    "Difference",
+    "Result",
+    "Session",
+    "SessionError",
+    "Step",
+    "UnknownNameError",
+    "Unplayable",
+    "VerbError",
+    "View",
+]
 
 
 _INPUTS = 20
@@ -72,7 +84,7 @@ class Unplayable(SessionError):
         self.beginning = beginning
 
 
-class Session:
+class Session(VerbMixin):
     r"""A simulated cluster, and the history of what was done to it.
 
     >>> session = Session("two-servers")
@@ -285,6 +297,16 @@ class Session:
         finally:
             self._begun = outer
 
+    @contextmanager
+    def _open_transaction(self) -> Iterator[Self]:
+        draft = self.fork()
+        draft._begun = self._begun
+        with draft.together():
+            yield draft
+        self._steps = draft._steps
+        self._undone.clear()
+        self._changed()
+
     def do(self, action: Action) -> Step:
         """Play an action and add it to the history. Raises SessionError for a node that does not exist."""
         return self.input(Input(action).to_json())
@@ -333,13 +355,13 @@ class Session:
     def undo(self) -> bool:
         """Take the last input back; False if there is none."""
         before = len(self._steps)
-        self.travel(before - 1)
+        self.travel(find_last_group(self._steps))
         return len(self._steps) < before
 
     def redo(self) -> bool:
         """Redo the input that was last taken back; False if there is none."""
         before = len(self._steps)
-        self.travel(before + 1)
+        self.travel(before + 1 + count_joined(self.future[1:]))
         return len(self._steps) > before
 
     def travel(self, moment: int) -> None:
@@ -356,9 +378,9 @@ class Session:
         """Take all inputs back; they can be redone one by one."""
         self.travel(0)
 
-    def fork(self, name: str) -> Session:
+    def fork(self, name: str = "") -> Self:
         """A new session with the same past; the two are then independent."""
-        twin = object.__new__(Session)
+        twin = object.__new__(type(self))
         twin.head = dict(self.head)
         twin.name = name
         twin._scene, twin._earlier, twin._origin = self._scene, self._earlier, self._origin

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from itertools import takewhile
 from typing import TYPE_CHECKING, Any
 
 from hasim.linux.budget import Interrupted, limited
@@ -15,7 +16,7 @@ from hasim.tools.runner import Result, run_line, write_file
 if TYPE_CHECKING:
     from hasim.linux.world import Record
 
-__all__ = ["Step", "moments", "play"]
+__all__ = ["Step", "count_joined", "find_last_group", "moments", "play"]
 
 _NOTHING = Result("", "", 0)
 _INTERRUPTED = Result("", "^C\n", 130)
@@ -43,6 +44,16 @@ class Step:
         state = {"time": self.world.time / 1000, "settled": self.settled, "running": running(self.world)}
         top = {name: first.get(name, {}) for name in ("nodes", "resources", "failcounts")}
         return {**answer, **state, "views": seen, **top}
+
+
+def count_joined(steps: Iterable[Step]) -> int:
+    """Count the leading steps that continue a group of inputs."""
+    return sum(1 for _ in takewhile(lambda step: step.input.joined, steps))
+
+
+def find_last_group(steps: Sequence[Step]) -> int:
+    """Return the index at which the last group of inputs, such as a click, starts."""
+    return max(len(steps) - count_joined(reversed(steps)) - 1, 0)
 
 
 def _plain(found: View) -> dict[str, Any]:

@@ -33,6 +33,7 @@ from hasim.text.own import MESSAGES as OWN
 from hasim.text.pictures import MESSAGES as PICTURES
 from hasim.text.reasons import MESSAGES as REASONS
 from hasim.text.report import MESSAGES as REPORT
+from hasim.text.session import MESSAGES as SESSION
 from hasim.text.whatif import MESSAGES as WHATIF
 from hasim.text.why import MESSAGES as WHY
 from hasim.text.years import MESSAGES as YEARS
@@ -64,6 +65,7 @@ CATALOGUE: dict[str, Message] = {
     **PICTURES,
     **PRACTICE,
     **REASONS,
+    **SESSION,
     **TEACH,
     **TRAVEL,
     **REPORT,

@@ -5,6 +5,7 @@ import gc
 import pytest
 from ipywidgets.widgets import widget
 
+from hasim.intake import take
 from hasim.lab import Board, magics
 from hasim.session import Session
 from tests.lab.seen import barred, items
@@ -34,9 +35,7 @@ def test_three_kills_fail_over_and_each_undo_takes_one_back(board: Board) -> Non
 
 def test_every_click_shows_its_command(board: Board) -> None:
     board.kill("httpd", "node1")
-    assert board.outcome.lines == [
-        "[root@node1 ~]# kill -9 $(cat /var/run/httpd/httpd.pid)"
-    ] or board.outcome.lines == ["[root@node1 ~]# kill -9 $(cat /etc/httpd/run/httpd.pid)"]
+    assert board.outcome.lines == ["[root@node1 ~]# pkill -9 -x httpd"]
     board.cleanup("httpd")
     assert board.outcome.lines == ["[root@node1 ~]# crm resource cleanup httpd"]
     assert "Cleaned up httpd on node1" in board.outcome.printed
@@ -76,6 +75,8 @@ def test_without_settling_the_next_event_is_one_click_away(board: Board) -> None
     assert items(board)["node1"]["httpd"] == "dead, not noticed yet"
     before = board.session.time
     board.next()
+    assert "connection refused" in board.outcome.printed
+    board.next()
     assert board.session.time > before
     assert board.outcome.printed.startswith("monitor of httpd on node1: not running")
     board.settle()
@@ -96,10 +97,10 @@ def test_reset_asks_first_and_goes_back_to_the_beginning(board: Board) -> None:
 
 
 def test_an_error_is_shown_and_not_swallowed(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
-    def broken(data: object) -> None:
+    def broken(node: str, **options: object) -> None:
         raise RuntimeError("the model stumbled")
 
-    monkeypatch.setattr(board.session, "input", broken)
+    monkeypatch.setattr(board.session, "standby", broken)
     board.standby("node1")
     assert "RuntimeError: the model stumbled" in board._log.value
     assert 'role="alert"' in board._log.value
@@ -107,8 +108,9 @@ def test_an_error_is_shown_and_not_swallowed(board: Board, monkeypatch: pytest.M
 
 def test_without_a_cluster_the_verbs_say_so() -> None:
     board = Board(Session("bare", dialect="1.1"))
-    board.standby("node1")
-    assert "The cluster runs on no node" in board.outcome.error
+    with pytest.raises(ValueError, match="not running on any node"):
+        board.standby("node1")
+    assert "not running on any node" in board.outcome.error
     assert items(board) == {"node1": {}, "node2": {}}
 
 
@@ -138,3 +140,31 @@ def test_clicks_make_no_new_widgets(board: Board) -> None:
         board.undo()
     gc.collect()
     assert len(widget._instances) == count
+
+
+def test_rejected_verb_raises_in_python_and_is_logged_after_a_click(board: Board) -> None:
+    with pytest.raises(ValueError, match="Did you mean 'web'"):
+        board.kill("wbe", "a")
+    board.actions._node.value = "node1"
+    board.actions._do_move()
+    assert "crm resource move web node1" in board._log.value
+    assert board.session.history == ()
+
+
+def test_fault_accepts_power_off(board: Board) -> None:
+    board.fault("power-off", node="node1")
+    assert (board.outcome.error, where(board, "httpd")) == ("", ["node2"])
+
+
+def test_first_frame_is_shown_before_settling(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
+    frames: list[list[str]] = []
+    monkeypatch.setattr(board, "begin", lambda: frames.append(where(board, "httpd")))
+    assert board.actions._chosen == "httpd"
+    board.actions._kill.click()
+    assert (frames, where(board, "httpd")) == ([[]], ["node1"])
+
+
+def test_toolbar_does_not_default_to_a_fence_device() -> None:
+    text = "primitive fence stonith:fence_ipmilan params ip=10.0.0.1\nprimitive app Dummy op monitor interval=5"
+    actions = Board(take(text).session()).actions
+    assert (actions._chosen, actions._kill.disabled) == ("app", False)

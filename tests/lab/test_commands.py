@@ -3,8 +3,8 @@
 import pytest
 
 from hasim.lab.panels.operate import KINDS
-from hasim.lab.typing.commands import CLUSTER, CRM, LOW, NODE, PCS, RESOURCE, Command
 from hasim.session import Session
+from hasim.session.commands import CLUSTER, CRM, LOW, NODE, PCS, RESOURCE, Command
 from hasim.text import CATALOGUE
 from hasim.tools.equivalents import Language, equivalents, same_as
 

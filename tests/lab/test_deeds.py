@@ -8,13 +8,13 @@ from typing import Any
 import pytest
 
 from hasim.cib import Cib, Element
-from hasim.lab.typing.commands import CRM, RESOURCE, line
-from hasim.lab.typing.deeds import Deed, power, run
+from hasim.lab.typing.deeds import power, run
 from hasim.lab.typing.lines import commands
 from hasim.lab.verbs import Verbs
 from hasim.pacemaker.references import primitives
-from hasim.pacemaker.vital import break_line, kill_line, signal_line
+from hasim.pacemaker.vital import break_line, signal_line
 from hasim.session import Session
+from hasim.session.commands import CRM, RESOURCE, line
 
 
 @pytest.mark.parametrize(
@@ -23,17 +23,15 @@ from hasim.session import Session
         (lambda board: board.standby("node1"), "crm node standby node1"),
         (lambda board: board.online("node1"), "crm node online node1"),
         (lambda board: board.cleanup("httpd"), "crm resource cleanup httpd"),
-        (lambda board: board.move("web", "node1"), "crm resource move web node1"),
-        (lambda board: board.move("web", "node1", force=True), "crm resource move web node1 force"),
+        (lambda board: board.move("web", "node2"), "crm resource move web node2"),
+        (lambda board: board.move("web", "node2", force=True), "crm resource move web node2 force"),
         (lambda board: board.unmove("web"), "crm resource clear web"),
     ],
 )
 def test_the_verbs_are_crm_commands_on_a_node_that_answers(do: Callable[[Verbs], None], line: str) -> None:
-    done: list[Deed | None] = []
-    board = Verbs(Session("two-servers"), "en")
-    board.act = lambda find: done.append(find())  # type: ignore[method-assign]
+    board = Verbs(Session("tutorial"), "en")
     do(board)
-    assert done == [run("node1", line)]
+    assert board.session.history[0].input.to_json() == run("node1", line).data
 
 
 def test_a_verb_is_said_as_the_installed_crm_knows_it() -> None:
@@ -87,12 +85,12 @@ def daemons() -> Session:
 
 def test_a_process_is_killed_by_its_pid_file_or_its_name(daemons: Session) -> None:
     node = {name: nodes[0] for name, nodes in daemons.running().items()}
-    lines = {name: kill_line(element(daemons, name), node[name], daemons.world) for name in node}
+    lines = {name: break_line(element(daemons, name), node[name], daemons.world) for name in node}
     assert lines == {
-        "state": None,
+        "state": "rm -f /run/Dummy-state.state",
         "program": "kill -9 $(cat /run/resource-agents/anything_program.pid)",
         "unit": "kill -9 $(pidof chronyd)",
-        "address": None,
+        "address": "ip addr del 192.168.0.210/24 dev ens33",
     }
 
 
@@ -109,9 +107,9 @@ def test_what_a_resource_lives_by_is_taken_away(daemons: Session) -> None:
 @pytest.mark.parametrize("dialect", ["1.1", "2.1", "3.0"])
 def test_apache_is_killed_by_the_pid_file_that_its_configuration_names(dialect: str) -> None:
     session = Session("tutorial", dialect=dialect)
-    line = kill_line(element(session, "httpd"), "node1", session.world)
+    line = break_line(element(session, "httpd"), "node1", session.world)
     assert line == "kill -9 $(cat /var/run/httpd/httpd.pid)"
-    assert kill_line(element(session, "httpd"), "node2", session.world) is None
+    assert break_line(element(session, "httpd"), "node2", session.world) is None
 
 
 def test_processes_of_one_name_are_told_apart_by_their_command_lines() -> None:

@@ -178,9 +178,9 @@ def test_hidden_menus_and_other_words_tell_nothing(board: Board, monkeypatch: py
 
 def test_a_kill_of_what_is_not_there_is_told_when_it_may_be_seen(board: Board) -> None:
     board.hidden = True
-    board.kill("httpd", "node2")
-    absent = say("board.kill.absent", board.lang, resource="httpd", node="node2")
-    assert say("board.kill.command", board.lang, resource="httpd", node="node2") in board._log.value
+    board.click(board.kill, "httpd", "node2")
+    absent = say("session.not_running_on", board.lang, resource="httpd", node="node2")
+    assert say("board.kill.command", board.lang, resource="httpd") in board._log.value
     assert absent not in "".join(told(board))
     board.hidden = False
     assert absent in board._log.value

@@ -15,7 +15,16 @@ def keys(board: Board, pick: str) -> list[str]:
 
 
 def test_a_machine_offers_what_fits_its_state(board: Board) -> None:
-    assert keys(board, "node:node1") == ["kill:httpd", "standby", "power-off", "broken", "unplug", "why"]
+    assert keys(board, "node:node1") == [
+        "kill:httpd",
+        "kill:vip",
+        "kill:ping",
+        "standby",
+        "power-off",
+        "broken",
+        "unplug",
+        "why",
+    ]
     board.take("node:node1", "standby")
     board.take("node:node1", "unplug")
     assert keys(board, "node:node1") == ["online", "power-off", "broken", "plug", "why"]

@@ -9,8 +9,8 @@ from hasim.lab.panels.base import SHEET, named
 from hasim.lab.parts.trial import UPDATE, Trial, attempt, present
 from hasim.lab.parts.trial_view import trial_page
 from hasim.lab.typing.command_list import CommandList
-from hasim.lab.typing.commands import CRM, LOW
 from hasim.lab.typing.deeds import Deed, run, save
+from hasim.session.commands import CRM, LOW
 from hasim.text import say
 
 if TYPE_CHECKING:

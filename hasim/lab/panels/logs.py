@@ -9,11 +9,11 @@ import ipywidgets as widgets
 from hasim.lab.controls import change
 from hasim.lab.panels.base import SHEET, choose, named
 from hasim.lab.parts.listing import Listing
-from hasim.lab.parts.units import begun
 from hasim.linux.files import Kind
 from hasim.linux.machine import Machine
 from hasim.pacemaker import World
 from hasim.session import Session
+from hasim.session.steps import find_last_group
 from hasim.text import say
 
 if TYPE_CHECKING:
@@ -64,7 +64,7 @@ class LogsPanel:
         machine = session.world.machines[node]
         journal = (say("panel.logs.journal", self._lang), JOURNAL)
         choose(self._file, (journal, *((path, path) for path in logs(machine))))
-        before = before_last_step(session, begun(session))
+        before = before_last_step(session, find_last_group(session.history))
         page = screen(machine, before.machines[node], self._file.value or JOURNAL, self._text.value, self._lang)
         change(self._shown, html=page)
 

@@ -10,9 +10,10 @@ from hasim.lab.offers import movable
 from hasim.lab.panels.base import SHEET, choose, named
 from hasim.lab.typing import situation
 from hasim.lab.typing.command_list import CommandList
-from hasim.lab.typing.commands import CLUSTER, LOW, NODE, PCS, RESOURCE, Command
 from hasim.lab.typing.deeds import Deed, run
 from hasim.linux.programs.registry import lookup
+from hasim.session.commands import CLUSTER, LOW, NODE, PCS, RESOURCE, Command
+from hasim.session.verbs import require_admin_node
 from hasim.text import say
 
 if TYPE_CHECKING:
@@ -145,5 +146,5 @@ class OperatePanel:
         (_, name), command = self._chosen
         line = lines.get(self._tool.value) or lines.get(LOW) or next(iter(lines.values()))
         if not command.at:
-            return run(self._board.member(command.key), line)
+            return run(require_admin_node(self._board.session.world, self._board.lang), line)
         return run(name if command.at == "target" else str(self._words[command.at].value), line)

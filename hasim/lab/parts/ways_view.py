@@ -12,6 +12,7 @@ from hasim.lab.controls import button, change
 from hasim.lab.panels.base import SHEET, choose, label
 from hasim.lab.typing.deeds import Deed, power, run
 from hasim.linux.clock import zone
+from hasim.session.verbs import require_admin_node
 from hasim.text import join, say
 
 if TYPE_CHECKING:
@@ -118,7 +119,7 @@ def _one(board: "Board", change: Change) -> Deed:
     """The command of a change, typed on its node; if that machine is off, it is switched on instead."""
     if change.at and board.session.world.machines[change.at].power == "off":
         return power(change.at, True, board.lang)
-    return run(change.at or board.member("crm"), change.crm)
+    return run(change.at or require_admin_node(board.session.world, board.lang), change.crm)
 
 
 def offers_html(found: Ways, chosen: int | None, lang: str) -> str:

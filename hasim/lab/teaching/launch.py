@@ -13,7 +13,7 @@ from hasim.intake import IntakeError, take
 from hasim.lab.teaching import lessons
 from hasim.lab.teaching.lesson_language import system_language
 from hasim.lab.teaching.lessons import home, lessons_folder
-from hasim.lab.typing.commands import CRM, PCS
+from hasim.session.commands import CRM, PCS
 from hasim.text import LANGUAGES, say
 from hasim.text.typed import typed
 

@@ -4,7 +4,7 @@ import locale
 import os
 from pathlib import Path
 
-from hasim.lab.typing.commands import CRM, PCS
+from hasim.session.commands import CRM, PCS
 from hasim.text import LANGUAGES
 
 

@@ -4,10 +4,10 @@ import json
 from collections.abc import Iterable
 
 from hasim.cib import Cib
-from hasim.lab.typing.commands import CRM, LOW, PCS
 from hasim.pacemaker import World
 from hasim.pacemaker.view import cib
 from hasim.session import Session, Step
+from hasim.session.commands import CRM, LOW, PCS
 from hasim.session.inputs import Fault, Run, Write
 from hasim.tools.equivalents import Command, Language, equivalents, same_as
 

@@ -11,8 +11,7 @@ MESSAGES: dict[str, Message] = {
     ),
     "board.kill.nothing": Message(en="Kill", ja="落とす"),
     "board.kill.nothing.tip": Message(en="nothing that can be killed runs here", ja="落とせるものは動いていません"),
-    "board.kill.command": Message(en="({resource} is to die on {node})", ja="（{node} の {resource} を落とす）"),
-    "board.kill.absent": Message(en="{resource} does not run on {node}.", ja="{resource} は {node} で動いていません。"),
+    "board.kill.command": Message(en="(kill {resource})", ja="（{resource} を落とす）"),
     "board.power_off": Message(en="Power off", ja="電源断"),
     "board.power_on": Message(en="Power on", ja="電源投入"),
     "board.standby": Message(en="Standby", ja="スタンバイ"),
@@ -52,10 +51,6 @@ MESSAGES: dict[str, Message] = {
     "board.redo.command": Message(en="(the step taken back is done again)", ja="（取り消した操作をもう一度行う）"),
     "board.reset.command": Message(en="(back to the beginning)", ja="（最初の状態に戻す）"),
     "board.nothing_left": Message(en="There is nothing to take back.", ja="取り消す操作がありません。"),
-    "board.no_member": Message(
-        en="The cluster runs on no node, so nobody can carry out {command}.",
-        ja="クラスタが動いているノードがないため、{command} を実行できません。",
-    ),
     "board.error": Message(
         en="This step failed inside hasim: {error}", ja="この操作は hasim の内部で失敗しました: {error}"
     ),

@@ -5,7 +5,6 @@ from typing import Any
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from hasim.lab.parts import units
 from hasim.session import Session
 
 
@@ -16,11 +15,11 @@ def test_undo_and_redo_go_from_click_to_click(script: list[Any]) -> None:
     done, undone = [0], []
     for word in script:
         if word == "undo":
-            units.undo(session)
+            session.undo()
             if len(done) > 1:
                 undone.append(done.pop())
         elif word == "redo":
-            units.redo(session)
+            session.redo()
             if undone:
                 done.append(undone.pop())
         elif word == "kept":
@@ -44,8 +43,8 @@ def test_a_click_of_several_inputs_is_taken_back_at_once() -> None:
         session.wait(1)
     changes: list[int] = []
     session.watch(lambda: changes.append(len(session.history)))
-    units.undo(session)
-    units.redo(session)
+    session.undo()
+    session.redo()
     assert changes == [0, 3]
 
 
@@ -56,10 +55,10 @@ def test_from_the_middle_of_a_click_undo_and_redo_lead_to_its_ends() -> None:
         for _ in range(3):
             session.wait(1)
     session.travel(3)
-    units.redo(session)
+    session.redo()
     assert len(session.history) == 4
     session.travel(3)
-    units.undo(session)
+    session.undo()
     assert len(session.history) == 1
 
 
@@ -70,7 +69,7 @@ def test_what_is_done_from_the_middle_of_a_click_is_a_click_of_its_own() -> None
         session.wait(1)
     session.travel(1)
     session.input({"wait": 2})
-    units.undo(session)
+    session.undo()
     assert [step.input.to_json() for step in session.history] == [{"wait": 1}]
 
 

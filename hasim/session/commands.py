@@ -264,6 +264,19 @@ RESOURCE: Final = (
 )
 """The verbs on resources."""
 
+_MOVE = "crm_resource --move --resource {target} --node {node}"
+
+PROMOTABLE: Final = (
+    Command(
+        "move",
+        low=f"{_MOVE} --promoted",
+        pcs="pcs resource move-with-constraint {target} {node} --promoted",
+        old={LOW: f"{_MOVE} --master", PCS: ""},
+    ),
+    Command("force", low=f"{_MOVE} --promoted --force", old={LOW: f"{_MOVE} --master --force"}),
+)
+"""The verbs that move the promoted role of a clone."""
+
 CLUSTER: Final = (
     Command("maintenance-on", *_property("maintenance-mode", "true"), common=True),
     Command("maintenance-off", *_property("maintenance-mode", "false"), common=True),

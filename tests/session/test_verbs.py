@@ -1,0 +1,162 @@
+"""Tests for the verbs of Session."""
+
+from collections.abc import Callable
+from importlib.resources import files
+
+import pytest
+
+from hasim import Session
+from hasim.intake import take
+from hasim.pacemaker.clients import outages
+from hasim.session import SessionError, VerbError
+from hasim.session.inputs import read_lines
+from hasim.session.verbs import read_resources
+
+CONFIG = """
+primitive app ocf:pacemaker:Dummy op monitor interval=5
+primitive unit systemd:chronyd op monitor interval=5
+group stack app unit
+primitive db ocf:pacemaker:Stateful op monitor interval=5 op monitor interval=4 role=Master
+ms dbs db
+property stonith-enabled=false
+"""
+BUNDLE = """
+pcs property set stonith-enabled=false
+pcs resource bundle create box container podman image=web replicas=2 network ip-range-start=192.168.0.50
+pcs resource create app ocf:pacemaker:Dummy op monitor interval=5 bundle box
+"""
+DEMOS = files("hasim.course") / "demos"
+
+
+def get_failcounts(session: Session) -> dict[str, dict[str, int]]:
+    view = session.view()
+    assert view is not None
+    return view.failcounts
+
+
+@pytest.mark.parametrize("tools", ["crm", "pcs"])
+@pytest.mark.parametrize("dialect", ["1.1", "2.1", "3.0"])
+def test_verbs_on_groups_and_promotable_clones(dialect: str, tools: str) -> None:
+    session = Session("two-servers", dialect=dialect, configure=CONFIG)
+    session.kill("stack", settle=False)
+    assert session.running() == {"app": [], "unit": [], "db": ["node1", "node2"]}
+    session.kill("dbs")
+    remaining = get_failcounts(session)["db"]["node2"]
+    session.cleanup("stack", tools=tools)
+    assert session.history[-2].input.to_json()["run"].split()[0] == tools
+    session.cleanup("db", "node1", tools=tools)
+    assert get_failcounts(session) == {"db": {"node2": remaining}}
+    for force in (False, True):
+        roles = session.history[-1].to_json()["resources"]["db"]
+        source, target = sorted(roles, key=roles.get)
+        session.move("db", target, force, tools=tools)
+        assert session.history[-1].to_json()["resources"]["db"] == {target: "Promoted", source: "Unpromoted"}
+        session.unmove("db", tools=tools)
+        assert "cli-" not in session.fork().run("node1", "cibadmin -Q -o constraints").stdout
+    session.standby("node1", tools=tools)
+    assert session.running()["db"] == ["node2"]
+    session.online("node1", tools=tools)
+    assert session.running()["db"] == ["node1", "node2"]
+
+
+@pytest.mark.parametrize("name", ["box", "app"])
+def test_kill_in_bundle_affects_one_replica(name: str) -> None:
+    session = take(BUNDLE).session()
+    session.kill(name, "node1", settle=False)
+    assert len(session.running()["app"]) == 1
+    session.wait(120)
+    assert get_failcounts(session)
+    session.cleanup("box")
+    assert (len(session.running()["app"]), get_failcounts(session)) == (2, {})
+
+
+@pytest.mark.parametrize("demo", sorted(one.name for one in DEMOS.iterdir()))
+def test_kill_stops_every_resource_of_the_lectures(demo: str) -> None:
+    head, rows = read_lines((DEMOS / demo).read_text(encoding="utf-8"))
+    session, tested = Session.start(head), set()
+    for row in (row for _, row in rows if row.keys() & {"at", "fault", "wait", "settle"}):
+        session.input(row)
+        for name, nodes in session.running().items():
+            for node in (node for node in nodes if (name, node) not in tested):
+                tested.add((name, node))
+                trial, primitive = session.fork(), next(read_resources(session.world)[name].leaves())
+                if primitive.is_fence_device:
+                    with pytest.raises(VerbError, match="fence device"):
+                        trial.kill(name)
+                elif primitive.is_remote_connection:
+                    trial.kill(name, node)
+                    assert get_failcounts(trial)[name][node]
+                else:
+                    trial.kill(name, node, settle=False)
+                    assert trial.running()[name] == [other for other in nodes if other != node], name
+
+
+def test_outage_depends_on_the_monitor_interval() -> None:
+    seconds = []
+    for interval in (10, 60):
+        session = Session("tutorial")
+        assert session.run("node1", f"pcs resource update httpd op monitor interval={interval}s").exit == 0
+        session.settle()
+        session.kill("httpd")
+        outage = list(outages(session.records()))[-1]
+        assert outage.end is not None
+        seconds.append(outage.end - outage.start)
+    assert seconds[1] - seconds[0] > 30
+
+
+def test_kill_spares_another_apache() -> None:
+    session = Session("tutorial")
+    own = {process.pid for process in session.world.machines["node1"].processes.named("httpd")}
+    edit = "sed -e 's/^Listen 80/Listen 81/' -e '/PidFile/d' /etc/httpd/conf/httpd.conf > /tmp/b.conf"
+    session.run("node1", f"{edit}; httpd -f /tmp/b.conf -c 'PidFile /run/b.pid'; sleep 2")
+    others = {process.pid for process in session.world.machines["node1"].processes.named("httpd")} - own
+    assert others
+    session.kill("httpd", settle=False)
+    assert {process.pid for process in session.world.machines["node1"].processes.named("httpd")} == others
+
+
+@pytest.mark.parametrize(("fault", "seconds"), [("power-off", 30), ("unplug", 30), ("unplug", 0)])
+def test_commands_run_in_the_quorate_partition(fault: str, seconds: int) -> None:
+    session = Session("two-servers", nodes=["a", "b", "c"], configure=CONFIG)
+    session.fault(fault, node="a")
+    session.wait(seconds)
+    session.standby("b")
+    assert session.running()["db"] == ["c"]
+
+
+def test_undo_reverts_a_whole_verb() -> None:
+    session = Session("tutorial")
+    session.kill("httpd")
+    world = session.world
+    session.kill("web")
+    assert Session.loads(session.dumps()).differs is None
+    session.undo()
+    assert session.world is world
+
+
+@pytest.mark.parametrize(
+    ("call", "message"),
+    [
+        (lambda s: s.kill("wbe"), "Did you mean 'web'"),
+        (lambda s: s.kill("httpd", "node2"), "not running on node2"),
+        (lambda s: s.cleanup("httpd", "Node1"), "Did you mean 'node1'"),
+        (lambda s: s.move("web", "node1"), "exit status"),
+        (lambda s: s.unmove("x"), "Unknown resource"),
+        (lambda s: s.standby("node9"), "Unknown node"),
+        (lambda s: s.online("node1", tools="psc"), "Did you mean 'pcs'"),
+        (lambda s: s.power("node1", "off"), "True or False"),
+    ],
+)
+def test_rejected_call_changes_nothing(call: Callable[[Session], object], message: str) -> None:
+    session = Session("tutorial")
+    step = session.wait(1)
+    session.undo()
+    session.watch(lambda: pytest.fail("watchers must not be notified"))
+    with pytest.raises(SessionError, match=message):
+        call(session)
+    assert (session.history, session.future) == ((), (step,))
+
+
+def test_errors_use_the_session_language() -> None:
+    with pytest.raises(ValueError, match=r"^リソース 'wbe' はありません。'web'"):
+        Session("tutorial", lang="ja").kill("wbe")
