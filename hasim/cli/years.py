@@ -29,12 +29,15 @@ def availability(arguments: list[str]) -> int:
         return fail(f"{files[0]}: {error}", DATA)
     print(visible(as_json(found) if chosen.format == "json" else text(found)), end="")
     if target:
-        from hasim.draw import save
-        from hasim.draw.years import years_picture, years_sentence
+        from matplotlib.figure import Figure
+
+        from hasim.plotting.availability import plot_availability, suggest_size
 
         rows = found.rows()
+        figure = Figure(figsize=suggest_size(rows), layout="constrained")
+        ax = plot_availability(rows, ax=figure.add_subplot(), lang=chosen.lang)
         try:
-            save(years_picture(rows, chosen.lang), target, years_sentence(rows, chosen.lang))
+            figure.savefig(target, dpi=150, metadata={"Title": ax.get_label()})
         except OSError as error:
             return fail(f"{target}: {error.strerror or error}", CANNOT_WRITE)
     return OK

@@ -3,9 +3,6 @@
 ============================ ==================================================================================
 `lanes`                      where each resource ran over time, what happened, when the client was not served
 `failcount_timeline`         the fail counts over time, the migration-threshold, the clean-ups
-`transition`                 the actions of a transition (under way, planned or past), and what waits for what
-`constraint_graph`           resources, nodes and tickets, and the constraints between them
-`score_map`                  the score of each node for each resource, and which node was chosen
 `..._sentence`               each of these figures in words
 `PICTURES`                   all of them by name
 `save`, `svg`, `png`         a figure as a file, as an SVG element for a page, as a PNG image
@@ -19,9 +16,6 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from hasim.draw.decision.constraints import constraint_graph, constraint_sentence
-    from hasim.draw.decision.scores import score_map, score_sentence
-    from hasim.draw.decision.transition_figure import transition, transition_sentence
     from hasim.draw.drawing.canvas import png, svg
     from hasim.draw.history.failcounts import failcount_sentence
     from hasim.draw.history.lanes_figure import lanes, lanes_sentence
@@ -31,37 +25,25 @@ if TYPE_CHECKING:
 __all__ = [
     "PICTURES",
     "Picture",
-    "constraint_graph",
-    "constraint_sentence",
     "failcount_sentence",
     "failcount_timeline",
     "lanes",
     "lanes_sentence",
     "png",
     "save",
-    "score_map",
-    "score_sentence",
     "svg",
-    "transition",
-    "transition_sentence",
 ]
 
 _PLACES = {
     "PICTURES": "hasim.draw.pictures",
     "Picture": "hasim.draw.pictures",
-    "constraint_graph": "hasim.draw.decision.constraints",
-    "constraint_sentence": "hasim.draw.decision.constraints",
     "failcount_sentence": "hasim.draw.history.failcounts",
     "failcount_timeline": "hasim.draw.history.timeline",
     "lanes": "hasim.draw.history.lanes_figure",
     "lanes_sentence": "hasim.draw.history.lanes_figure",
     "png": "hasim.draw.drawing.canvas",
     "save": "hasim.draw.pictures",
-    "score_map": "hasim.draw.decision.scores",
-    "score_sentence": "hasim.draw.decision.scores",
     "svg": "hasim.draw.drawing.canvas",
-    "transition": "hasim.draw.decision.transition_figure",
-    "transition_sentence": "hasim.draw.decision.transition_figure",
 }
 
 

@@ -2,12 +2,10 @@
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from importlib import import_module
 from pathlib import Path
 from typing import Any, Final
 
-from hasim.draw.decision.constraints import constraint_graph, constraint_sentence
-from hasim.draw.decision.scores import score_map, score_sentence
-from hasim.draw.decision.transition_figure import transition, transition_sentence
 from hasim.draw.drawing.artists import Figure
 from hasim.draw.drawing.canvas import png, svg
 from hasim.draw.history.failcounts import failcount_sentence
@@ -23,13 +21,23 @@ class Picture:
     sentence: Callable[[Any, str], str]
 
 
+def wrap_plot(name: str, *args: Any) -> Picture:
+    """Adapt a module of `hasim.plotting`."""
+
+    def draw(source: Any, lang: str) -> Figure:
+        module = import_module(f"hasim.plotting.{name}")
+        figure = Figure(figsize=module.suggest_size(source, *args, lang=lang), layout="constrained")
+        getattr(module, f"plot_{name}")(source, *args, ax=figure.add_subplot(), lang=lang)
+        return figure
+
+    return Picture(draw, lambda source, lang: str(draw(source, lang).axes[0].get_label()))
+
+
 PICTURES: Final[Mapping[str, Picture]] = {
     "lanes": Picture(lanes, lanes_sentence),
     "node_lanes": Picture(lambda session, lang: lanes(session, lang, by="node"), lanes_sentence),
     "failcounts": Picture(failcount_timeline, failcount_sentence),
-    "transition": Picture(transition, transition_sentence),
-    "constraints": Picture(constraint_graph, constraint_sentence),
-    "scores": Picture(score_map, score_sentence),
+    **{name: wrap_plot(name) for name in ("transition", "constraints", "scores")},
 }
 """All figures by name, in the order in which they are offered; their titles are messages ``picture.name.<name>``."""
 

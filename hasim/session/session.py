@@ -540,6 +540,47 @@ class Session(VerbMixin):
         records = [record for step in (*self._earlier, *steps) for record in step.records]
         return answer(steps[-1].world if steps else self._origin, records, resource, lang or self.lang)
 
+    def constraint_graph(self) -> nx.MultiDiGraph[str]:
+        """Return the constraints as a graph, with resource sets, tags and patterns expanded.
+
+        Returns
+        -------
+        networkx.MultiDiGraph
+            Resources, nodes and tickets by id, with an edge per constraint and pair.
+            `hasim.views.constraints.build_constraint_graph` lists the attributes.
+
+        Examples
+        --------
+        >>> Session("tutorial").constraint_graph().nodes["web"]["children"]
+        ['vip', 'httpd']
+        """
+        from hasim.views.constraints import build_constraint_graph
+
+        return build_constraint_graph(self)
+
+    def transition_graph(self, number: int | None = None) -> nx.DiGraph[int]:
+        """Return the actions of a transition, with an edge from each action to those that wait for it.
+
+        Parameters
+        ----------
+        number : int, optional
+            The transition number in the log. Defaults to the current transition or, on a settled cluster, to the
+            most recent one that had actions.
+
+        Returns
+        -------
+        networkx.DiGraph
+            Actions by id. `hasim.views.transition.build_transition_graph` lists the attributes.
+
+        Raises
+        ------
+        ValueError
+            If no transition with this number was recorded.
+        """
+        from hasim.views.transition import build_transition_graph
+
+        return build_transition_graph(self, number)
+
     def troubles(self, *, lang: str = "") -> list[Answer]:
         """The explanations of all resources and nodes that are not as they should be."""
         from hasim.explain.why import troubles

@@ -9,7 +9,6 @@ MESSAGES: dict[str, Message] = {
     ),
     "picture.seen_by": Message(en="as {node} sees it", ja="{node} から見た状態"),
     "picture.titled": Message(en="{title} ({note})", ja="{title}、{note}"),
-    "picture.decided_by": Message(en="decided by {node}", ja="{node} の決定"),
     "picture.more": Message(en="and {count} more", ja="ほか {count} 件"),
     "picture.items": Message(en="{items} and {count} more", ja="{items}、ほか {count} 件"),
     # the panel
@@ -27,93 +26,112 @@ MESSAGES: dict[str, Message] = {
     "picture.name.constraints": Message(en="Constraints", ja="制約"),
     "picture.name.scores": Message(en="Scores", ja="スコア"),
     # the transition
-    "transition.title.wanted": Message(en="What the cluster wants to do now", ja="クラスタがこれから行うこと"),
-    "transition.title.under_way": Message(en="Transition {number}, under way", ja="遷移 {number}（実行中）"),
-    "transition.title.past": Message(en="Transition {number}, at {time}", ja="遷移 {number}（{time}）"),
-    "transition.nothing": Message(en="Nothing has to be done.", ja="行うことは何もありません。"),
-    "transition.cluster": Message(en="cluster", ja="クラスタ全体"),
-    "transition.monitored": Message(en="then monitor", ja="続いて監視"),
-    "transition.done": Message(en="done", ja="完了"),
-    "transition.failed": Message(en="failed", ja="失敗"),
-    "transition.flying": Message(en="under way", ja="実行中"),
-    "transition.open": Message(en="not begun", ja="未着手"),
-    "transition.more": Message(en="{count} more tasks are not drawn: {tasks}", ja="このほか {count} 件は省略: {tasks}"),
-    "transition.impossible": Message(en="cannot be done: {tasks}", ja="実行できない: {tasks}"),
-    "transition.waits": Message(en="An arrow leads to what waits.", ja="矢印の先は、元が終わるのを待つ。"),
-    "transition.task": Message(en="{operation} {resources} on {node}", ja="{node} で {resources} を {operation}"),
-    "transition.task.anywhere": Message(en="{operation} {resources}", ja="{resources} を {operation}"),
-    "transition.task.node": Message(en="{operation} {node}", ja="{node} を {operation}"),
-    "transition.sentence.after": Message(en="{task} (after {others})", ja="{task}（{others} の後）"),
-    "transition.sentence.state": Message(en="{task}: {state}", ja="{task}（{state}）"),
-    "transition.sentence": Message(en="{title}: {tasks}.", ja="{title}: {tasks}。"),
-    # the score map
-    "scores.title": Message(
-        en="Scores: what each node is worth to each resource", ja="スコア: 各リソースから見た各ノードの点数"
+    "transition.title.planned": Message(en="Next transition", ja="次の状態遷移"),
+    "transition.title.running": Message(en="Transition {number} (in progress)", ja="状態遷移 {number}（実行中）"),
+    "transition.title.past": Message(
+        en="Transition {number} at {time:.0f} s", ja="状態遷移 {number}（{time:.0f} 秒時点）"
     ),
-    "scores.key": Message(
-        en="✓ chosen   ∞ INFINITY (must)   −∞ -INFINITY (must not)   · not considered",
-        ja="✓ 選ばれたノード   ∞ INFINITY（必須）   −∞ -INFINITY（禁止）   · 対象外",
+    "transition.title.unavailable": Message(en="Transition", ja="状態遷移"),
+    "transition.empty": Message(en="No actions are scheduled.", ja="実行予定のアクションはありません。"),
+    "transition.unknown": Message(
+        en="No transition {number} with actions was recorded. Available, latest first: {known}.",
+        ja="アクションを含む状態遷移 {number} の記録はありません。指定できる番号（新しい順）: {known}。",
     ),
-    "scores.nowhere": Message(en="nowhere", ja="なし"),
-    "scores.where": Message(en="goes to", ja="配置先"),
-    "scores.more.resources": Message(
-        en="{count} more resources are not drawn.", ja="このほか {count} 個のリソースは省略。"
+    "transition.no_history": Message(
+        en="Cannot find transition {number}: no transitions were recorded.",
+        ja="状態遷移 {number} が見つかりません。状態遷移の記録がありません。",
     ),
-    "scores.more.nodes": Message(en="{count} more nodes are not drawn.", ja="このほか {count} 台のノードは省略。"),
-    "scores.none": Message(en="No resource was placed.", ja="配置されたリソースはありません。"),
-    "scores.sentence": Message(
-        en="{resource}: {scores}; it goes to {node}", ja="{resource}: {scores}。配置先は {node}"
+    "transition.state.pending": Message(en="pending", ja="実行待ち"),
+    "transition.state.in-flight": Message(en="in flight", ja="実行中"),
+    "transition.state.completed": Message(en="completed", ja="完了"),
+    "transition.state.failed": Message(en="failed", ja="失敗"),
+    "transition.state.skipped": Message(en="skipped", ja="未実行"),
+    "transition.state.unconfirmed": Message(en="unconfirmed", ja="結果未確認"),
+    "transition.legend.dc": Message(en="Scheduled by {dc}.", ja="{dc} が計算。"),
+    "transition.legend.arrow": Message(en="A → B: B waits for A.", ja="A → B: B は A の完了を待ちます。"),
+    "transition.legend.junction": Message(en="Dots are pseudo-actions.", ja="点は疑似アクションです。"),
+    "transition.omitted": Message(
+        en="{count} more not shown ({operations}).", ja="ほか {count} 件のアクションは省略（{operations}）。"
     ),
-    "scores.sentence.nowhere": Message(
-        en="{resource}: {scores}; it goes nowhere", ja="{resource}: {scores}。どこにも配置されない"
+    "transition.blocked": Message(en="Currently blocked: {actions}.", ja="現在実行できないアクション: {actions}。"),
+    "transition.action": Message(en="{operation} {target}", ja="{target} の {operation}"),
+    "transition.action.on_node": Message(en="{operation} {target} on {node}", ja="{node} での {target} の {operation}"),
+    "transition.alt": Message(en="{action}: {state}.", ja="{action}: {state}。"),
+    "transition.alt.after": Message(
+        en="{action} (after {inputs}): {state}.", ja="{action}（{inputs} の後）: {state}。"
     ),
-    "scores.sentence.score": Message(en="{score} on {node}", ja="{node} は {score}"),
-    "scores.sentence.not_considered": Message(en="{node} is not considered", ja="{node} は対象外"),
-    # the constraints
+    "scores.title": Message(en="Allocation scores", ja="配置スコア"),
+    "scores.legend": Message(
+        en="Outline: assigned node. −INF: cannot run there. Dot: not a candidate.",
+        ja="枠: 配置先、−INF: 配置不可、点: 候補外。",
+    ),
+    "scores.source": Message(en="Computed from the CIB on {node}.", ja="{node} の CIB から計算。"),
+    "scores.assigned": Message(en="Assigned to", ja="配置先"),
+    "scores.unassigned": Message(en="none", ja="なし"),
+    "scores.omitted.resources": Message(
+        en="Resources: {count} more not shown.", ja="ほか {count} 個のリソースは省略。"
+    ),
+    "scores.omitted.nodes": Message(en="Nodes: {count} more not shown.", ja="ほか {count} 台のノードは省略。"),
+    "scores.none": Message(en="No resources are configured.", ja="リソースは設定されていません。"),
+    "scores.alt.assigned": Message(
+        en="{resource} is assigned to {node} ({scores}).", ja="{resource} の配置先は {node} です（{scores}）。"
+    ),
+    "scores.alt.unassigned": Message(
+        en="{resource} is unassigned ({scores}).", ja="{resource} の配置先はありません（{scores}）。"
+    ),
+    "scores.alt.score": Message(en="{score} on {node}", ja="{node} は {score}"),
+    "scores.alt.no_candidates": Message(en="no candidate nodes", ja="候補ノードなし"),
     "constraints.title": Message(en="Constraints", ja="制約"),
-    "constraints.key.location": Message(en="● location: leads to nodes", ja="● 場所 location: 矢印の先がノード"),
-    "constraints.key.colocation": Message(
-        en="■ colocation: leads to what it is to be with", ja="■ 同居 colocation: 矢印の先と一緒に置く"
+    "constraints.legend.location": Message(
+        en="Location: resource → node", ja="配置制約（location）: リソース → ノード"
     ),
-    "constraints.key.order": Message(en="▶ order: leads to what is next", ja="▶ 順序 order: 矢印の先が後"),
-    "constraints.key.ticket": Message(en="◆ ticket: leads to what it needs", ja="◆ チケット ticket: 矢印の先が必要"),
-    "constraints.none": Message(en="No constraint is configured.", ja="制約は設定されていません。"),
-    "constraints.no_node": Message(en="(on no node now)", ja="（いまはどのノードにも当てはまらない）"),
-    "constraints.more": Message(en="{count} more constraints are not drawn.", ja="このほか {count} 件の制約は省略。"),
-    "constraints.unbound": Message(en="without constraints: {resources}", ja="制約のないリソース: {resources}"),
-    "constraints.sentence.location": Message(
-        en="{sources} on {targets}: {label} (location {id})", ja="{targets} での {sources}: {label}（location {id}）"
+    "constraints.legend.colocation": Message(
+        en="Colocation: dependent → primary", ja="同居制約（colocation）: 依存するリソース → 依存先"
     ),
-    "constraints.sentence.rule": Message(
-        en="{sources} by the rule {label}: {targets} (location {id})",
-        ja="{sources} のルール {label}: {targets}（location {id}）",
+    "constraints.legend.order": Message(en="Order: first → then", ja="順序制約（order）: 先 → 後"),
+    "constraints.legend.ticket": Message(
+        en="Ticket: resource → required ticket", ja="チケット制約: リソース → 必要なチケット"
     ),
-    "constraints.sentence.colocation": Message(
-        en="{sources} with {targets}: {label} (colocation {id})",
-        ja="{sources} は {targets} と一緒: {label}（colocation {id}）",
+    "constraints.none": Message(en="No constraints are in effect.", ja="有効な制約はありません。"),
+    "constraints.unmatched": Message(en="currently matches no node", ja="現在は該当ノードなし"),
+    "constraints.omitted": Message(en="Constraints: {count} more not shown.", ja="ほか {count} 件の制約は省略。"),
+    "constraints.unconstrained": Message(
+        en="Without constraints: {resources}.", ja="制約のないリソース: {resources}。"
     ),
-    "constraints.sentence.order": Message(
-        en="{sources} before {targets}: {label} (order {id})", ja="{sources} の後に {targets}: {label}（order {id}）"
+    "constraints.nodes": Message(en="{count} nodes", ja="ノード {count} 台"),
+    "constraints.alt.location": Message(
+        en="Location {id}: {sources} on {targets} ({details}).",
+        ja="配置制約 {id}: {targets} 上の {sources}（{details}）。",
     ),
-    "constraints.sentence.ticket": Message(
-        en="{sources} needs the ticket {label}, which is {state} (ticket {id})",
-        ja="{sources} にはチケット {label} が必要（{state}）（ticket {id}）",
+    "constraints.alt.unmatched": Message(
+        en="Location {id} for {sources} currently matches no node ({details}).",
+        ja="{sources} の配置制約 {id} に該当するノードは現在ありません（{details}）。",
     ),
-    "bond.location": Message(en="location", ja="場所 location"),
-    "bond.rule": Message(en="location, rule", ja="場所 location（ルール）"),
-    "bond.colocation": Message(en="colocation", ja="同居 colocation"),
-    "bond.order": Message(en="order", ja="順序 order"),
-    "bond.ticket": Message(en="ticket", ja="チケット ticket"),
-    "thing.primitive": Message(en="primitive", ja="プリミティブ"),
-    "thing.group": Message(en="group", ja="グループ"),
-    "thing.clone": Message(en="clone", ja="クローン"),
-    "thing.promotable": Message(en="promotable clone", ja="昇格可能なクローン"),
-    "thing.bundle": Message(en="bundle", ja="バンドル"),
-    "thing.node": Message(en="node", ja="ノード"),
-    "thing.ticket": Message(en="ticket", ja="チケット"),
-    "ticket.granted": Message(en="granted", ja="付与済み"),
-    "ticket.standby": Message(en="in standby", ja="スタンバイ"),
-    "ticket.revoked": Message(en="not granted", ja="未付与"),
+    "constraints.alt.colocation": Message(
+        en="Colocation {id}: {sources} with {targets} ({details}).",
+        ja="同居制約 {id}: {sources} の配置は {targets} に依存（{details}）。",
+    ),
+    "constraints.alt.order": Message(
+        en="Order {id}: {sources}, then {targets} ({details}).",
+        ja="順序制約 {id}: {sources} の後に {targets}（{details}）。",
+    ),
+    "constraints.alt.ticket": Message(
+        en="Ticket constraint {id}: {targets} is required by {sources} ({details}).",
+        ja="チケット制約 {id}: {sources} には {targets} が必要（{details}）。",
+    ),
+    "constraints.kind.location": Message(en="location", ja="配置制約"),
+    "constraints.kind.colocation": Message(en="colocation", ja="同居制約"),
+    "constraints.kind.order": Message(en="order", ja="順序制約"),
+    "constraints.kind.ticket": Message(en="ticket", ja="チケット"),
+    "constraints.kind.primitive": Message(en="primitive", ja="プリミティブ"),
+    "constraints.kind.group": Message(en="group", ja="グループ"),
+    "constraints.kind.clone": Message(en="clone", ja="クローン"),
+    "constraints.kind.promotable": Message(en="promotable clone", ja="昇格可能クローン"),
+    "constraints.kind.bundle": Message(en="bundle", ja="バンドル"),
+    "constraints.kind.node": Message(en="node", ja="ノード"),
+    "constraints.ticket.granted": Message(en="granted", ja="付与済み"),
+    "constraints.ticket.standby": Message(en="standby", ja="スタンバイ"),
+    "constraints.ticket.revoked": Message(en="revoked", ja="未付与"),
     # the lanes
     "lanes.title": Message(en="What ran where", ja="どこで何が動いていたか"),
     "lanes.client": Message(en="client", ja="クライアント"),

@@ -76,6 +76,7 @@ MESSAGES: dict[str, Message] = {
     "years.unit.d": Message(en="{count} days", ja="{count} 日"),
     "years.unit.y": Message(en="{count} years", ja="{count} 年"),
     # the picture
-    "years.picture": Message(en="Down in a year", ja="1年間の停止時間"),
+    "availability.title": Message(en="Estimated downtime", ja="推定停止時間"),
+    "availability.axis": Message(en="Hours per year", ja="年間の停止時間（時間）"),
     "years.sentence": Message(en="{label} is down for {down} a year.", ja="{label} は1年に {down} 停止する。"),
 }

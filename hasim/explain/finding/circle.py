@@ -6,6 +6,7 @@ The real cluster says "Transition failed: terminated" in its log, and nothing mo
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping
+from dataclasses import replace
 from itertools import groupby, islice
 from typing import Final
 
@@ -73,10 +74,12 @@ def _binds(constraint: Element, steps: Collection[Step], cluster: Cluster) -> bo
 def _around(decision: Decision, leaf: Primitive) -> tuple[Step, ...]:
     """The steps from one that is planned for the primitive into a circle and once around it; () if there is none."""
     graph = decision.graph
-    done = {action.id for action in graph.carried_out()}
+    # Without the inputs that are absent from the transition, only a cycle can keep an action from running.
+    synapses = tuple(replace(s, inputs=tuple(i for i in s.inputs if i in graph.actions)) for s in graph.synapses)
+    done = {action.id for action in replace(graph, synapses=synapses).carried_out()}
     inputs = {
-        action.id: [each for each in synapse.inputs if each not in done and each in graph.actions]
-        for synapse in graph.synapses
+        action.id: [each for each in synapse.inputs if each not in done]
+        for synapse in synapses
         for action in synapse.actions
         if action.id not in done
     }
@@ -84,32 +87,21 @@ def _around(decision: Decision, leaf: Primitive) -> tuple[Step, ...]:
     for first in inputs:
         action = graph.actions[first]
         if action.primitive is not None and action.primitive.id in own and _step(action) is not None:
-            if way := _into_circle(inputs, first):
-                return _told(decision, way)
+            return _told(decision, _trace_cycle(inputs, first))
     return ()
 
 
-def _into_circle(inputs: Mapping[int, list[int]], first: int) -> list[int]:
-    """The shortest way from an action to one that waits for itself, and on until it is met again; [] if none does."""
-    for reached in _ways(inputs, first):
-        around = next((way for way in _ways(inputs, reached[-1]) if reached[-1] in inputs[way[-1]]), None)
-        if around is not None:
-            return [*reached, *around[1:], reached[-1]]
-    return []
+def _trace_cycle(inputs: Mapping[int, list[int]], first: int) -> list[int]:
+    """Return the shortest path from a deadlocked action to a cycle and once around it."""
+    import networkx as nx
 
-
-def _ways(inputs: Mapping[int, list[int]], first: int) -> Iterator[list[int]]:
-    """The shortest way from an action to each for which it waits, the nearest first, itself included."""
-    before = {first: first}
-    for place in (queue := [first]):
-        way = [place]
-        while way[-1] != first:
-            way.append(before[way[-1]])
-        yield way[::-1]
-        for each in inputs[place]:
-            if each not in before:
-                before[each] = place
-                queue.append(each)
+    graph: nx.DiGraph[int] = nx.DiGraph([(action, other) for action, others in inputs.items() for other in others])
+    return next(
+        [*approach, *path[1:], entry]
+        for entry, approach in nx.single_source_shortest_path(graph, first).items()
+        for last, path in nx.single_source_shortest_path(graph, entry).items()
+        if graph.has_edge(last, entry)
+    )
 
 
 def _step(action: GraphAction) -> Step | None:

@@ -8,9 +8,9 @@ from typing import Final
 
 import ipywidgets as widgets
 
-from hasim.draw import PICTURES, png, svg, transition, transition_sentence
+from hasim.draw import PICTURES, png, svg
 from hasim.draw.drawing.artists import HAS_MATPLOTLIB, Figure
-from hasim.draw.drawing.clocks import clock
+from hasim.draw.pictures import wrap_plot
 from hasim.lab.controls import button, change
 from hasim.lab.panels.base import SHEET, Asked, choose, label
 from hasim.pacemaker import World
@@ -102,9 +102,8 @@ class PicturesPanel:
 
 def made(session: Session, name: str, number: int | None, lang: str) -> tuple[Figure, str]:
     """A picture of the session and its sentence; `number` selects a transition."""
-    if number is not None:
-        return transition(session, lang, number=number), transition_sentence(session, lang, number=number)
-    return PICTURES[name].draw(session, lang), PICTURES[name].sentence(session, lang)
+    picture = PICTURES[name] if number is None else wrap_plot(name, number)
+    return picture.draw(session, lang), picture.sentence(session, lang)
 
 
 def transitions(session: Session, lang: str) -> tuple[tuple[str, int | None], ...]:
@@ -115,7 +114,7 @@ def transitions(session: Session, lang: str) -> tuple[tuple[str, int | None], ..
         number = record.details.get("number") if record.kind == "transition" else None
         if number is not None and number not in numbers:
             numbers.add(number)
-            words = say("transition.title.past", lang, number=number, time=clock(record.time / 1000))
+            words = say("transition.title.past", lang, number=number, time=record.time / 1000)
             found.append((words, number))
     return tuple(found)
 

@@ -277,7 +277,13 @@ def _end(stage: Stage, dc: str, run: Run) -> None:
         log_terminated(stage, dc, run)
     if run.fired - run.failed or word == "Terminated":
         stage.record(
-            "transition-end", dc, f"transition {run.number} is {word.lower()}", number=run.number, end=word.lower()
+            "transition-end",
+            dc,
+            f"transition {run.number} is {word.lower()}",
+            number=run.number,
+            end=word.lower(),
+            confirmed=run.confirmed,
+            failed_actions=run.failed,
         )
     set_controller(stage, dc, run=None)
     if run.last and not run.aborted:

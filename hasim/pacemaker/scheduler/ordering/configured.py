@@ -87,7 +87,7 @@ def _gaining(role: Role) -> Sequence[str]:
 
 def order_configured(plan: Plan, element: Element) -> None:
     """Add the relations of one ``rsc_order`` element."""
-    kind = _kind(element)
+    kind = read_order_kind(element)
     symmetric = _is_symmetric(element, kind)
     if element.all("resource_set"):
         _order_sets(plan, element, kind, symmetric=symmetric)
@@ -105,7 +105,8 @@ def order_configured(plan: Plan, element: Element) -> None:
     _order_simple(plan, element, step, kind, symmetric=symmetric)
 
 
-def _kind(element: Element) -> Kind:
+def read_order_kind(element: Element) -> Kind:
+    """Return the kind of an ordering or resource set; older configurations express it as a score."""
     text = element.get("kind")
     if text is not None:
         matches = [kind for kind in Kind if kind.lower() == text.lower()]
@@ -218,7 +219,7 @@ def _read_set(plan: Plan, element: Element) -> _Set:
         task,
         sequential=None if sequential is None else is_true(sequential),
         require_all=require_all is not False or task in ("stop", "demote"),
-        kind=_kind(element) if element.get("kind") is not None else None,
+        kind=read_order_kind(element) if element.get("kind") is not None else None,
     )
 
 

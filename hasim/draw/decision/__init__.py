@@ -1,1 +1,0 @@
-"""Figures of what the scheduler decides, and why: constraints, scores, the transition."""

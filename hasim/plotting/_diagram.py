@@ -1,0 +1,263 @@
+"""Diagrams of labeled boxes that scale with their Axes. Lengths are in ems, and y points down."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from itertools import pairwise
+from math import copysign
+from typing import Any, Final, NamedTuple, TypeVar, cast
+
+import matplotlib as mpl
+import networkx as nx
+from matplotlib.axes import Axes
+from matplotlib.backend_bases import RendererBase
+from matplotlib.figure import Figure
+from matplotlib.patches import FancyBboxPatch, PathPatch, Polygon, Rectangle
+from matplotlib.path import Path
+from matplotlib.text import Text
+
+from hasim.plotting._axes import blend, finish_axes, get_font_size, get_palette, get_size, measure_text, shorten_text
+from hasim.plotting._sugiyama import LayeredLayout, Point, compute_layout
+
+MAX_SIZE: Final = (80.0, 75.0)
+"""The room for a diagram in a figure of its own; about the width of a notebook."""
+MESSAGE_SIZE: Final = (6.4, 1.4)
+"""The figure size in inches when there is nothing to draw."""
+MARGINS: Final = (1.0, 3.0)
+MIN_FONT_SIZE: Final = 5.5
+LABEL_WIDTH: Final = 14.0
+LINE_HEIGHT: Final = 1.35
+SMALL: Final = 0.9
+BLEED: Final = 0.2
+ARROW_LENGTH: Final = 0.6
+
+
+class BoxLine(NamedTuple):
+    """A line of text in a box. `color` is a name that `resolve_color` accepts."""
+
+    text: str
+    color: str = "text"
+    heading: bool = False
+
+    @property
+    def size(self) -> float:
+        """The font size in ems."""
+        return 1.0 if self.heading else SMALL
+
+
+@dataclass
+class Diagram:
+    """The size of a drawing, and the notes below it."""
+
+    body: Point
+    notes: list[str]
+
+    def wrap_notes(self, room: Point) -> list[str]:
+        """Wrap the notes to the width of the diagram."""
+        return [line for note in self.notes for line in wrap_text(note, 0.95 * self._get_width(room), 4)]
+
+    def measure(self, room: Point) -> Point:
+        """Return the size, including notes."""
+        notes = SMALL * LINE_HEIGHT * len(self.wrap_notes(room))
+        return self._get_width(room) + 2 * BLEED, self.body[1] + 0.6 + notes + 2 * BLEED
+
+    def compute_scale(self, room: Point) -> float:
+        """Return the factor, at most 1, at which the diagram fits."""
+        width, height = self.measure(room)
+        return min(1.0, room[0] / width, room[1] / height)
+
+    def _get_width(self, room: Point) -> float:
+        shrinkage = max(1, self.body[1] / room[1])
+        return max(self.body[0], min(room[0] * shrinkage - 2 * BLEED, 42))
+
+
+@dataclass
+class GraphDiagram(Diagram):
+    """A laid-out graph. `header` is the room for the lane names."""
+
+    graph: nx.DiGraph[Any]
+    layout: LayeredLayout
+    vertical: bool
+    lanes: Sequence[str]
+    header: float
+
+
+_D = TypeVar("_D", bound=Diagram)
+
+
+class _ScaledText(Text):
+    """Text sized in data units, so that it still fits its box after a layout engine or the user resizes the Axes."""
+
+    data_size = 1.0
+
+    def draw(self, renderer: RendererBase) -> None:
+        ax = cast(Axes, self.axes)
+        # Unlike set_fontsize, this does not trigger another draw.
+        self.get_fontproperties().set_size(self.data_size * get_size(ax)[0] / abs(ax.viewLim.width))
+        super().draw(renderer)
+
+
+def get_room(ax: Axes) -> Point:
+    """Return the size that the Axes will have when it is drawn."""
+    em, figure = get_font_size(), ax.figure
+    width, height = get_size(ax)
+    if isinstance(figure, Figure) and figure.get_layout_engine() and (spec := ax.get_subplotspec()):
+        if spec.get_geometry()[:2] == (1, 1):
+            width = max(width, 72 * figure.get_figwidth() - em * MARGINS[0])
+            height = max(height, 72 * figure.get_figheight() - em * MARGINS[1])
+    return width / em, height / em
+
+
+def get_min_scale() -> float:
+    """Return the smallest scale at which text is legible."""
+    return min(0.9, MIN_FONT_SIZE / get_font_size())
+
+
+def compute_figure_size(diagram: Diagram) -> Point:
+    """Return the size in inches of a figure that holds only this diagram."""
+    (width, height), scale = diagram.measure(MAX_SIZE), diagram.compute_scale(MAX_SIZE)
+    inches = get_font_size() / 72
+    return (max(width * scale, 42.5) + MARGINS[0]) * inches, (height * scale + MARGINS[1]) * inches
+
+
+def generate_limits(count: int) -> Iterator[int]:
+    """Yield decreasing numbers of items to show, down to one."""
+    yield count
+    while count > 1:
+        count = count * 4 // 5
+        yield count
+
+
+def select_diagram(candidates: Iterable[_D], room: Point) -> _D:
+    """Return the first candidate that is legible in `room`, or else the last."""
+    for candidate in candidates:
+        if candidate.compute_scale(room) >= get_min_scale():
+            break
+    return candidate
+
+
+def wrap_text(text: str, width: float = LABEL_WIDTH, max_lines: int = 3) -> list[str]:
+    """Wrap small text at spaces and between Japanese characters, eliding what exceeds `max_lines`."""
+    lines = [""]
+    for word in re.findall(r"(?:[!-~]+|\S)[、。）]*\s*", text):
+        if lines[-1] and len(lines) < max_lines and measure_text(lines[-1] + word.rstrip(), SMALL) > width:
+            lines.append("")
+        lines[-1] += word
+    return [shorten_text(line.rstrip(), width, SMALL) for line in lines if line]
+
+
+def add_box(graph: nx.DiGraph[Any], key: object, lines: Iterable[BoxLine], color: str, **style: Any) -> None:
+    """Add a box that fits its text. `style` may set ``lane``, ``rounding``, ``fill`` (opacity) and ``linestyle``."""
+    lines = [line._replace(text=shorten_text(line.text, LABEL_WIDTH, line.size, bold=line.heading)) for line in lines]
+    width = max((1.04 * measure_text(line.text, line.size, bold=line.heading) + 1.2 for line in lines), default=0.7)
+    height = 0.7 + LINE_HEIGHT * sum(line.size for line in lines)
+    graph.add_node(key, lines=lines, color=color, size=(width, height), **style)
+
+
+def arrange_graph(graph: nx.DiGraph[Any], notes: list[str], room: Point, lanes: Sequence[str] = ()) -> GraphDiagram:
+    """Lay out boxes from left to right, or from top to bottom if that fits clearly better."""
+    name_width = min(LABEL_WIDTH, max((measure_text(name, 1, bold=True) for name in lanes), default=0))
+    options = []
+    for vertical in (False, True):
+        layout = compute_layout(graph, vertical=vertical, layer_gap=2.0 if vertical else 2.6)
+        header = 0 if not lanes else 2.2 if vertical else name_width + 1.8
+        extra = header + 0.6 if lanes else 0
+        width, height = layout.size
+        body = (width, height + extra) if vertical else (width + extra, height)
+        options.append(GraphDiagram(body, notes, graph, layout, vertical, lanes, header))
+    return max(options, key=lambda option: option.compute_scale(room) * (0.85 if option.vertical else 1))
+
+
+def resolve_color(ax: Axes, name: str) -> Any:
+    """Return the color for a palette attribute, or for "series0", "series1" and so on."""
+    if name == "text":
+        return mpl.rcParams["text.color"]
+    palette = get_palette(ax)
+    return palette.series[int(name.removeprefix("series"))] if name.startswith("series") else getattr(palette, name)
+
+
+def draw_text(ax: Axes, x: float, y: float, line: BoxLine, align: str = "center") -> None:
+    """Draw one line of text, vertically centered on `y`."""
+    text = _ScaledText(x, y + 0.35 * line.size, line.text, color=resolve_color(ax, line.color), ha=align)
+    text.set(fontweight="bold" if line.heading else "normal", in_layout=False, clip_on=False)
+    text.data_size = line.size
+    ax.add_artist(text)
+
+
+def finish_diagram(ax: Axes, diagram: Diagram, title: str, alt_text: str, origin: Point = (0, 0)) -> Axes:
+    """Draw the notes and the title, and scale the Axes to the diagram, whose top left corner is `origin`."""
+    room = get_room(ax)
+    left, top = origin
+    for row, note in enumerate(diagram.wrap_notes(room)):
+        y = top + diagram.body[1] + 0.6 + SMALL * LINE_HEIGHT * (row + 0.5)
+        draw_text(ax, left, y, BoxLine(note, "muted"), "left")
+    scale = diagram.compute_scale(room)
+    ax.set_xlim(left - BLEED, left - BLEED + room[0] / scale)
+    ax.set_ylim(top - BLEED + room[1] / scale, top - BLEED)
+    ax.set_aspect("equal", adjustable="box", anchor="NW")
+    title = shorten_text(title, room[0] * get_font_size(), get_font_size(mpl.rcParams["axes.titlesize"]))
+    return finish_axes(ax, title, alt_text)
+
+
+def draw_graph(ax: Axes, diagram: GraphDiagram, title: str, alt_text: str) -> Axes:
+    """Draw lanes, boxes and edges. Edges may have ``color``, ``linestyle``, ``arrow`` and ``reverse`` attributes."""
+    ax.set_axis_off()
+    linewidth = 1.2 * diagram.compute_scale(get_room(ax))
+    _draw_lanes(ax, diagram)
+    for edge, route in diagram.layout.routes.items():
+        _draw_edge(ax, route, diagram.graph.edges[edge], linewidth, vertical=diagram.vertical)
+    for key, center in diagram.layout.positions.items():
+        _draw_box(ax, center, diagram.graph.nodes[key], linewidth)
+    origin = (0.0, -diagram.header) if diagram.vertical else (-diagram.header, 0.0)
+    return finish_diagram(ax, diagram, title, alt_text, origin)
+
+
+def _draw_lanes(ax: Axes, diagram: GraphDiagram) -> None:
+    start = -diagram.header
+    for lane, name in enumerate(diagram.lanes):
+        low, high = diagram.layout.lanes[lane]
+        width = high - low - 0.4 if diagram.vertical else LABEL_WIDTH
+        label = BoxLine(shorten_text(name, width, 1, bold=True), heading=True)
+        if diagram.vertical:
+            band = Rectangle((low + 0.1, start), high - low - 0.2, diagram.body[1])
+            draw_text(ax, (low + high) / 2, start / 2, label)
+        else:
+            band = Rectangle((start, low + 0.1), diagram.body[0], high - low - 0.2)
+            draw_text(ax, start + 0.6, (low + high) / 2, label, "left")
+        band.set(facecolor=blend(ax, get_palette(ax).muted, 0.1), linewidth=0, zorder=0, in_layout=False)
+        ax.add_artist(band)
+
+
+def _draw_box(ax: Axes, center: Point, data: dict[str, Any], linewidth: float) -> None:
+    (x, y), (width, height) = center, data["size"]
+    color = resolve_color(ax, data["color"])
+    style = f"round,pad=0,rounding_size={data.get('rounding', 0.35)}"
+    box = FancyBboxPatch((x - width / 2, y - height / 2), width, height, style, linewidth=linewidth, in_layout=False)
+    box.set(edgecolor=color, facecolor=blend(ax, color, data.get("fill", 0)), linestyle=data.get("linestyle", "-"))
+    ax.add_artist(box)
+    y += 0.35 - height / 2
+    for line in data["lines"]:
+        draw_text(ax, x, y + LINE_HEIGHT * line.size / 2, line)
+        y += LINE_HEIGHT * line.size
+
+
+def _draw_edge(ax: Axes, route: list[Point], data: dict[str, Any], linewidth: float, *, vertical: bool) -> None:
+    def orient(points: list[Point]) -> list[Point]:
+        return [(y, x) for x, y in points] if vertical else list(points)
+
+    color = resolve_color(ax, data.get("color", "muted"))
+    points = orient(route[::-1] if data.get("reverse") else route)
+    if data.get("arrow", True):
+        tip, y = points[-1]
+        length = copysign(ARROW_LENGTH, tip - points[0][0])
+        points[-2:] = [(x - length, y) for x, _ in points[-2:]]
+        head = orient([(tip, y), (tip - length, y - 0.3), (tip - length, y + 0.3)])
+        ax.add_artist(Polygon(head, facecolor=color, linewidth=0, zorder=2, in_layout=False))
+    vertices = points[:1]
+    for (x1, y1), (x2, y2) in pairwise(points):
+        vertices += [((x1 + x2) / 2, y1), ((x1 + x2) / 2, y2), (x2, y2)]
+    path = Path(orient(vertices), [Path.MOVETO] + [Path.CURVE4] * (len(vertices) - 1))
+    style = data.get("linestyle", "-")
+    ax.add_artist(PathPatch(path, fill=False, edgecolor=color, linewidth=linewidth, linestyle=style, in_layout=False))

@@ -1,0 +1,184 @@
+"""Plot of the actions of a transition and their dependencies."""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+import networkx as nx
+from matplotlib.axes import Axes
+
+from hasim.cib.values import natural_key
+from hasim.plotting import _diagram
+from hasim.plotting._axes import create_axes, show_message
+from hasim.plotting._diagram import BoxLine, GraphDiagram, add_box, wrap_text
+from hasim.text import join, say
+from hasim.views.formatting import some
+from hasim.views.scheduler_input import Decidable
+from hasim.views.source import language_of
+from hasim.views.transition import build_transition_graph, bypass_action, simplify_transition
+
+MAX_BOXES: Final = 48
+OPERATION_COLORS: Final = {
+    "start": "ok",
+    "stop": "warning",
+    "promote": "accent",
+    "demote": "warning",
+    "migrate_to": "series2",
+    "migrate_from": "series2",
+    "stonith": "error",
+}
+STATE_STYLES: Final = {"completed": ("✓ ", "ok"), "failed": ("✗ ", "error"), "in-flight": ("▶ ", "accent")}
+
+
+def plot_transition(
+    source: Decidable, number: int | None = None, *, ax: Axes | None = None, lang: str | None = None
+) -> Axes:
+    """Plot the actions of a transition in one lane per node, with their order and results.
+
+    Parameters
+    ----------
+    source : Session, World or Cib
+        The cluster to plot.
+    number : int, optional
+        The transition number in the log. Defaults to the running transition, then to the one that the scheduler
+        would start now, then to the most recent one that had actions.
+    ax : matplotlib.axes.Axes, optional
+        The Axes to draw on. By default, a new figure is created.
+    lang : {"en", "ja"}, optional
+        The language of the labels. Defaults to the session's language.
+
+    Returns
+    -------
+    matplotlib.axes.Axes
+        Its label is the alternative text. A note counts the actions that do not fit.
+
+    Raises
+    ------
+    ValueError
+        If no transition with this number was recorded.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> _ = session.run("node1", "crm node standby node1"), session.settle()
+    >>> "start httpd on node2" in plot_transition(session).get_label()
+    True
+    """
+    lang = lang or language_of(source)
+    graph = simplify_transition(build_transition_graph(source, number))
+    ax = ax or create_axes(_compute_size(graph, lang))
+    title = say(f"transition.title.{graph.graph['status']}", lang, **graph.graph)
+    if graph.graph["status"] == "unavailable":
+        return show_message(ax, title, say("picture.no_cluster", lang))
+    return _diagram.draw_graph(ax, _fit(graph, _diagram.get_room(ax), lang), title, _describe(graph, title, lang))
+
+
+def suggest_size(source: Decidable, number: int | None = None, *, lang: str | None = None) -> tuple[float, float]:
+    """Return a suitable figure width and height in inches."""
+    return _compute_size(simplify_transition(build_transition_graph(source, number)), lang or language_of(source))
+
+
+def _compute_size(graph: nx.DiGraph[int], lang: str) -> tuple[float, float]:
+    if not graph:
+        return _diagram.MESSAGE_SIZE
+    return _diagram.compute_figure_size(_fit(graph, _diagram.MAX_SIZE, lang))
+
+
+def _sort_actions(graph: nx.DiGraph[int]) -> list[int]:
+    """Sort in execution order, unless contradictory constraints have caused a cycle."""
+    return list(nx.topological_sort(graph)) if nx.is_directed_acyclic_graph(graph) else sorted(graph)
+
+
+def _fit(graph: nx.DiGraph[int], room: tuple[float, float], lang: str) -> GraphDiagram:
+    def rank(action: int) -> tuple[bool, ...]:
+        data = graph.nodes[action]
+        routine = data["operation"] in ("monitor", "notify")
+        return data["state"] not in ("failed", "in-flight"), routine, data["junction"]
+
+    actions = sorted(_sort_actions(graph), key=rank)
+    visible = graph.copy()
+
+    def arrange(limit: int, *, compact: bool) -> GraphDiagram:
+        if len(visible) > limit:
+            for action in actions[limit : len(visible)]:
+                bypass_action(visible, action)
+            if nx.is_directed_acyclic_graph(visible):
+                visible.remove_edges_from(set(visible.edges) - set(nx.transitive_reduction(visible).edges))
+        notes = _list_notes(visible, [graph.nodes[action] for action in actions[limit:]], lang, compact=compact)
+        lanes = sorted({data["node"] or "" for data in visible.nodes.values()}, key=natural_key)
+        boxes: nx.DiGraph[int] = nx.DiGraph()
+        for action, data in visible.nodes.items():
+            state = None if graph.graph["status"] == "planned" else data["state"]
+            _add_action(boxes, action, {**data, "state": state}, lang, compact=compact)
+            boxes.nodes[action]["lane"] = lanes.index(data["node"] or "")
+        boxes.add_edges_from(visible.edges)
+        return _diagram.arrange_graph(boxes, notes, room, lanes)
+
+    limits = _diagram.generate_limits(min(len(actions), MAX_BOXES))
+    return _diagram.select_diagram((arrange(n, compact=compact) for n in limits for compact in (False, True)), room)
+
+
+def _add_action(boxes: nx.DiGraph[int], action: int, data: dict[str, Any], lang: str, *, compact: bool) -> None:
+    if data["junction"]:
+        add_box(boxes, action, [], "muted", fill=1)
+        return
+    state = data["state"]
+    symbol, state_color = STATE_STYLES.get(state, ("", "muted"))
+    color = "error" if state == "failed" else OPERATION_COLORS.get(data["operation"], "muted")
+    lines = [BoxLine((symbol if compact else "") + _format_operation(data), color, heading=True)]
+    resources = some(data["resources"], 1 if compact else 4, lang)
+    lines += map(BoxLine, wrap_text(resources, max_lines=5))
+    if data["monitors"]:
+        lines.append(BoxLine("+ monitor", "muted"))
+    if state and not compact:
+        lines.append(BoxLine(symbol + say(f"transition.state.{state}", lang), state_color))
+    fill = 0.16 if state in ("failed", "in-flight") else 0
+    add_box(boxes, action, lines, color, fill=fill, linestyle="--" if state and not symbol else "-")
+
+
+def _format_operation(data: dict[str, Any]) -> str:
+    name: str = data["operation"]
+    if name == "monitor" and not data.get("interval"):
+        return "probe"
+    name = "fence" if name == "stonith" else name
+    return f"{name} ({data['detail']})" if data.get("detail") else name
+
+
+def _format_action(data: dict[str, Any], lang: str) -> str:
+    resources = join(data.get("resources", [data["resource"]]), lang)
+    key = "transition.action.on_node" if resources and data["node"] else "transition.action"
+    text = say(key, lang, operation=_format_operation(data), target=resources or data["node"], node=data["node"])
+    return f"{text} ({data['reason']})" if data.get("reason") else text
+
+
+def _list_notes(graph: nx.DiGraph[int], hidden: list[dict[str, Any]], lang: str, *, compact: bool) -> list[str]:
+    notes = [] if graph else [say("transition.empty", lang)]
+    if graph and not compact:
+        applicable = {
+            "dc": graph.graph["dc"],
+            "arrow": graph.edges,
+            "junction": any(data["junction"] for data in graph.nodes.values()),
+        }
+        notes.append(" ".join(say(f"transition.legend.{k}", lang, **graph.graph) for k, v in applicable.items() if v))
+    if hidden := [data for data in hidden if not data["junction"]]:
+        count = sum(len(data["actions"]) + len(data["monitors"]) for data in hidden)
+        operations = some(list(dict.fromkeys(map(_format_operation, hidden))), 3, lang)
+        notes.append(say("transition.omitted", lang, count=count, operations=operations))
+    if blocked := [_format_action(data, lang) for data in graph.graph["blocked"]]:
+        notes.append(say("transition.blocked", lang, actions=some(blocked, 1 if compact else 4, lang)))
+    return notes
+
+
+def _describe(graph: nx.DiGraph[int], title: str, lang: str) -> str:
+    graph = graph.copy()
+    for action in [action for action, data in graph.nodes.items() if data["junction"]]:
+        bypass_action(graph, action)
+    labels = {action: _format_action(graph.nodes[action], lang) for action in _sort_actions(graph)}
+    sentences = [f"{title}:"]
+    for action, label in labels.items():
+        inputs = some([labels[first] for first in graph.pred[action]], 3, lang)
+        state = say(f"transition.state.{graph.nodes[action]['state']}", lang)
+        key = "transition.alt.after" if inputs else "transition.alt"
+        sentences.append(say(key, lang, action=label, inputs=inputs, state=state))
+    return " ".join([*sentences, *_list_notes(graph, [], lang, compact=False)]).strip()

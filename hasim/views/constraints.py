@@ -1,0 +1,210 @@
+"""The configured constraints as a networkx graph."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from itertools import pairwise, product
+from typing import TYPE_CHECKING, Any
+
+from hasim.cib import Element
+from hasim.cib.score import parse_score
+from hasim.cib.values import parse_boolean
+from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.names import resolve, resource_sets, set_members
+from hasim.pacemaker.scheduler.ordering.configured import Kind, read_order_kind
+from hasim.pacemaker.scheduler.resource import Clone, Resource
+from hasim.pacemaker.scheduler.roles import Role
+from hasim.pacemaker.scheduler.scores import CauseKind
+from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
+from hasim.tools.crmsh.writing.phrases import Setting, rule
+from hasim.views.scheduler_input import Decidable, moment
+
+if TYPE_CHECKING:
+    import networkx as nx
+
+_Edges = Iterator[tuple[str, str | None, dict[str, Any]]]
+
+
+def build_constraint_graph(source: Decidable) -> nx.MultiDiGraph[str]:
+    """Build the constraint graph of a session, world or CIB.
+
+    Returns
+    -------
+    networkx.MultiDiGraph
+        Nodes are resource ids, node names and ticket names. A name that is already taken gets a prefix, as in
+        ``"node:remote1"``. All have ``name`` and ``kind`` (primitive, group, clone, promotable, bundle, node or
+        ticket). Tickets have ``state`` (granted, standby or revoked). Resources have ``parent``, ``children`` and
+        ``unmatched_rules``, the edge attributes of location rules that currently match no node.
+
+        Edges have the constraint's ``id`` and a ``kind``, which determines the direction and the other attributes:
+
+        * location, resource to node: ``score``, ``rule`` (crmsh syntax), ``role``, ``resource_discovery``.
+        * colocation, dependent to primary: ``score``, ``rsc_role``, ``with_rsc_role``, ``node_attribute``.
+        * order, first to then: ``order_kind``, ``first_action``, ``then_action``, ``symmetrical``, ``require_all``.
+        * ticket, resource to ticket: ``role``, ``loss_policy``.
+
+        Scores are integers (INFINITY is 1000000) and unset options are None. The constraints implied by a group have
+        no edges. If no cluster is running, the graph is empty and its attribute ``available`` is False.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> _ = session.run("node1", "crm configure location prefer web 50: node2")
+    >>> list(build_constraint_graph(session).edges(data="score"))
+    [('web', 'node2', 50)]
+    """
+    import networkx as nx
+
+    current = moment(source)
+    graph: nx.MultiDiGraph[str] = nx.MultiDiGraph(available=current is not None)
+    if current is None:
+        return graph
+    cluster = current.decision.cluster
+    _add_resources(graph, current.cib.resources, cluster)
+    for node in cluster.nodes:
+        _add_target(graph, "node", node.name)
+    for name, ticket in cluster.tickets.items():
+        state = "revoked" if not ticket.granted else "standby" if ticket.standby else "granted"
+        graph.nodes[_add_target(graph, "ticket", name)]["state"] = state
+
+    readers = {"location": _read_location, "colocation": _read_colocation, "order": _read_order, "ticket": _read_ticket}
+    for element in current.cib.constraints.all(*(f"rsc_{kind}" for kind in readers)):
+        kind = element.tag.removeprefix("rsc_")
+        for resource, target, options in readers[kind](element, cluster):
+            _add_constraint(graph, resource, target, {"id": element.id, "kind": kind, **options})
+    return graph
+
+
+def _add_resources(graph: nx.MultiDiGraph[str], element: Element, cluster: Cluster, parent: str | None = None) -> None:
+    for child in element.all(*RESOURCE_TAGS):
+        resource = cluster.resource(child.id)
+        promotable = child.tag == "master" or (isinstance(resource, Clone) and resource.promotable)
+        _add_resource(graph, child.id, "promotable" if promotable else child.tag, parent)
+        _add_resources(graph, child, cluster, child.id)
+
+
+def _add_resource(graph: nx.MultiDiGraph[str], name: str, kind: str = "primitive", parent: str | None = None) -> str:
+    key = name if name not in graph or "parent" in graph.nodes[name] else f"resource:{name}"
+    if key not in graph:
+        graph.add_node(key, name=name, kind=kind, parent=parent, children=[], unmatched_rules=[])
+        if parent:
+            graph.nodes[parent]["children"].append(key)
+    return key
+
+
+def _add_target(graph: nx.MultiDiGraph[str], kind: str, name: str) -> str:
+    # Names are not unique across kinds: a remote node is named after its connection resource.
+    key = name if name not in graph or graph.nodes[name]["kind"] == kind else f"{kind}:{name}"
+    graph.add_node(key, name=name, kind=kind)
+    return key
+
+
+def _add_constraint(graph: nx.MultiDiGraph[str], resource: str, target: str | None, data: dict[str, Any]) -> None:
+    resource = _add_resource(graph, resource)  # Implicit resources, as in bundles, have no element.
+    if target is None:
+        graph.nodes[resource]["unmatched_rules"].append(data)
+        return
+    kind = {"location": "node", "ticket": "ticket"}.get(data["kind"])
+    target = _add_target(graph, kind, target) if kind else _add_resource(graph, target)
+    if not graph.has_edge(resource, target) or data not in graph[resource][target].values():
+        graph.add_edge(resource, target, **data)
+
+
+def _read_location(element: Element, cluster: Cluster) -> _Edges:
+    locations = [item for item in cluster.locations if item.id == element.id and item.kind is CauseKind.LOCATION]
+    node = element.get("node")
+    resolved = [] if node else [cluster.rules.references.resolve(child) for child in element.all("rule")]
+    rules = {child.id: child for child in resolved if child is not None}
+    defaults = {"score": None, "rule": None, "role": None, "resource_discovery": element.get("resource-discovery")}
+    matched = set()
+    for location in locations:
+        resource = location.resource.configured_id
+        for entry in location.entries:
+            matched.add((resource, entry.rule))
+            text = _format_rule(rules[entry.rule]) if entry.rule in rules else None
+            options = {"score": entry.score, "rule": text, "role": _format_role(location.role)}
+            yield resource, entry.node.name, {**defaults, **options}
+    for resource, child in product(_list_ids(item.resource for item in locations), rules.values()):
+        if (resource, child.id) not in matched:
+            yield resource, None, {**defaults, "rule": _format_rule(child), "role": child.get("role")}
+    if node and not locations:  # Keep a constraint with a misspelled node name visible.
+        for resource in _list_ids(resolve(cluster, element.get("rsc") or "")):
+            yield resource, node, {**defaults, "score": parse_score(element.get("score") or "0")}
+
+
+def _read_colocation(element: Element, cluster: Cluster) -> _Edges:
+    ids = {element.id, *(child.id for child in resource_sets(cluster, element))}
+    for item in cluster.colocations:
+        if item.explicit and item.id in ids:
+            options = {
+                "score": item.score,
+                "rsc_role": _format_role(item.dependent_role),
+                "with_rsc_role": _format_role(item.primary_role),
+                "node_attribute": item.node_attribute,
+            }
+            yield item.dependent.configured_id, item.primary.configured_id, options
+
+
+def _read_ticket(element: Element, cluster: Cluster) -> _Edges:
+    for item in cluster.ticket_constraints:
+        if item.id == element.id:
+            options = {"role": _format_role(item.role), "loss_policy": item.loss_policy}
+            yield item.resource.configured_id, item.ticket, options
+
+
+def _read_order(element: Element, cluster: Cluster) -> _Edges:
+    if element.all("resource_set"):
+        yield from _read_order_sets(element, cluster)
+        return
+    action = element.get("first-action") or "start"
+    options = _read_order_options(element, action, element.get("then-action") or action)
+    firsts, thens = (_list_ids(resolve(cluster, element.get(side) or "")) for side in ("first", "then"))
+    for first, then in product(firsts, thens):
+        yield first, then, options
+
+
+def _read_order_sets(element: Element, cluster: Cluster) -> _Edges:
+    previous: list[str] = []
+    previous_action, require_all = "start", True
+    for child in resource_sets(cluster, element):
+        members = _list_ids(set_members(cluster, child))
+        if not members:
+            continue
+        action = child.get("action") or "start"
+        sequential = parse_boolean(child.get("sequential")) is not False
+        between = {**_read_order_options(element, previous_action, action), "require_all": require_all}
+        for first, then in product(previous, members[:1] if sequential else members):
+            yield first, then, between
+        overrides = {name: child.get(name) for name in ("kind", "symmetrical") if child.get(name)}
+        within = _read_order_options(element.with_attributes(overrides), action, action)
+        if sequential or within["order_kind"] == Kind.SERIALIZE:
+            for first, then in pairwise(members):
+                yield first, then, within
+        require_all = parse_boolean(child.get("require-all")) is not False or action in ("stop", "demote")
+        previous, previous_action = members[-1:] if sequential and require_all else members, action
+
+
+def _read_order_options(element: Element, first_action: str, then_action: str) -> dict[str, Any]:
+    kind = read_order_kind(element)
+    return {
+        "order_kind": kind.value,
+        "first_action": first_action,
+        "then_action": then_action,
+        "symmetrical": kind is not Kind.SERIALIZE and parse_boolean(element.get("symmetrical")) is not False,
+        "require_all": parse_boolean(element.get("require-all")) is not False,
+    }
+
+
+def _list_ids(resources: Iterable[Resource]) -> list[str]:
+    return list(dict.fromkeys(resource.configured_id for resource in resources))
+
+
+def _format_role(role: Role) -> str | None:
+    return None if role is Role.UNKNOWN else role.text
+
+
+def _format_rule(element: Element) -> str:
+    """Format a rule in crmsh syntax, including the default score that crmsh omits."""
+    text = rule(element.with_attributes({"role": None}), Setting())
+    return f"inf: {text}" if element.get("score") == "INFINITY" else text
