@@ -97,7 +97,7 @@ def banned(resource: str, answer: Answer = ...) -> Verdict:
     def truth(session: Session) -> tuple[str, str]:
         cib = session.cib()
         bans = read_bans(cib) if cib else {}
-        nodes = sorted({ban.node for ban in bans if ban.resource == resource})
+        nodes = sorted(bans.get(resource, {}))
         if not nodes:
             return NOWHERE, say("check.fact.not_banned", session.lang, resource=resource)
         return ",".join(nodes), say(
