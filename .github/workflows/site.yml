@@ -25,14 +25,31 @@ jobs:
         with:
           node-version: "22"
       - run: python docs/publisher.py "$GITHUB_REPOSITORY"
-      - run: python -m pip install -c tests/constraints.txt -e ".[docs]"
+      - run: python -m pip install -c tests/constraints.txt -e ".[test]"
       - run: python docs/build.py --live site
+      - name: Check that plots appear in a browser
+        run: python -m pytest tests/lab/test_lite_smoke.py
+        env:
+          HASIM_ONLINE_SITE: site
       - uses: actions/upload-pages-artifact@v4
         with:
           path: site
 
+  pyodide-versions:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.11"
+      - run: python -m pip install -c binder/lite/constraints.txt -e . pytest pytest-xdist hypothesis
+      - run: python -m pytest -n auto tests/plotting
+
   publish:
-    needs: build
+    needs: [build, pyodide-versions]
     runs-on: ubuntu-latest
     timeout-minutes: 15
     permissions:

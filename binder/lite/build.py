@@ -1,14 +1,13 @@
 """Build the JupyterLite site: the lessons in a browser, with no server but one that hands out files.
 
-    python binder/lite/build.py OUT [--pictures] [--work FOLDER]
+    python binder/lite/build.py OUT [--work FOLDER]
 
 OUT becomes a folder for any web server. It takes Python 3.11 or newer, npm, and what pip and npm fetch: the builder
 (`requirements.txt` beside this file, with hashes), the interpreter (npm's `pyodide`, whose version the builder names)
 and pure wheels: those that the interpreter's own list names, and those of hasim in the versions of the Binder image.
 
-numpy, matplotlib and pandas exist for the browser only on Pyodide's own site. So a page asks nobody but its own server,
-hasim draws without matplotlib, and tables are plain. With `--pictures`, the learner's browser fetches these packages,
-checked by their hashes, from Pyodide's site, and everything is as it is elsewhere.
+The site serves everything that the live view needs. After the first cell, the browser downloads matplotlib, networkx
+and pandas from Pyodide's distribution and verifies them against the hashes in its lock file.
 
 FOLDER (a temporary one by default) keeps what was fetched for the next time.
 """
@@ -35,15 +34,16 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 KERNEL = ("micropip", "packaging", "ipython", "traitlets", "typing-extensions")
 """Of the interpreter's list, what the kernel needs."""
-FOREIGN = ("numpy", "matplotlib", "pandas")
-"""What has no wheel for the browser but on Pyodide's site."""
-ELSEWHERE = ("jupyter-server", "jupyterlab", "matplotlib-fontja", *FOREIGN)
-"""What of hasim's requirements the site does without; jupyterlab is the page itself, which has no server."""
+LIBRARIES = ("matplotlib", "networkx", "numpy", "pandas")
+"""Requirements that the browser downloads from Pyodide's distribution."""
+FONT_PACKAGE = "matplotlib-fontja"
+"""Not in Pyodide's distribution, so the site serves it."""
+NOT_BUNDLED = ("jupyter-server", "jupyterlab", FONT_PACKAGE, *LIBRARIES)
+"""Requirements that are not loaded when the kernel starts."""
+CONSTRAINTS = HERE / "constraints.txt"
 WIDGETS = {"anywidget": ["ipywidgets", "psygnal", "typing-extensions"],
            "ipywidgets": ["comm", "jupyterlab-widgets", "traitlets", "ipython"]}  # fmt: skip
 """What pure wheels of the Binder image need in turn, as far as the browser's kernel has not got it."""
-PURE = "-none-any.whl"
-"""The end of the name of a wheel that the package index has for the browser too."""
 LOCK = "pyodide-lock.json"
 KERNEL_WHEELS = "share/jupyter/labextensions/@jupyterlite/pyodide-kernel-extension/static/pypi"
 """Where the builder keeps the kernel itself."""
@@ -62,7 +62,6 @@ def main(argv: list[str] | None = None) -> int:
     """Build the site that the arguments ask for; CalledProcessError where a step fails."""
     parser = argparse.ArgumentParser(description="Build the JupyterLite site.")
     parser.add_argument("out", type=Path, help="the folder of the site; it is made anew")
-    parser.add_argument("--pictures", action="store_true", help="let browsers fetch matplotlib and pandas elsewhere")
     parser.add_argument("--work", type=Path, help="a folder to keep what is fetched in")
     options = parser.parse_args(argv)
     if shutil.which("npm") is None:
@@ -70,12 +69,12 @@ def main(argv: list[str] | None = None) -> int:
     with tempfile.TemporaryDirectory() as temporary:
         work = (options.work or Path(temporary)).resolve()
         work.mkdir(parents=True, exist_ok=True)
-        build(options.out.resolve(), work, pictures=options.pictures)
+        build(options.out.resolve(), work)
     print(options.out)
     return 0
 
 
-def build(out: Path, work: Path, *, pictures: bool) -> None:
+def build(out: Path, work: Path) -> None:
     """Build the site in `out`, with `work` for what is fetched on the way."""
     python = builder(work / "builder")
     version, site = output(python, "-c", VERSIONS).split()
@@ -83,7 +82,8 @@ def build(out: Path, work: Path, *, pictures: bool) -> None:
     shutil.rmtree(lite, ignore_errors=True)
     distribution = lite / "static" / "pyodide"
     shutil.copytree(interpreter(work, version), distribution)
-    distribute(distribution, work / "wheels", site if pictures else "")
+    check_constraints(json.loads((distribution / LOCK).read_text(encoding="utf-8"))["packages"])
+    distribute(distribution, work / "wheels", site)
     kernel = [each for each in (work / "builder" / KERNEL_WHEELS).glob("*.whl") if "widgets" not in each.name]
     run("node", str(HERE / "compact.mjs"), str(distribution), *map(str, sorted(kernel)))
     shutil.copy(HERE / "start.mjs", distribution)
@@ -98,23 +98,40 @@ def build(out: Path, work: Path, *, pictures: bool) -> None:
 
 def finish(out: Path) -> None:
     """Have the page start the interpreter with `start.mjs`, and show `waiting.js` while it does."""
-    settings = out / "jupyter-lite.json"
-    text = settings.read_text(encoding="utf-8")
-    settings.write_text(text.replace("/pyodide/pyodide.mjs", "/pyodide/start.mjs"), encoding="utf-8")
+    patch_file(out / "jupyter-lite.json", "/pyodide/pyodide.mjs", "/pyodide/start.mjs")
     fetched = [path for path in (out / "static" / "pyodide").iterdir() if path.name.endswith(FETCHED)]
     files = [[path.relative_to(out).as_posix(), path.stat().st_size] for path in sorted(fetched)]
-    script = (HERE / "waiting.js").read_text(encoding="utf-8").replace("FILES = []", f"FILES = {json.dumps(files)}")
-    (out / "waiting.js").write_text(script, encoding="utf-8")
+    shutil.copy(HERE / "waiting.js", out)
+    patch_file(out / "waiting.js", "FILES = []", f"FILES = {json.dumps(files)}")
     for lang, film in FILMS.items():
         shutil.copy(ROOT / "docs" / "images" / film, out / f"failover-{lang}.svg")
-    page = out / "lab" / "index.html"
     head = '<title>hasim</title>\n    <script src="../waiting.js"></script>'
-    text = page.read_text(encoding="utf-8").replace("<title>JupyterLite</title>", head)
-    page.write_text(text, encoding="utf-8")
+    patch_file(out / "lab" / "index.html", "<title>JupyterLite</title>", head)
+
+
+def patch_file(path: Path, old: str, new: str) -> None:
+    """Replace `old` in a file; raise ValueError unless it occurs exactly once."""
+    text = path.read_text(encoding="utf-8")
+    if (count := text.count(old)) != 1:
+        raise ValueError(f"expected one occurrence of {old!r} in {path}, found {count}")
+    path.write_text(text.replace(old, new), encoding="utf-8")
+
+
+def find_remote_packages(known: Packages) -> list[str]:
+    """Return the libraries and those of their dependencies that the kernel does not already have."""
+    return sorted(closure(LIBRARIES, known) - closure([*KERNEL, *requirements()], known))
+
+
+def check_constraints(known: Packages) -> None:
+    """Raise ValueError unless ``constraints.txt`` pins the libraries to the versions in Pyodide's lock file."""
+    expected = {name: known[name]["version"] for name in find_remote_packages(known)}
+    if pinned(CONSTRAINTS.read_text(encoding="utf-8")) != expected:
+        pins = "\n".join(f"{name}=={version}" for name, version in expected.items())
+        raise ValueError(f"{CONSTRAINTS} does not match Pyodide's lock file; it should contain:\n{pins}")
 
 
 def settings() -> dict[str, Any]:
-    """The page's settings: hasim is loaded with the kernel, and nobody else's server is asked for packages."""
+    """The page's settings: hasim is loaded with the kernel, and packages come from the lock file only."""
     kernel = {"disablePyPIFallback": True, "loadPyodideOptions": {"packages": PRESENT}}
     plugins = {"@jupyterlite/pyodide-kernel-extension:kernel": kernel}
     data = {"appName": "hasim", "exposeAppInBrowser": True, "hasimBegin": True, "litePluginSettings": plugins}
@@ -155,25 +172,22 @@ def lessons(folder: Path) -> Path:
 
 
 def distribute(folder: Path, wheels: Path, site: str) -> None:
-    """Complete the interpreter's folder: wheels, and a list of packages that names only what is there.
-
-    With `site`, the address of Pyodide's own folder, what only that has is listed as well, to be fetched from there.
-    """
+    """Add the bundled wheels to `folder`, and point the libraries in its lock file to Pyodide's URL, `site`."""
     listed: dict[str, Any] = json.loads((folder / LOCK).read_text(encoding="utf-8"))
     known: Packages = listed["packages"]
     needed = requirements()
-    wanted = [*KERNEL, *(name for name in needed if name in known), *(FOREIGN if site else ())]
-    foreign = (
-        {name for name in closure(wanted, known) if not known[name]["file_name"].endswith(PURE)} if site else set()
-    )
-    local = closure(wanted, known) - foreign - set(FOREIGN)
+    local, remote = closure([*KERNEL, *needed], known), find_remote_packages(known)
     packages: Packages = {name: fetched(known[name], wheels, folder) for name in sorted(local)}
-    packages |= {name: known[name] | {"file_name": f"{site}/{known[name]['file_name']}"} for name in sorted(foreign)}
+    packages |= {name: known[name] | {"file_name": f"{site}/{known[name]['file_name']}"} for name in remote}
     pins = pinned((ROOT / "binder" / "requirements.txt").read_text(encoding="utf-8"))
     for name in sorted(closure_of_widgets(needed) - packages.keys()):
         wheel = download(wheels, name, pins[name])
         packages[name] = described(wheel, WIDGETS.get(name, []), folder)
-    packages["hasim"] = described(own_wheel(wheels), sorted({*needed, *(FOREIGN[1:] if site else ())}), folder)
+    packages["hasim"] = described(own_wheel(wheels), sorted(needed), folder)
+    # In a subdirectory, the font is neither merged into the standard library nor prefetched.
+    (folder / "fonts").mkdir()
+    font = described(download(wheels, FONT_PACKAGE, pins[FONT_PACKAGE]), [], folder / "fonts")
+    packages[FONT_PACKAGE] = font | {"file_name": f"fonts/{font['file_name']}"}
     for package in packages.values():
         package["depends"] = [name for each in package["depends"] if (name := plain(each)) in packages]
     listed["packages"] = packages
@@ -184,17 +198,16 @@ def requirements() -> list[str]:
     """What hasim needs at run time, as far as the site brings it."""
     project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
     names = [re.match(r"[\w-]+", line)[0].lower() for line in project["dependencies"]]  # type: ignore[index]
-    return [name for name in names if name not in ELSEWHERE]
+    return [name for name in names if name not in NOT_BUNDLED]
 
 
 def closure(names: Iterable[str], known: Packages) -> set[str]:
-    """The packages with all that they need, in the interpreter's list; what is foreign brings nothing unless asked."""
+    """Return the packages and their transitive dependencies, as far as the lock file lists them."""
     wanted, found = list(names), set()
-    foreign = set(FOREIGN) - set(wanted)
     while wanted:
         name = wanted.pop()
         key = plain(name)
-        if key not in found and key in known and key not in foreign:
+        if key not in found and key in known:
             found.add(key)
             wanted += known[key]["depends"]
     return found

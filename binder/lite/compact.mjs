@@ -49,7 +49,8 @@ compact
 `);
 
 const list = JSON.parse(readFileSync(LIST, "utf-8")), own = list.packages.hasim;
-const local = Object.entries(list.packages).filter(([, each]) => each !== own && !each.file_name.includes("://"));
+// Packages at a URL or in a subdirectory are downloaded later and stay as they are.
+const local = Object.entries(list.packages).filter(([, each]) => each !== own && !each.file_name.includes("/"));
 const wheels = local.map(([, each]) => join(folder, each.file_name));
 compact(place(join(folder, LIBRARY)), ...[join(folder, LIBRARY), ...wheels, ...kernel].map(place));
 for (const [name] of local) delete list.packages[name];

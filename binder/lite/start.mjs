@@ -19,5 +19,11 @@ del IPCompleter`;
 export const loadPyodide = async (options) => {
   const python = await load({ ...options, packages: ["hasim"] });
   python.runPython(COMPLETION);
+  // The kernel awaits this function before every cell. It sees import statements only, not the libraries that hasim imports.
+  const loadImports = python.loadPackagesFromImports.bind(python);
+  python.loadPackagesFromImports = async (source, ...rest) => {
+    await python.pyimport("hasim.lab.libraries").prepare_cell(source);
+    return loadImports(source, ...rest);
+  };
   return python;
 };

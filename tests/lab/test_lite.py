@@ -1,4 +1,4 @@
-"""The lessons in the browser alone: the first half of lesson 1, with no request to anywhere but the site itself."""
+"""The JupyterLite site without access to other servers. See test_lite_smoke.py for the real plotting libraries."""
 
 from __future__ import annotations
 
@@ -15,6 +15,8 @@ from urllib.parse import urlsplit
 
 import pytest
 
+from hasim.lab.libraries import LIBRARIES
+from hasim.text import say
 from tests.lab import browser, lite
 from tests.lab.test_dock import BACK, RESTART
 from tests.support import ROOT
@@ -38,6 +40,7 @@ RUN_HALF = """async (end) => {
   ]);
 }"""
 SAVE = "() => window.jupyterapp.commands.execute('docmanager:save')"
+STATUS = "from hasim.lab import libraries; libraries.get_plot_status('en')"
 MINUTES = 60_000
 FAILED = "httpd on node1"
 
@@ -97,16 +100,41 @@ def test_every_lesson_runs_in_the_browsers_interpreter(folder: Path) -> None:
     assert min(each["cells"] for each in found.values()) > 0
 
 
-def test_the_site_names_no_other_server_for_packages(folder: Path) -> None:
-    packages = json.loads((folder / "static" / "pyodide" / "pyodide-lock.json").read_text(encoding="utf-8"))["packages"]
-    for package in packages.values():
-        path = folder / "static" / "pyodide" / package["file_name"]
-        assert package["sha256"] == hashlib.sha256(path.read_bytes()).hexdigest()
+def test_lock_file_defers_plotting_libraries(folder: Path) -> None:
+    packages = json.loads((folder / lite.LOCK).read_text(encoding="utf-8"))["packages"]
+    remote = lite.read_remote_packages(folder)
+    assert set(LIBRARIES) <= remote.keys()
+    assert packages["hasim"]["depends"] == []
+    assert "fontja" not in (folder / "waiting.js").read_text(encoding="utf-8")
+    for name, package in packages.items():
         assert set(package["depends"]) <= packages.keys()
-    assert {"matplotlib", "pandas", "numpy"} & packages.keys() == set()
+        if name not in remote:
+            path = (folder / lite.LOCK).parent / package["file_name"]
+            assert package["sha256"] == hashlib.sha256(path.read_bytes()).hexdigest()
 
 
-def test_lesson_1_runs_without_any_outside_request(site: lite.Site, tmp_path: Path) -> None:
+def test_only_cells_that_use_libraries_wait_for_download(folder: Path, tmp_path: Path) -> None:
+    with lite.served(lite.copy_with_stubs(folder, tmp_path / "site")) as site, browser.page(tmp_path) as page:
+        page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")
+        page.wait_for_selector(".hs-picture", timeout=4 * MINUTES)
+        assert site.stub_requested.wait(60)
+        assert lite.run_cell(page, STATUS)["text/plain"] == repr(say("libraries.loading", "en"))
+        lite.run_cell(
+            page, "seen = []; libraries.call_when_loaded(lambda: seen.append(libraries.get_plot_status('en')))"
+        )
+
+        page.wait_for_function(browser.READY)
+        source = "Session.failcounts; loaded = __import__(libraries.LIBRARIES[-1])"
+        page.evaluate(f"source => void ({lite.RUN_CELL})(source)", source)
+        page.wait_for_function(f"() => !({browser.READY})()")
+        site.stubs_released.set()
+        assert lite.run_cell(page, "loaded.__name__, seen")["text/plain"] == "('pandas', [''])"
+        fonts = "import glob, site; glob.glob(site.getsitepackages()[0] + '/matplotlib_fontja/fonts/*')"
+        assert ".ttf" in lite.run_cell(page, fonts)["text/plain"]
+    assert site.elsewhere == []
+
+
+def test_lesson_1_runs_when_download_fails(folder: Path, site: lite.Site, tmp_path: Path) -> None:
     requests: list[str] = []
     errors: list[str] = []
     with browser.page(tmp_path) as page:
@@ -125,13 +153,18 @@ def test_lesson_1_runs_without_any_outside_request(site: lite.Site, tmp_path: Pa
         assert 1 <= page.locator(".hasim-controls").count()
         clicked(page)
         photograph(page)
+        failure = say("libraries.download_failed", "en", names=", ".join(LIBRARIES))
+        assert lite.run_cell(page, f"Session.failcounts; {STATUS}")["text/plain"] == repr(failure)
     assert [] == errors
-    assert {"127.0.0.1"} == {urlsplit(url).hostname for url in requests if urlsplit(url).scheme in ("http", "https")}
-    assert [] == site.elsewhere
+    remote = set(lite.read_remote_packages(folder).values())
+    assert {url for url in requests if url.startswith("http") and urlsplit(url).hostname != "127.0.0.1"} <= remote
+    assert set(site.elsewhere) == remote
 
 
 @pytest.mark.parametrize(("front", "crossed"), [("index.html", "from node2"), ("index-ja.html", "node2 から")])
-def test_from_the_front_page_to_the_first_failover(site: lite.Site, tmp_path: Path, front: str, crossed: str) -> None:
+def test_from_the_front_page_to_the_first_failover(
+    folder: Path, site: lite.Site, tmp_path: Path, front: str, crossed: str
+) -> None:
     """Two clicks and three kills; there is something to see all the time."""
     with browser.page(tmp_path, 1280, 720) as page:
         page.goto(f"{site.address}/../{front}")
@@ -144,7 +177,7 @@ def test_from_the_front_page_to_the_first_failover(site: lite.Site, tmp_path: Pa
             browser.click(page, ".hasim-act-kill")
         assert crossed in page.inner_text(".hs-visitor")
         photograph(page)
-    assert [] == site.elsewhere
+    assert set(site.elsewhere) <= set(lite.read_remote_packages(folder).values())
 
 
 def test_the_cluster_comes_back_after_a_restart_and_a_reload(site: lite.Site, tmp_path: Path) -> None:

@@ -1,13 +1,16 @@
 """The list of packages of the JupyterLite site: what is beside it, and what only another server has."""
 
 import json
+import tomllib
 from importlib.util import module_from_spec, spec_from_file_location
 from pathlib import Path
 from typing import Any
 from zipfile import ZipFile
 
 import pytest
+from packaging.requirements import Requirement
 
+from hasim.lab import libraries
 from tests.support import ROOT
 
 SITE = "https://packages.example/full"
@@ -26,7 +29,7 @@ def builder() -> Any:
 
 def listed(build: Any) -> dict[str, Any]:
     """A list as the interpreter brings it, with one more package that nobody needs."""
-    names = {*build.KERNEL, *build.FOREIGN, *NEEDS, "networkx", "pillow", "six", "scipy"}
+    names = {*build.KERNEL, *build.LIBRARIES, *NEEDS, "pillow", "six", "scipy"}
     tags = {name: "cp314-cp314-wasm32" if name in BINARY else "py3-none-any" for name in names}
     return {
         name: {"name": name, "version": "1", "file_name": f"{name}-1-{tags[name]}.whl", "sha256": f"of {name}",
@@ -51,19 +54,46 @@ def build(monkeypatch: pytest.MonkeyPatch) -> Any:
     return made
 
 
-@pytest.mark.parametrize("site", ["", SITE])
-def test_only_what_has_no_pure_wheel_is_fetched_elsewhere(build: Any, tmp_path: Path, site: str) -> None:
+def test_libraries_come_from_pyodide_distribution(build: Any, tmp_path: Path) -> None:
     known = listed(build)
     (tmp_path / build.LOCK).write_text(json.dumps({"packages": known}))
-    build.distribute(tmp_path, tmp_path / "wheels", site)
+    build.distribute(tmp_path, tmp_path / "wheels", SITE)
     packages = json.loads((tmp_path / build.LOCK).read_text())["packages"]
     elsewhere = {name: each for name, each in packages.items() if "://" in each["file_name"]}
-    assert set(elsewhere) == (BINARY if site else set())
+    assert set(elsewhere) == {*BINARY, "networkx", "six"}
     for name, each in elsewhere.items():
         assert (each["file_name"], each["sha256"]) == (f"{SITE}/{known[name]['file_name']}", f"of {name}")
     for name in packages.keys() - elsewhere.keys():
         wheel = tmp_path / packages[name]["file_name"]
         assert packages[name]["sha256"] == build.digest(wheel)
     assert {name for each in packages.values() for name in each["depends"]} <= packages.keys()
-    assert {"matplotlib", "pandas"} & {*packages["hasim"]["depends"]} == ({"matplotlib", "pandas"} if site else set())
+    assert build.closure(["hasim"], packages).isdisjoint({*elsewhere, libraries.FONT_PACKAGE})
+    assert {*libraries.LIBRARIES, libraries.FONT_PACKAGE} <= packages.keys()
     assert "scipy" not in packages
+
+
+def test_constraints_must_match_lock_file(build: Any, tmp_path: Path) -> None:
+    known = listed(build)
+    build.CONSTRAINTS = tmp_path / "constraints.txt"
+    build.CONSTRAINTS.write_text("".join(f"{name}==1\n" for name in (*BINARY, "networkx", "six")))
+    build.check_constraints(known)
+    known["pillow"]["version"] = "2"
+    with pytest.raises(ValueError, match="pillow==2"):
+        build.check_constraints(known)
+
+
+def test_requirements_admit_pyodide_versions(build: Any) -> None:
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
+    specifiers = {each.name: each.specifier for each in map(Requirement, project["dependencies"])}
+    pins = build.pinned(build.CONSTRAINTS.read_text(encoding="utf-8"))
+    for name in build.LIBRARIES:
+        assert pins[name] in specifiers[name], name
+
+
+@pytest.mark.parametrize("text", ["other", "old old"])
+def test_patch_must_match_exactly_once(build: Any, tmp_path: Path, text: str) -> None:
+    path = tmp_path / "index.html"
+    path.write_text(text)
+    with pytest.raises(ValueError, match="expected one occurrence"):
+        build.patch_file(path, "old", "new")
+    assert path.read_text() == text

@@ -1,0 +1,38 @@
+"""Smoke test of a built site with the real libraries from Pyodide's CDN. The publishing workflow runs it."""
+
+import os
+from base64 import b64decode
+from io import BytesIO
+from pathlib import Path
+from typing import Any
+
+import pytest
+from matplotlib.image import imread
+
+from tests.lab import browser, lite
+
+SITE = os.environ.get("HASIM_ONLINE_SITE", "")
+pytestmark = [
+    pytest.mark.browser,
+    pytest.mark.slow,
+    pytest.mark.skipif(not SITE, reason="needs internet access and a built site in HASIM_ONLINE_SITE"),
+]
+
+
+def check_notebook_api(page: Any, lang: str) -> None:
+    lite.run_cell(page, "import warnings; warnings.filterwarnings('error', 'Glyph .* missing')")
+    lite.run_cell(page, f"from hasim import Session; smoke = Session('tutorial', lang={lang!r}); smoke.kill('httpd')")
+    pixels = imread(BytesIO(b64decode(lite.run_cell(page, "smoke.plot()")["image/png"])))
+    assert min(pixels.shape[:2]) > 100
+    assert pixels.std(axis=(0, 1)).max() > 0.01, "the image is blank"
+    page.wait_for_selector(".jp-Cell.jp-mod-active .jp-RenderedImage img")
+    assert "<td>httpd</td>" in lite.run_cell(page, "smoke.failcounts().reset_index()")["text/html"]
+    assert lite.run_cell(page, "smoke.placement_graph().has_edge('httpd', 'node1')")["text/plain"] == "True"
+
+
+@pytest.mark.parametrize("lang", ["en", "ja"])
+def test_site_displays_plot(tmp_path: Path, lang: str) -> None:
+    with lite.served(Path(SITE), isolated=False) as site, browser.page(tmp_path) as page:
+        page.goto(f"{site.address}/live/lab/index.html?path={lang}/01-failover.ipynb")
+        page.wait_for_selector(".hs-picture", timeout=240_000)
+        check_notebook_api(page, lang)
