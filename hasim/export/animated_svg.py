@@ -11,10 +11,13 @@ from html import escape
 from itertools import pairwise
 from typing import Any, Final
 
-from hasim.draw.drawing.widths import advance
+from hasim.export._font_metrics import measure_character
 from hasim.text import say
 from hasim.views.animation.cut import Frame
 from hasim.views.animation.hearing import heard
+from hasim.views.cluster import InstanceView, NodeView
+from hasim.views.labels import label_client, label_instance, label_node, label_role, list_restrictions
+from hasim.views.palette import LIGHT
 
 WIDE: Final = 800
 """The width of the picture. All lengths are in its units, which are pixels unless it is scaled."""
@@ -24,16 +27,15 @@ NETWORK: Final = 2
 """The lines that say which of many machines hear each other."""
 MOVE, HOLD = 0.7, 3.0
 """The seconds that a move takes, and for which the last frame stays before the film starts again."""
-INK, GREY, GREEN, RED, AMBER, PAPER = "#1d2529", "#66727b", "#1b8a5a", "#c4362f", "#b07a00", "#ffffff"
 FONTS: Final = "system-ui,'DejaVu Sans','Noto Sans JP','Noto Sans CJK JP',sans-serif"
-LOOKS: Final = {"": GREEN, "busy": AMBER, "gone": GREY}
+LOOKS: Final = {"running": LIGHT.ok, "pending": LIGHT.warning, "stopped": LIGHT.muted}
 STATES: Final = {
-    "online": GREEN,
-    "standby": AMBER,
-    "maintenance": AMBER,
-    "pending": AMBER,
-    "unclean": RED,
-    "fencing": RED,
+    "online": LIGHT.ok,
+    "standby": LIGHT.warning,
+    "maintenance": LIGHT.warning,
+    "pending": LIGHT.warning,
+    "unclean": LIGHT.error,
+    "fencing": LIGHT.error,
 }
 
 Place = tuple[float, float]
@@ -43,32 +45,35 @@ def animated(frames: Sequence[Frame], lang: str, sentence: str = "") -> str:
     """The SVG of some frames; `sentence` is its text for screen readers. Raises ValueError if there are no frames."""
     if not frames:
         raise ValueError("a film needs at least one frame")
-    return _Animation(frames, say("live.visitor", lang)).svg(sentence or frames[-1].text)
+    return _Animation(frames, lang).svg(sentence or frames[-1].text)
 
 
 def _box(x: float, y: float, wide: float, high: float, colour: str, *, round: int, dashes: str = "") -> str:
     """A white box with a coloured edge."""
     size = f'x="{x:.0f}" y="{y:.0f}" width="{wide:.0f}" height="{high:.0f}" rx="{round}"'
     edge = f'stroke="{colour}" stroke-width="2"' + (f' stroke-dasharray="{dashes}"' if dashes else "")
-    return f'<rect {size} fill="{PAPER}" {edge}/>'
+    return f'<rect {size} fill="{LIGHT.background}" {edge}/>'
 
 
 class _Animation:
     """The parts of the picture, and the CSS rules for when and where each is visible."""
 
-    def __init__(self, frames: Sequence[Frame], visitor: str) -> None:
-        self._frames, self._who = frames, visitor
+    def __init__(self, frames: Sequence[Frame], lang: str) -> None:
+        self._frames, self._lang, self._who = frames, lang, say("live.visitor", lang)
         pauses = [max(frame.pause, 400) / 1000 for frame in frames]
         self._starts = [sum(pauses[:index]) for index in range(len(frames))]
         self._total = sum(pauses) + HOLD
         self._rules: dict[tuple[Hashable, ...], str] = {}
         self._styles: list[str] = []
-        names = [node["name"] for node in frames[-1].scene["nodes"]]
+        names = [node.name for node in frames[-1].view.nodes]
         self._columns = max(1, min(COLUMNS, len(names)))
         self._wide = (WIDE - 2 * EDGE - GAP * (self._columns - 1)) / self._columns
-        rows = max((len(n["items"]) + len(n["barred"]) for f in frames for n in f.scene["nodes"]), default=0)
+        rows = max(
+            (_count_instances(f, name) + len(list_restrictions(f.view, name, lang)) for f in frames for name in names),
+            default=0,
+        )
         self._high = HEAD + ROW * max(2, rows) + 8
-        self._visited = any(frame.scene["client"] for frame in frames)
+        self._visited = any(frame.view.client for frame in frames)
         top = TOP + (70 if self._visited else 10)
         self._corners = {
             name: (
@@ -77,7 +82,7 @@ class _Animation:
             )
             for index, name in enumerate(names)
         }
-        self._many = len(names) > 2 and frames[-1].scene["sides"] is not None
+        self._many = len(names) > 2 and frames[-1].view.has_network
         self._bottom = max((y for _, y in self._corners.values()), default=top) + self._high + 24
         self._bottom += 20 * NETWORK if self._many else 0
 
@@ -139,26 +144,26 @@ class _Animation:
         parts.append(self._progress())
         high = f"{self._bottom:.0f}"
         size = f'viewBox="0 0 {WIDE} {high}" width="{WIDE}" height="{high}" role="img"'
-        font = f'font-family="{FONTS}" font-size="15" fill="{INK}"'
+        font = f'font-family="{FONTS}" font-size="15" fill="{LIGHT.text}"'
         motion = f"@media (prefers-reduced-motion:no-preference){{{''.join(self._styles)}}}"
-        ground = f'<rect width="{WIDE}" height="{high}" rx="12" fill="{PAPER}" stroke="#d5dadd"/>'
+        ground = f'<rect width="{WIDE}" height="{high}" rx="12" fill="{LIGHT.background}" stroke="{LIGHT.divider}"/>'
         told = f"<title>{escape(sentence)}</title><style>{motion}</style>"
         return f'<svg xmlns="http://www.w3.org/2000/svg" {size} {font}>{told}{ground}{"".join(parts)}</svg>\n'
 
     def _captions(self) -> Iterable[str]:
-        clocks = [frame.scene["clock"] for frame in self._frames]
+        clocks = [frame.view.clock for frame in self._frames]
         for text, when in self._variants(clocks):
-            yield self._seen(when, _text(EDGE, 34, text, GREY, 13))
+            yield self._seen(when, _text(EDGE, 34, text, LIGHT.muted, 13))
         for text, when in self._variants([frame.text for frame in self._frames]):
             lines = wrap(text, WIDE - 2 * EDGE - 74, 17)
-            drawn = "".join(_text(EDGE + 74, 34 + 23 * row, line, INK, 17) for row, line in enumerate(lines[:2]))
+            drawn = "".join(_text(EDGE + 74, 34 + 23 * row, line, LIGHT.text, 17) for row, line in enumerate(lines[:2]))
             yield self._seen(when, drawn)
 
     def _visitor(self) -> Iterable[str]:
-        clients = [frame.scene["client"] for frame in self._frames]
-        told = [(each["served"], each["words"]) if each else None for each in clients]
+        clients = [frame.view.client for frame in self._frames]
+        told = [(each.served, label_client(each, self._lang)) if each else None for each in clients]
         for (served, words), when in self._variants(told):
-            colour, name = (GREEN if served else RED), measured(self._who, 15, bold=True)
+            colour, name = (LIGHT.ok if served else LIGHT.error), measured(self._who, 15, bold=True)
             wide = name + measured(words, 15) + 64
             left = -wide / 2
             frame = _box(left, -17, wide, 34, colour, round=17, dashes="" if served else "5 4")
@@ -169,9 +174,9 @@ class _Animation:
 
     def _wires(self) -> Iterable[str]:
         for name, (x, y) in self._corners.items():
-            clients = [frame.scene["client"] for frame in self._frames]
-            for served, when in self._variants([c["served"] if c and name in c["servers"] else None for c in clients]):
-                colour, dashes = (GREEN, "9 6") if served else (RED, "3 6")
+            clients = [frame.view.client for frame in self._frames]
+            for served, when in self._variants([c.served if c and name in c.servers else None for c in clients]):
+                colour, dashes = (LIGHT.ok, "9 6") if served else (LIGHT.error, "3 6")
                 start, end = WIDE / 2, x + self._wide / 2
                 path = f"M{start:.0f} {TOP + 37}C{start:.0f} {y:.0f} {end:.0f} {TOP + 37} {end:.0f} {y:.0f}"
                 look = f'fill="none" stroke="{colour}" stroke-width="3" stroke-dasharray="{dashes}"'
@@ -179,15 +184,18 @@ class _Animation:
 
     def _machines(self) -> Iterable[str]:
         for name, (x, y) in self._corners.items():
-            states = [_named(frame, name) for frame in self._frames]
-            for (state, words, dc), when in self._variants([s and (s["state"], s["words"], s["dc"]) for s in states]):
+            states = [_find_node(frame, name) for frame in self._frames]
+            labels = [node and (node.display_state, label_node(node, self._lang), node.dc) for node in states]
+            for (state, words, dc), when in self._variants(labels):
                 up, bold = state in STATES, measured(name, 16, bold=True)
                 dashes = "" if up else "7 5"
-                frame = _box(x, y, self._wide, self._high, STATES.get(state, GREY), round=10, dashes=dashes)
-                title = _text(x + 14, y + 25, name, INK if up else GREY, 16, bold=True)
-                title += _text(x + 22 + bold, y + 25, "DC" if dc else "", GREY, 11)
+                frame = _box(x, y, self._wide, self._high, STATES.get(state, LIGHT.muted), round=10, dashes=dashes)
+                title = _text(x + 14, y + 25, name, LIGHT.text if up else LIGHT.muted, 16, bold=True)
+                title += _text(x + 22 + bold, y + 25, "DC" if dc else "", LIGHT.muted, 11)
                 note = cut(words, self._wide - bold - 56, 12)
-                yield self._seen(when, frame + title + _text(x + self._wide - 12, y + 24, note, GREY, 12, anchor="end"))
+                yield self._seen(
+                    when, frame + title + _text(x + self._wide - 12, y + 24, note, LIGHT.muted, 12, anchor="end")
+                )
 
     def _links(self) -> Iterable[str]:
         names = list(self._corners)
@@ -196,16 +204,20 @@ class _Animation:
             return
         for one, other in pairwise(names):
             (x, y), (right, _) = self._corners[one], self._corners[other]
-            cuts = [sorted((one, other)) in frame.scene["cut"] for frame in self._frames]
+            cuts = [frozenset((one, other)) in frame.view.cut for frame in self._frames]
             for is_cut, when in self._variants(cuts):
-                look = f'stroke="{RED}" stroke-width="3" stroke-dasharray="3 5"' if is_cut else f'stroke="{GREY}"'
+                look = (
+                    f'stroke="{LIGHT.error}" stroke-width="3" stroke-dasharray="3 5"'
+                    if is_cut
+                    else f'stroke="{LIGHT.muted}"'
+                )
                 line = f'<path d="M{x + self._wide:.0f} {y + self._high / 2:.0f}H{right:.0f}" {look}/>'
                 yield self._seen(when, line)
 
     def _network(self) -> Iterable[str]:
         """Which of many machines hear each other, in a line below them."""
-        for told, when in self._variants([heard(frame.scene) for frame in self._frames]):
-            colour = RED if "✂" in told else GREY
+        for told, when in self._variants([heard(frame.view) for frame in self._frames]):
+            colour = LIGHT.error if "✂" in told else LIGHT.muted
             rows = wrap(told, WIDE - 2 * EDGE, 14)[:NETWORK]
             y = self._bottom - 20 - 20 * NETWORK
             drawn = (
@@ -215,36 +227,40 @@ class _Animation:
 
     def _items(self) -> Iterable[str]:
         """The resources on the machines, each drawn once, however often it moves, unless it runs twice."""
-        seen: dict[str, list[tuple[Place, Any] | None]] = {}
+        seen: dict[str, list[tuple[Place, tuple[str, str, str]] | None]] = {}
         for index, frame in enumerate(self._frames):
-            for node in frame.scene["nodes"]:
-                x, y = self._corners.get(node["name"], (0.0, 0.0))
-                for row, item in enumerate(node["items"]):
-                    key = f"{item['key']}@{node['name']}" if item["stray"] else item["key"]
+            items: list[tuple[InstanceView, str, str]] = [
+                (each, each.state, label_instance(each, self._lang)) for each in frame.view.instances
+            ]
+            items += [(each, "stopped", "") for each in frame.stopped]
+            for name, (x, y) in self._corners.items():
+                for row, (instance, state, note) in enumerate(item for item in items if item[0].node.name == name):
+                    key = f"{instance.key}@{name}" if instance.state == "untracked" else instance.key
                     if key in seen and seen[key][index] is not None:  # it runs twice
-                        key = f"{key}@{node['name']}"
+                        key = f"{key}@{name}"
                     track = seen.setdefault(key, [None] * len(self._frames))
-                    track[index] = (x + 10, y + HEAD + ROW * row), item
+                    label = instance.resource.id, state, note or label_role(instance)
+                    track[index] = (x + 10, y + HEAD + ROW * row), label
         for track in seen.values():
             places = [each and each[0] for each in track]
-            looks = [each and (each[1]["id"], each[1]["look"], each[1]["note"] or each[1]["role"]) for each in track]
+            looks = [each and each[1] for each in track]
             drawn = "".join(self._seen(when, self._chip(*look)) for look, when in self._variants(looks))
             yield self._moving(places, drawn)
 
     def _chip(self, name: str, look: str, note: str) -> str:
-        colour, wide = LOOKS.get(look, RED), self._wide - 20
-        frame = _box(0, 0, wide, 29, colour, round=6, dashes="5 4" if look in ("busy", "gone") else "")
+        colour, wide = LOOKS.get(look, LIGHT.error), self._wide - 20
+        frame = _box(0, 0, wide, 29, colour, round=6, dashes="5 4" if look in ("pending", "stopped") else "")
         bar = f'<rect width="6" height="29" rx="3" fill="{colour}"/>'
-        ink = colour if look else INK
+        ink = LIGHT.text if look == "running" else colour
         note = cut(note, wide - measured(name, 15) - 36, 12)
         return frame + bar + _text(16, 20, name, ink, 15) + _text(wide - 8, 19, note, ink, 12, anchor="end")
 
     def _barred(self) -> Iterable[str]:
         for name, (x, y) in self._corners.items():
-            rows = [_forbidden(frame, name) for frame in self._frames]
+            rows = [_list_restriction_rows(frame, name, self._lang) for frame in self._frames]
             for found, when in self._variants(rows):
                 lines = (
-                    _text(x + 14, y + HEAD + ROW * row + 19, cut(told, self._wide - 24, 12), RED, 12)
+                    _text(x + 14, y + HEAD + ROW * row + 19, cut(told, self._wide - 24, 12), LIGHT.error, 12)
                     for row, told in found
                 )
                 yield self._seen(when, "".join(lines))
@@ -255,19 +271,21 @@ class _Animation:
         steps = [(0.0, "transform:scaleX(0)"), (end, "transform:scaleX(1)"), (self._total, "transform:scaleX(1)")]
         name = self._rule("p", (), steps)
         size = f'x="{EDGE}" y="{self._bottom - 10:.0f}" width="{WIDE - 2 * EDGE}" height="3"'
-        return f'<rect class="{name}" {size} fill="{GREY}" opacity=".5"/>'
+        return f'<rect class="{name}" {size} fill="{LIGHT.muted}" opacity=".5"/>'
 
 
-def _named(frame: Frame, name: str) -> Any:
-    return next((node for node in frame.scene["nodes"] if node["name"] == name), None)
+def _find_node(frame: Frame, name: str) -> NodeView | None:
+    return next((node for node in frame.view.nodes if node.name == name), None)
 
 
-def _forbidden(frame: Frame, name: str) -> tuple[tuple[int, str], ...] | None:
-    """What may not run on a machine: the row and the text of each entry."""
-    node = _named(frame, name)
-    if node is None:
-        return None
-    return tuple((len(node["items"]) + row, f"⊘ {one['id']}: {one['note']}") for row, one in enumerate(node["barred"]))
+def _count_instances(frame: Frame, node: str) -> int:
+    return sum(instance.node.name == node for instance in (*frame.view.instances, *frame.stopped))
+
+
+def _list_restriction_rows(frame: Frame, node: str, lang: str) -> tuple[tuple[int, str], ...]:
+    """Return the row and the text of each resource that has failed on a node or is banned from it."""
+    labels = (f"⊘ {name}: {note}" for name, note in list_restrictions(frame.view, node, lang))
+    return tuple(enumerate(labels, _count_instances(frame, node)))
 
 
 def _translate(place: Place) -> str:
@@ -283,7 +301,7 @@ def _text(x: float, y: float, text: str, colour: str, size: int, *, anchor: str 
 
 def measured(text: str, size: float, *, bold: bool = False) -> float:
     """The approximate width of a text; the viewer may use another font."""
-    return sum(advance(sign, bold) for sign in text) * size
+    return sum(measure_character(sign, bold) for sign in text) * size
 
 
 def cut(text: str, room: float, size: float) -> str:

@@ -18,6 +18,7 @@ from hasim.session import Session
 from hasim.text import join, say
 from hasim.views.alt_text import count_text
 from hasim.views.configuration import read_bans
+from hasim.views.palette import LIGHT
 
 Answer = str | int | None | EllipsisType
 
@@ -40,8 +41,8 @@ class Verdict:
         return {True: "✔", False: "✘", None: "…"}[self.right]
 
     def _repr_html_(self) -> str:
-        edge = {True: "#007a5a", False: "#c04a00", None: "#6b6b6b"}[self.right]
-        style = f"border-left:4px solid {edge};padding:4px 10px;background:#fff;color:#1a1a1a"
+        edge = {True: LIGHT.ok, False: LIGHT.error, None: LIGHT.muted}[self.right]
+        style = f"border-left:4px solid {edge};padding:4px 10px;background:{LIGHT.background};color:{LIGHT.text}"
         return f'<div class="hasim-check" role="status" style="{style}">{escape(repr(self))}</div>'
 
 

@@ -14,14 +14,16 @@ import traitlets
 
 from hasim.draw.history.failcounts import Timeline, failcount_sentence, read_timeline
 from hasim.lab import current
+from hasim.lab.styles import load_css
 from hasim.linux.clock import local
 from hasim.pacemaker import World
 from hasim.session import Session
 from hasim.session.steps import Step
 from hasim.text import say
-from hasim.views.animation import Film, Frame, film, scene, still
+from hasim.views.animation import Film, Frame, film, still
 from hasim.views.animation.outage import outage
-from hasim.views.animation.scene import Scene
+from hasim.views.cluster import ClusterView
+from hasim.views.collect import build_cluster_view
 
 STATIC = Path(__file__).with_name("static")
 WORDS = ("region", "visitor", "gateway", "network", "nowhere", "again", "keep", "hint")
@@ -42,7 +44,7 @@ class Live(anywidget.AnyWidget):
     """
 
     _esm = STATIC.joinpath("live.js").read_text(encoding="utf-8")
-    _css = "".join(STATIC.joinpath(f"{name}.css").read_text(encoding="utf-8") for name in ("live", "large"))
+    _css = load_css("live", "large")
     board = traitlets.Unicode().tag(sync=True)
     shown = traitlets.Dict().tag(sync=True)
 
@@ -118,8 +120,8 @@ class Reel:
             return
         self._seen = session.world
         self._number = self._number or next(self._numbers)
-        self.film = film(before, new, self.lang) if new else still(session.world, self.lang)
-        moved = moves(scene(before, self.lang), scene(session.world, self.lang)) if new else {}
+        self.film = film(before, new, self.lang) if new else still(session.world)
+        moved = moves(build_cluster_view(before), build_cluster_view(session.world)) if new else {}
         also = film(before, new, self.also).sentence if new and self.also else ""
         self._put(session, name, self.film, at_rest=not new, moved=moved, also=also)
         self._told = Told(self._key, before, self.film) if new else None
@@ -143,7 +145,13 @@ class Reel:
         """Show a text in place of the picture; the page gets no other data than the time."""
         clock = f"{local(session.clock(), session.world.timezone):%H:%M:%S}"
         self._number, self._seen = next(self._numbers), None
-        self._put(session, name, Film((Frame({"time": session.world.time, "clock": clock}),)), veil=text, at_rest=True)
+        self._put(
+            session,
+            name,
+            Film((Frame(ClusterView((), has_status=False, time=session.world.time, clock=clock)),)),
+            veil=text,
+            at_rest=True,
+        )
         self._number = 0
 
     def _put(
@@ -160,14 +168,14 @@ class Reel:
     ) -> None:
         if self._live is None:
             return
-        missed = "" if veil else outage(made.frames[-1].scene, self.lang)
+        missed = "" if veil else outage(made.frames[-1].view, self.lang)
         self._live.film = made
         self._live.shown = {
             "number": self._number,
             "film": self._key,
             "session": name,
             "lang": self.lang,
-            "frames": [frame.to_json() for frame in made.frames],
+            "frames": [frame.to_json(self.lang) for frame in made.frames],
             "sentence": "" if more else made.sentence,
             "still": at_rest,
             "open": more,
@@ -180,19 +188,18 @@ class Reel:
         }
 
 
-def moves(before: Scene, now: Scene) -> dict[str, str]:
+def moves(before: ClusterView, now: ClusterView) -> dict[str, str]:
     """The earlier machine of each item that runs on one machine, and on another one than before, by the item's key."""
     old, new = _places(before), _places(now)
     return {key: old[key][0] for key, on in new.items() if len(on) == len(old.get(key, ())) == 1 and on != old[key]}
 
 
-def _places(seen: Scene) -> dict[str, list[str]]:
+def _places(seen: ClusterView) -> dict[str, list[str]]:
     """The machines on which each item runs, by the item's key."""
     found: dict[str, list[str]] = {}
-    for node in seen["nodes"]:
-        for item in node["items"]:
-            if not item["look"]:
-                found.setdefault(item["key"], []).append(node["name"])
+    for instance in seen.instances:
+        if instance.state == "running":
+            found.setdefault(instance.key, []).append(instance.node.name)
     return found
 
 

@@ -8,16 +8,19 @@ from hasim.session import Session
 from hasim.session.inputs import Input, Run
 from hasim.session.steps import play
 from hasim.text import say
+from hasim.views.palette import LIGHT
 
 TERMINAL = (
     'tabindex="0" style="'  # it may scroll: then it has to be reached by keyboard
-    "background:var(--jp-layout-color2,#f6f7f8);color:var(--jp-ui-font-color1,#1a1a1a);border-radius:4px;"
-    "border:1px solid var(--jp-border-color2,#c9ced3);margin:4px 0;padding:6px 10px;"
+    f"background:var(--jp-layout-color2,{LIGHT.surface});color:var(--jp-ui-font-color1,{LIGHT.text});"
+    f"border-radius:4px;"
+    f"border:1px solid var(--jp-border-color2,{LIGHT.divider});margin:4px 0;padding:6px 10px;"
     "font-family:DejaVu Sans Mono,Noto Sans Mono CJK JP,monospace;font-size:0.9em;line-height:1.35;"
     'white-space:pre;max-height:12em;overflow:auto"'
 )
 ALERT = (
-    "background:#fff4ec;color:#1a1a1a;border-left:4px solid #c04a00;margin:4px 0;padding:4px 10px;white-space:pre-wrap"
+    f"background:{LIGHT.error_surface};color:{LIGHT.text};border-left:4px solid {LIGHT.error};"
+    f"margin:4px 0;padding:4px 10px;white-space:pre-wrap"
 )
 
 

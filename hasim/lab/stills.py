@@ -19,7 +19,8 @@ from hasim.lab import current
 from hasim.lab.live import Reel, Told
 from hasim.lab.output import show
 from hasim.session import Session
-from hasim.views.animation import scene
+from hasim.views.animation.serialize import serialize_view
+from hasim.views.collect import build_cluster_view
 
 AHEAD: Final = ("hasim.views.animation.deeds", "hasim.draw.history.before_after", "hasim.tools.completion")
 """Modules that the first steps need, but not the first picture of a cluster.
@@ -65,7 +66,8 @@ def html(told: Told, session: Session, lang: str) -> str:
     from hasim.draw.drawing import style
     from hasim.draw.history.before_after import before_and_after, differ, in_words
 
-    before, after, sentence = scene(told.before, lang), told.film.frames[-1].scene, told.film.sentence
+    before, after = serialize_view(build_cluster_view(told.before), lang), told.film.frames[-1].to_json(lang)
+    sentence = told.film.sentence
     counts = _changed(read_timeline(session), told.before.time / 1000)
     if not (sentence or counts or differ(before, after)):
         return ""

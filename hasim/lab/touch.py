@@ -7,9 +7,11 @@ from typing import Any
 import anywidget
 import traitlets
 
+from hasim.lab.styles import load_css
+
 STATIC = Path(__file__).with_name("static")
 SCRIPT = STATIC.joinpath("touch.js").read_text(encoding="utf-8")
-LOOK = STATIC.joinpath("board.css").read_text(encoding="utf-8")
+LOOK = load_css("board")
 
 
 class Touch(anywidget.AnyWidget):

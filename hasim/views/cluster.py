@@ -17,7 +17,7 @@ ROLE_OPERATIONS: Final = frozenset({"start", "stop", "promote", "demote", "migra
 """The operations that change the role or location of a resource."""
 
 ADDRESS, FENCE, CLONE, CONNECTION = "address", "fence", "each", "connection"
-"""The values of `ResourceView.kind`, which the live view also uses as CSS selectors."""
+"""The values of `ResourceView.kind`, which also select the icons of the live view."""
 
 InstanceState: TypeAlias = Literal["running", "duplicate", "untracked", "pending", "dead", "failed", "blocked"]
 
@@ -53,6 +53,11 @@ class NodeView:
     partition: int = 0
     fencing: bool = False
 
+    @property
+    def display_state(self) -> str:
+        """The state, or "fencing" while the node is being fenced."""
+        return "fencing" if self.fencing else self.state
+
 
 @dataclass(frozen=True, slots=True)
 class ResourceView:
@@ -81,6 +86,8 @@ class ResourceView:
         Whether the cluster manages it, and whether it is active although it is no longer configured.
     kind : str
         `ADDRESS`, `FENCE`, `CLONE`, `CONNECTION`, or "" for any other primitive.
+    cloned : bool
+        Whether it may run on several nodes. Unlike `kind`, this also covers cloned addresses and fence devices.
     """
 
     id: str
@@ -98,7 +105,6 @@ class ResourceView:
     orphan: bool = False
     kind: str = ""
     cloned: bool = False
-    """Whether it may run on several nodes. Unlike `kind`, this also covers cloned addresses and fence devices."""
 
     def has_reached_threshold(self, node: str) -> bool:
         """Return whether the fail count prevents the resource from running on `node`."""

@@ -1,6 +1,6 @@
 """The colors of the plots, the live cluster view and exported files."""
 
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from typing import Final
 
 
@@ -18,6 +18,10 @@ class Palette:
         Secondary text; outlines and grid lines.
     text, background : str
         Defaults where neither a page theme nor ``rcParams`` applies.
+    surface, divider : str
+        The background of code and cards; thin rules between them.
+    accent_surface, error_surface, warning_surface : str
+        The backgrounds of notes, error messages and marked text.
     series : tuple of str
         Categorical colors, such as one for each node or network partition.
     """
@@ -30,6 +34,11 @@ class Palette:
     border: str
     text: str
     background: str
+    surface: str
+    divider: str
+    accent_surface: str
+    error_surface: str
+    warning_surface: str
     series: tuple[str, ...]
 
 
@@ -42,6 +51,11 @@ LIGHT: Final = Palette(
     border="#9aa5ad",
     text="#1a1a1a",
     background="#ffffff",
+    surface="#f6f7f8",
+    divider="#c9ced3",
+    accent_surface="#eaf3fc",
+    error_surface="#fff2ef",
+    warning_surface="#fff0b3",
     series=("#0072b2", "#a86500", "#9a4f80", "#007a5a", "#5b5fc7", "#7a5c3e", "#007c89", "#6b7500"),
 )
 DARK: Final = Palette(
@@ -53,5 +67,22 @@ DARK: Final = Palette(
     border="#66727b",
     text="#e8eaed",
     background="#212121",
+    surface="#2b2e31",
+    divider="#4a5259",
+    accent_surface="#1c3345",
+    error_surface="#422523",
+    warning_surface="#453a14",
     series=("#56b4e9", "#e69f00", "#dd93bd", "#4cc38a", "#a5a8ff", "#c9a887", "#5fd0dc", "#c3cf52"),
 )
+
+
+def _format_properties(palette: Palette) -> str:
+    colors = asdict(palette)
+    colors |= {f"series-{index}": color for index, color in enumerate(colors.pop("series"))}
+    return " ".join(f"--hasim-{name.replace('_', '-')}: {color};" for name, color in colors.items())
+
+
+PALETTE_CSS: Final = (
+    f':root {{ {_format_properties(LIGHT)} }}\n[data-jp-theme-light="false"] {{ {_format_properties(DARK)} }}\n'
+)
+"""The colors as CSS custom properties, such as ``--hasim-ok``, that follow the JupyterLab theme."""

@@ -13,7 +13,8 @@ from hasim.draw.history.before_after import MOST_NODES, MOST_ROWS, before_and_af
 from hasim.draw.history.failcounts import read_timeline
 from hasim.session import Session
 from hasim.text import LANGUAGES
-from hasim.views.animation import scene
+from hasim.views.animation.serialize import serialize_view
+from hasim.views.collect import build_cluster_view
 from tests.draw.looks import faults, texts
 
 DEEDS: dict[str, Callable[[Session], Any]] = {
@@ -29,10 +30,10 @@ DEEDS: dict[str, Callable[[Session], Any]] = {
 @pytest.mark.parametrize("deed", DEEDS)
 def test_it_is_readable(deed: str, lang: str) -> None:
     session = Session("tutorial", lang=lang)
-    before = scene(session.world, lang)
+    before = serialize_view(build_cluster_view(session.world), lang)
     DEEDS[deed](session)
     session.settle()
-    after = scene(session.world, lang)
+    after = serialize_view(build_cluster_view(session.world), lang)
     counts = read_timeline(session)
     assert faults(before_and_after(before, after, counts if counts.lines else None, lang)) == []
     assert differ(before, after)
@@ -40,11 +41,11 @@ def test_it_is_readable(deed: str, lang: str) -> None:
 
 def test_what_moved_is_marked_and_nothing_else() -> None:
     session = Session("tutorial")
-    before = scene(session.world, "en")
+    before = serialize_view(build_cluster_view(session.world), "en")
     assert not differ(before, before)
     session.run("node1", "crm resource move web node2 force")
     session.settle()
-    after = scene(session.world, "en")
+    after = serialize_view(build_cluster_view(session.world), "en")
     marked = {(name, node) for name, row in table(before, after).items() for node, cell in row.items() if cell.changed}
     assert marked == {(name, node) for name in ("vip", "httpd") for node in ("node1", "node2")}
     assert in_words(before, after, "en") == (
@@ -79,18 +80,18 @@ def test_a_large_cluster_is_cut_down_to_what_changed() -> None:
 def test_the_state_of_a_machine_is_not_cut_off(count: int, lang: str) -> None:
     session = Session("tutorial", nodes=[f"node{number}" for number in range(1, count + 1)])
     session.run("node1", "crm configure property no-quorum-policy=stop")
-    before = scene(session.world, lang)
+    before = serialize_view(build_cluster_view(session.world), lang)
     session.fault("power-off", node="node1")
     session.fault("unplug", node="node2")
     session.settle()
-    after = scene(session.world, lang)
+    after = serialize_view(build_cluster_view(session.world), lang)
     shown = texts(before_and_after(before, after, None, lang))
     assert [each for each in shown if "…" in each] == []
     assert all(any(node["brief"] in each for each in shown) for node in after["nodes"])
 
 
 def test_without_a_cluster_there_are_still_machines() -> None:
-    now = scene(Session("bare", dialect="1.1").world, "en")
+    now = serialize_view(build_cluster_view(Session("bare", dialect="1.1").world), "en")
     assert faults(before_and_after(now, now, None, "en")) == []
 
 
@@ -104,9 +105,9 @@ def test_without_a_cluster_there_are_still_machines() -> None:
 )
 def test_a_split_that_is_not_between_neighbours_is_told_below(cuts: list[tuple[str, str]], said: str) -> None:
     session = Session("two-servers", nodes=["node1", "node2", "node3"])
-    before = scene(session.world, "en")
+    before = serialize_view(build_cluster_view(session.world), "en")
     for pair in cuts:
         session.fault("cut", between=list(pair))
-    figure = before_and_after(before, scene(session.world, "en"), None, "en")
+    figure = before_and_after(before, serialize_view(build_cluster_view(session.world), "en"), None, "en")
     assert faults(figure) == []
     assert [each for each in texts(figure) if "[" in each] == ([said] if said else [])

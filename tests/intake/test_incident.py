@@ -77,8 +77,7 @@ def test_the_film_tells_the_failures_and_the_move_with_its_cause(failover: Incid
     assert 1 == len(moved)
     before, after = moved[0].frames
     where = [
-        {item["id"]: node["name"] for node in frame.scene["nodes"] for item in node["items"]}
-        for frame in (before, after)
+        {instance.resource.id: instance.node.name for instance in frame.view.instances} for frame in (before, after)
     ]
     assert ("node1", "node2") == (where[0]["vip"], where[1]["vip"])
     assert {"httpd", "3"} <= set(re.findall(r"[a-z]+|\d", before.text))

@@ -182,7 +182,7 @@ def test_the_tools_are_of_the_generation_that_wrote_the_cib(feature_set: str, di
     assert str(take(cib("").replace("3.16.2", feature_set)).dialect) == dialect
 
 
-def test_the_forecast_of_a_dead_node_moves_what_ran_there() -> None:
+def test_the_forecast_a_dead_node_moves_what_ran_there() -> None:
     taken = take(cib(primitive("a", "ocf:pacemaker:Dummy"), ["n1", "n2"], **{"no-quorum-policy": "ignore"}))
     session = taken.session()
     document = session.cib()

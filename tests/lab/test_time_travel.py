@@ -38,7 +38,7 @@ def test_play_jump_fork_and_compare(lang: str, journey: Any) -> None:
     page.wait_for_function("() => document.querySelector('.hasim-branches select').value === 'what if'")
     journey.click(".hasim-standby-node1")
     journey.open("compare")
-    page.wait_for_selector(".hasim-compare figure + figure svg")
+    page.wait_for_selector(".hasim-compare figure + figure img")
     journey.shows(".hasim-compare table", "what if")
     journey.photograph("compare")
     journey.open("travel")

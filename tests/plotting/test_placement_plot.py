@@ -1,138 +1,161 @@
-"""The placement figure shows what the snapshot holds, in words too, and never by colour alone."""
+"""The placement plot shows what really runs and fits any Axes."""
 
-import re
-
+import matplotlib as mpl
 import pytest
-from hasim.draw.state.placement_figure import box_height, lines_in_box
-from hasim.draw.state.wires import network
+from matplotlib import pyplot
+from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 
-from hasim.cib import INFINITY, Cib
-from hasim.draw import placement, placement_sentence, png, svg
+from hasim.cib import INFINITY
+from hasim.plotting.placement import plot_placement
 from hasim.text import LANGUAGES
-from hasim.views.cluster import ClusterView, NodeView, ResourceView
-from hasim.views.configuration import bans, list_primitives
-from tests.draw.looks import faults
+from hasim.views.cluster import ClusterView, HostView, NodeView, ResourceView
+from hasim.views.collect import ViewSource
+from hasim.views.placement import build_placement_graph
+from tests.plotting.inspection import find_defects, read_texts
+from tests.plotting.scenarios import RECORDED, STORIES, decidable, recorded, story
 
-VIP = ResourceView("vip", ("web",), {"node2": "Started"}, {}, 3, {"node1": "cli-ban-web-on-node1"})
-HTTPD = ResourceView("httpd", ("web",), {}, {"node1": 3, "node2": INFINITY}, 3, {"node1": "cli-ban-web-on-node1"})
-PING = ResourceView("ping", ("clone_ping",), {"node1": "Started", "node2": "Started"}, dead=frozenset({"node2"}))
-NODES = (NodeView("node1", "online", dc=True, quorate=True), NodeView("node2", "standby", quorate=False))
+BAN = {"node1": "cli-ban-web-on-node1"}
 BROKEN = ClusterView(
-    NODES,
-    (VIP, HTTPD, PING),
-    ("192.168.0.1",),
-    frozenset({("node2", "192.168.0.1")}),
+    (NodeView("node1", "online", dc=True, quorate=True), NodeView("node2", "standby", quorate=False)),
+    (
+        ResourceView("vip", ("web",), {"node2": "Started"}, {}, 3, BAN, running=("node2",)),
+        ResourceView("httpd", ("web",), {}, {"node1": 3, "node2": INFINITY}, 3, BAN),
+        ResourceView(
+            "ping",
+            ("clone_ping",),
+            {"node1": "Started", "node2": "Started"},
+            running=("node1",),
+            dead=frozenset({"node2"}),
+        ),
+    ),
+    (HostView("192.168.0.1", unreachable_from=("node2",)),),
     frozenset({frozenset(("node1", "node2"))}),
 )
 
 
-def words(figure: Figure) -> str:
-    return " | ".join(re.findall(r"<text[^>]*>([^<]*)</text>", svg(figure)))
+def plot_small(source: ViewSource, lang: str = "en") -> Figure:
+    """Plot into an Axes that fills its figure, so that any overflow is a defect."""
+    figure = Figure((3, 2.3))
+    plot_placement(source, ax=figure.add_axes((0, 0, 1, 1)), lang=lang).set_title("", loc="left")
+    return figure
 
 
-def test_english_figure_names_what_runs_fails_and_is_banned() -> None:
-    shown = words(placement(BROKEN, "en"))
-    for word in ("node1", "online", "DC · quorum", "standby", "no quorum", "web &gt; vip", "cli-ban-web-on-node1"):
-        assert word in shown
-    assert "httpd barred: 3 failures" in shown
-    assert "httpd barred: ∞ failures" in shown
-    assert "dead, not noticed yet" in shown
-    assert "runs nowhere: httpd" in shown
-    assert shown.count("web banned") == 1  # one constraint, though it covers two members
+def read_gids(ax: Axes, prefix: str = "running") -> set[str]:
+    parts = ((patch.get_gid() or "").partition(":") for patch in ax.patches)
+    return {name for kind, _, name in parts if kind == prefix}
 
 
-def test_japanese_figure_says_the_same_in_japanese() -> None:
-    shown = words(placement(BROKEN, "ja"))
-    for word in ("オンライン", "スタンバイ", "クォーラムなし", "web 禁止", "どこでも動いていない: httpd"):
-        assert word in shown
+def create_view(nodes: int, resources: int) -> ClusterView:
+    hosts = [f"node{index % nodes}" for index in range(resources)]
+    return ClusterView(
+        tuple(NodeView(f"node{index}", "online") for index in range(nodes)),
+        tuple(ResourceView(f"dummy{i}", roles={host: "Started"}, running=(host,)) for i, host in enumerate(hosts)),
+    )
 
 
-def test_the_sentence_says_what_the_figure_shows() -> None:
-    said = placement_sentence(BROKEN, "en")
-    assert said == (
+@pytest.mark.parametrize("name", STORIES)
+def test_plot_matches_running(name: str) -> None:
+    running = story(name).running()
+    assert read_gids(plot_placement(story(name))) == {f"{each}@{node}" for each in running for node in running[each]}
+    assert find_defects(pyplot.gcf()) == []
+    assert find_defects(plot_small(story(name), "ja")) == []
+
+
+def test_untracked_and_dead_instances() -> None:
+    session = story("settled").fork("manual")
+    session.run("node2", "systemctl start httpd")
+    assert {"httpd@node1", "httpd@node2"} <= read_gids(plot_placement(session))
+    session.run("node1", "pkill -9 httpd")
+    ax = plot_placement(session)
+    assert read_gids(ax, "dead") == {"httpd@node1"}
+    assert "httpd runs on node2; the cluster does not know" in str(ax.get_label())
+
+
+@pytest.mark.parametrize(
+    ("lang", "labels"),
+    [
+        ("en", ["online · DC", "standby", "no quorum", "banned", "not yet detected", "Stopped: httpd"]),
+        ("ja", ["スタンバイ", "クォーラムなし", "配置禁止", "未検知", "停止中: httpd"]),
+    ],
+)
+def test_problems_are_labeled(lang: str, labels: list[str]) -> None:
+    figure = plot_small(BROKEN, lang)
+    text = "|".join(read_texts(figure))
+    for label in (*labels, "web", "✖ 3/3", "✖ ∞", "✂ node2", "✂ 192.168.0.1"):
+        assert label in text
+    assert find_defects(figure) == []
+
+
+def test_alt_text() -> None:
+    assert plot_placement(BROKEN).get_label() == (
         "node1 is online and the DC; node2 is standby; vip runs on node2; vip is banned from node1 by"
         " cli-ban-web-on-node1; httpd runs nowhere; httpd failed 3 times on node1; httpd may not start on node2 again"
-        " (fail count INFINITY); httpd is banned from node1 by cli-ban-web-on-node1; ping runs on node1 and node2; ping"
+        " (fail count INFINITY); httpd is banned from node1 by cli-ban-web-on-node1; ping runs on node1; ping"
         " died on node2, which the cluster has not noticed yet; node2 cannot reach the gateway; the link between node1"
         " and node2 is cut; there is no quorum on node2."
     )
 
 
-@pytest.mark.parametrize("lang", LANGUAGES)
-def test_no_glyph_is_missing(lang: str, recwarn: pytest.WarningsRecorder) -> None:
-    assert png(placement(BROKEN, lang), 50)[:4] == b"\x89PNG"
-    assert [str(warning.message) for warning in recwarn if "Glyph" in str(warning.message)] == []
+def test_failover_keeps_the_row() -> None:
+    before, after = (
+        {text.get_text(): text.get_position() for text in plot_small(story(name)).axes[0].texts}
+        for name in ("settled", "failover")
+    )
+    assert before["vip"][1] == after["vip"][1]
+    assert before["vip"][0] < after["vip"][0]
 
 
-def test_the_picture_does_not_jump_when_things_move() -> None:
-    elsewhere = ResourceView("vip", ("web",), {"node1": "Started"}, {}, 3, {})
-    moved = ClusterView(NODES, (elsewhere, ResourceView("httpd", ("web",)), PING), ("192.168.0.1",))
-    before = ClusterView(NODES, (ResourceView("vip"), ResourceView("httpd"), PING), ("192.168.0.1",))
-    assert box_height(moved) == box_height(before)
+@pytest.mark.parametrize("nodes", [1, 2, 5, 16])
+def test_small_axes_count_omitted_resources(nodes: int) -> None:
+    figure = plot_small(create_view(nodes, 100))
+    omitted = sum(int(text.split()[0]) for text in read_texts(figure) if text.endswith(" more"))
+    assert len(read_gids(figure.axes[0])) + omitted == 100
+    assert find_defects(figure) == []
 
 
-@pytest.mark.parametrize("count", [1, 2, 3, 5, 16, 32])
-def test_clusters_of_any_size_are_drawn_with_every_node(count: int) -> None:
-    nodes = tuple(NodeView(f"node{i}", "online") for i in range(count))
-    many = tuple(ResourceView(f"dummy{i}", (), {"node0": "Started"}) for i in range(40))
-    shown = words(placement(ClusterView(nodes, many), "en"))
-    assert all(node.name in shown for node in nodes)
-    assert f"... and {40 - lines_in_box(ClusterView(nodes, many)) + 1} more" in shown
+def test_small_axes_count_omitted_nodes() -> None:
+    figure = plot_small(create_view(32, 100))
+    assert f"Nodes not shown: {32 - len(read_gids(figure.axes[0], 'node'))}" in read_texts(figure)
 
 
-def test_a_cut_between_machines_that_are_not_neighbours_is_drawn() -> None:
-    nodes = tuple(NodeView(f"node{i}", "online") for i in range(3))
-    cut = network(ClusterView(nodes, cut=frozenset({frozenset(("node0", "node2"))})))
-    assert [pair for pair, broken in cut.items() if broken] == [("node0", "node2")]
+def test_default_size_shows_a_large_cluster_in_full() -> None:
+    ax = plot_placement(create_view(16, 100))
+    assert len(read_gids(ax)) == 100
+    assert min(float(text.get_fontsize()) for text in ax.texts) >= 8
 
 
-def test_svg_is_fit_for_a_page() -> None:
-    text = svg(placement(BROKEN, "en"), 'a "quoted" <alt>', "one")
-    assert text.startswith('<svg class="hasim-figure" role="img" aria-label="a &quot;quoted&quot; &lt;alt&gt;"')
-    assert "<metadata>" not in text
-    assert "{stroke-linejoin" not in text.replace(".hasim-figure *{stroke-linejoin", "")
-    assert text == svg(placement(BROKEN, "en"), 'a "quoted" <alt>', "one")
-
-
-def test_the_users_own_figures_keep_their_settings() -> None:
-    import matplotlib
-
-    before = dict(matplotlib.rcParams)
-    svg(placement(BROKEN, "ja"))
-    assert dict(matplotlib.rcParams) == before
-
-
-CIB = """<cib><configuration><crm_config/><nodes/>
-<resources>
-  <group id="web"><meta_attributes id="m"><nvpair id="n" name="migration-threshold" value="2"/></meta_attributes>
-    <primitive id="vip"/><primitive id="httpd"><meta_attributes id="m2">
-      <nvpair id="n2" name="migration-threshold" value="5"/></meta_attributes></primitive></group>
-  <clone id="clone_ping"><primitive id="ping"/></clone>
-  <primitive id="free"><meta_attributes id="m3"><nvpair id="n3" name="migration-threshold" value="INFINITY"/>
-    </meta_attributes></primitive>
-</resources>
-<constraints><rsc_location id="cli-ban-web-on-node2" rsc="web" role="Started" node="node2" score="-INFINITY"/>
-  <rsc_location id="cli-prefer-web" rsc="web" node="node1" score="INFINITY"/></constraints>
-<rsc_defaults><meta_attributes id="d"><nvpair id="n4" name="migration-threshold" value="3"/></meta_attributes>
-</rsc_defaults></configuration><status/></cib>"""
-
-
-def test_thresholds_come_from_the_nearest_place() -> None:
-    cib = Cib.parse(CIB)
-    found = {each.id: threshold(each, cib) for each in list_primitives(cib)}
-    assert found == {"vip": 2, "httpd": 5, "ping": 3, "free": None}
-
-
-def test_bans_are_read_from_the_constraints() -> None:
-    found = [(ban.constraint, ban.resource, ban.node) for ban in bans(Cib.parse(CIB).constraints)]
-    assert found == [("cli-ban-web-on-node2", "web", "node2")]
+@pytest.mark.parametrize("case", RECORDED[::6])
+def test_recorded_configurations_fit(case: str) -> None:
+    if not decidable(recorded(case)):
+        pytest.skip("The configuration is not supported")
+    assert find_defects(plot_small(recorded(case))) == []
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-@pytest.mark.parametrize("names", [["ClusterIP", "a", "b"], ["a" * 90], [f"resource-number-{n}" for n in range(30)]])
-def test_what_runs_nowhere_fits_below_a_single_node(lang: str, names: list[str]) -> None:
-    resources = tuple(ResourceView(name) for name in names)
-    figure = placement(ClusterView((NodeView("node1", "online"),), resources), lang)
-    assert faults(figure) == []
-    assert "runs nowhere" in words(figure) or "どこでも動いていない" in words(figure)
+@pytest.mark.parametrize("names", [[], ["a" * 90], [f"resource-number-{n}" for n in range(30)]])
+def test_stopped_resources_fit(lang: str, names: list[str]) -> None:
+    view = ClusterView((NodeView("node1", "online"),), tuple(map(ResourceView, names)))
+    assert find_defects(plot_small(view, lang)) == []
+
+
+def test_remote_node_shares_a_vertex_with_its_connection() -> None:
+    view = ClusterView(
+        (NodeView("node1", "online"), NodeView("far", "online", kind="remote")),
+        (ResourceView("far", running=("node1",)), ResourceView("db", running=("far",))),
+    )
+    vertex = build_placement_graph(view).nodes["far"]
+    assert (vertex["is_node"], vertex["is_resource"], vertex["node_type"]) == (True, True, "remote")
+    assert read_gids(plot_placement(view)) == {"far@node1", "db@far"}
+
+
+def test_highlight() -> None:
+    ax = plot_placement(BROKEN, highlight=["node:node1", "resource:vip@node2"])
+    assert read_gids(ax, "highlight") == {"node1", "vip@node2"}
+
+
+def test_plotting_into_axes_leaves_global_state_alone() -> None:
+    before = dict(mpl.rcParams)
+    plot_small(BROKEN, "ja")
+    assert dict(mpl.rcParams) == before
+    assert pyplot.get_fignums() == []

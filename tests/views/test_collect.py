@@ -1,14 +1,14 @@
-"""A figure shows the world as it truly is, and each node's own opinion of it."""
+"""The cluster view holds both the real state and each node's report of it."""
 
 import pytest
 
+from hasim.cib import Cib
 from hasim.cib.moment import moment_of
-from hasim.draw import placement, placement_sentence
 from hasim.pacemaker.scheduler import unpack_cluster
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.session import Session
+from hasim.views.alt_text import describe_placement
 from hasim.views.collect import build_cluster_view
-from tests.draw.looks import texts
 from tests.plotting.scenarios import RECORDED, STORIES, decidable, recorded, story
 
 
@@ -23,79 +23,80 @@ def session(start: Session) -> Session:
 
 
 def test_a_settled_cluster(session: Session) -> None:
-    snapshot = build_cluster_view(session)
-    assert [(node.name, node.state, node.quorate) for node in snapshot.nodes] == [
+    view = build_cluster_view(session)
+    assert [(node.name, node.state, node.quorate) for node in view.nodes] == [
         ("node1", "online", True),
         ("node2", "online", True),
     ]
-    assert [node.name for node in snapshot.nodes if node.dc] == [session.view().dc]  # type: ignore[union-attr]
-    assert [(each.label, dict(each.roles), each.threshold) for each in snapshot.resources] == [
+    assert [node.name for node in view.nodes if node.dc] == [session.view().dc]  # type: ignore[union-attr]
+    assert [(" > ".join((*each.parents, each.id)), dict(each.roles), each.threshold) for each in view.resources] == [
         ("web > vip", {"node1": "Started"}, 3),
         ("web > httpd", {"node1": "Started"}, 3),
         ("clone_ping > ping", {"node1": "Started", "node2": "Started"}, 3),
     ]
-    assert snapshot.hosts == ("192.168.0.1",)
-    assert snapshot.lost == snapshot.cut == frozenset()
+    assert [host.name for host in view.hosts] == ["192.168.0.1"]
+    assert not view.unreachable
+    assert not view.cut
 
 
-def test_a_world_is_drawn_like_its_session(session: Session) -> None:
+def test_world_and_session_give_the_same_view(session: Session) -> None:
     assert build_cluster_view(session.world) == build_cluster_view(session)
 
 
 def test_bare_servers_run_no_cluster() -> None:
     session = Session("bare", dialect="1.1")
     assert [node.state for node in build_cluster_view(session).nodes] == ["stopped", "stopped"]
-    assert placement_sentence(session) == "No cluster is running on node1 and node2."
+    assert describe_placement(build_cluster_view(session), "en") == "No cluster is running on node1 and node2."
 
 
-def test_in_a_split_each_side_is_believed_about_itself(session: Session) -> None:
+def test_each_partition_reports_its_own_nodes(session: Session) -> None:
     session.fault("cut", between=["node1", "node2"])
     session.settle()
-    snapshot = build_cluster_view(session)
-    assert [(node.state, node.dc) for node in snapshot.nodes] == [("online", True), ("online", True)]
-    assert snapshot.resources[0].roles == {"node1": "Started", "node2": "Started"}
-    assert snapshot.cut == frozenset({frozenset(("node1", "node2"))})
+    view = build_cluster_view(session)
+    assert [(node.state, node.dc) for node in view.nodes] == [("online", True), ("online", True)]
+    assert view.resources[0].roles == {"node1": "Started", "node2": "Started"}
+    assert view.cut == frozenset({frozenset(("node1", "node2"))})
 
 
 def test_a_machine_without_power_is_off_however_others_see_it(session: Session) -> None:
     session.fault("power-off", node="node2")
     session.settle()
-    snapshot = build_cluster_view(session)
-    assert [node.state for node in snapshot.nodes] == ["online", "off"]
-    assert snapshot.cut == frozenset()
+    view = build_cluster_view(session)
+    assert [node.state for node in view.nodes] == ["online", "off"]
+    assert view.cut == frozenset()
 
 
 def test_a_lost_gateway_is_seen(session: Session) -> None:
     session.fault("unreachable", node="node1", host="192.168.0.1")
-    assert build_cluster_view(session).lost == frozenset({("node1", "192.168.0.1")})
+    assert build_cluster_view(session).unreachable == [("node1", "192.168.0.1")]
 
 
 def test_another_host_is_shown_when_it_matters(start: Session) -> None:
     session = start.fork("hosts")
     other = min(session.world.network.hosts - {"192.168.0.1"})
-    assert build_cluster_view(session).hosts == ("192.168.0.1",)
+    assert tuple(host.name for host in build_cluster_view(session).hosts) == ("192.168.0.1",)
     session.fault("host-down", host=other)
-    assert build_cluster_view(session).hosts == ("192.168.0.1", other)
-    assert build_cluster_view(session).others == {other}
+    assert tuple(host.name for host in build_cluster_view(session).hosts) == ("192.168.0.1", other)
+    assert {host.name for host in build_cluster_view(session).hosts if not host.gateway} == {other}
     session.fault("host-up", host=other)
     session.run("node1", f"crm resource param ping set host_list '192.168.0.1 {other}'")
     session.settle()
-    assert build_cluster_view(session).hosts == ("192.168.0.1", other)
+    assert tuple(host.name for host in build_cluster_view(session).hosts) == ("192.168.0.1", other)
 
 
-def test_the_client_is_seen_with_what_it_gets(start: Session) -> None:
+def test_client_result(start: Session) -> None:
     session = start.fork("client")
     session.wait(2)
     client = build_cluster_view(session).client
     assert client is not None
-    assert (client.address, client.seen, client.servers, client.served) == ("192.168.0.203", "ok", ("node1",), True)
+    assert (client.address, client.result, client.servers, client.served) == ("192.168.0.203", "ok", ("node1",), True)
     session.run("node1", "crm resource stop httpd")
     session.settle()
     session.wait(2)
     client = build_cluster_view(session).client
     assert client is not None
-    assert (client.seen, client.served) == ("connection refused", False)
-    assert "gets: connection refused (from node1)" in placement_sentence(session)
+    assert (client.result, client.served) == ("connection refused", False)
+    assert "gets: connection refused (from node1)" in describe_placement(build_cluster_view(session), "en")
     assert build_cluster_view(Session("two-servers")).client is None
 
 
@@ -104,40 +105,41 @@ def test_partitions_are_numbered(session: Session) -> None:
     session.fault("cut", between=["node1", "node2"])
     session.settle()
     assert [node.partition for node in build_cluster_view(session).nodes] == [1, 2]
-    assert "partition 1 is node1; partition 2 is node2" in placement_sentence(session)
+    assert "partition 1 is node1; partition 2 is node2" in describe_placement(build_cluster_view(session), "en")
 
 
-def test_what_is_under_way_is_pending_not_dead() -> None:
-    shots = {shot.id: shot for shot in build_cluster_view(story("halfway")).resources}
-    assert {task for shot in shots.values() for task in shot.pending.values()} == {"stop"}
-    assert all(not shot.dead & shot.pending.keys() for shot in shots.values())
+def test_stopping_resource_is_pending_not_dead() -> None:
+    resources = {resource.id: resource for resource in build_cluster_view(story("halfway")).resources}
+    assert {task for resource in resources.values() for task in resource.pending.values()} == {"stop"}
+    assert all(not resource.dead & resource.pending.keys() for resource in resources.values())
 
 
-def test_what_is_not_managed_or_not_configured_any_more_is_said(session: Session) -> None:
+def test_unmanaged_resource(session: Session) -> None:
     session.run("node1", "crm resource unmanage httpd")
     session.settle()
-    shots = {shot.id: shot for shot in build_cluster_view(session).resources}
-    assert (shots["httpd"].managed, shots["vip"].managed) == (False, True)
-    assert "httpd is not managed" in placement_sentence(session)
+    resources = {resource.id: resource for resource in build_cluster_view(session).resources}
+    assert (resources["httpd"].managed, resources["vip"].managed) == (False, True)
+    assert "httpd is not managed" in describe_placement(build_cluster_view(session), "en")
 
 
 def test_a_bare_configuration_shows_remote_nodes_and_failures() -> None:
-    snapshot = build_cluster_view(recorded("whitebox-fail1"))
-    assert {node.name: node.kind for node in snapshot.nodes if node.kind} == {"lxc1": "guest", "lxc2": "guest"}
-    failed = {shot.id: shot.failed for shot in snapshot.resources if shot.failed}
+    view = build_cluster_view(recorded("whitebox-fail1"))
+    assert {node.name: node.kind for node in view.nodes if node.kind} == {"lxc1": "guest", "lxc2": "guest"}
+    failed = {resource.id: resource.failed for resource in view.resources if resource.failed}
     assert "container1" in failed
-    assert not snapshot.wired
+    assert not view.has_network
 
 
 @pytest.mark.parametrize("name", STORIES)
-def test_every_running_resource_is_in_the_figure_and_its_sentence(name: str) -> None:
+def test_graph_edges_and_alt_text_match_running(name: str) -> None:
     session = story(name)
-    shown, said = " | ".join(texts(placement(session, "en"))), placement_sentence(session, "en")
-    for resource, nodes in session.running().items():
-        for node in nodes:
-            assert resource in shown
-            assert resource in said
-            assert node in said
+    running = session.running()
+    assert set(session.placement_graph().edges) == {
+        (resource, node) for resource in running for node in running[resource]
+    }
+    text = describe_placement(build_cluster_view(session), "en")
+    for resource, nodes in running.items():
+        assert f"{resource} runs " + (f"on {nodes[0]}" if nodes else "nowhere") in text
 
 
 @pytest.mark.parametrize("case", RECORDED)
@@ -146,11 +148,59 @@ def test_every_active_resource_of_a_configuration_is_in_the_sentence(case: str) 
     if not decidable(cib):
         pytest.skip("hasim does not decide on it")
     cluster = unpack_cluster(cib, moment_of(cib))
-    snapshot, said = build_cluster_view(cib), placement_sentence(cib, "en")
-    shots = {shot.id: shot for shot in snapshot.resources}
+    view, said = build_cluster_view(cib), describe_placement(build_cluster_view(cib), "en")
+    resources = {resource.id: resource for resource in view.resources}
     for leaf in cluster.leaves():
         for node in leaf.active_on if leaf.role > Role.STOPPED and not leaf.implied else ():
-            shot = shots[leaf.configured_id]
-            assert node.name in shot.roles or node.name in shot.failed or node.name in shot.blocked
+            resource = resources[leaf.configured_id]
+            assert node.name in resource.roles or node.name in resource.failed or node.name in resource.blocked
             assert leaf.configured_id in said
-    assert all(node.name in said for node in snapshot.nodes)
+    assert all(node.name in said for node in view.nodes)
+
+
+CIB = """<cib execution-date="1700000000"><configuration><crm_config/><nodes/>
+<resources>
+  <group id="web"><meta_attributes id="m"><nvpair id="n" name="migration-threshold" value="2"/></meta_attributes>
+    <primitive id="vip" class="lsb" type="x"/><primitive id="httpd" class="lsb" type="x"><meta_attributes id="m2">
+      <nvpair id="n2" name="migration-threshold" value="5"/></meta_attributes></primitive></group>
+  <clone id="clone_ping"><primitive id="ping" class="lsb" type="x"/></clone>
+  <primitive id="free" class="lsb" type="x">
+    <meta_attributes id="m3"><nvpair id="n3" name="migration-threshold" value="INFINITY"/>
+    </meta_attributes></primitive>
+  <template id="base" class="lsb" type="x"><meta_attributes id="m4">
+    <nvpair id="n5" name="migration-threshold" value="7"/></meta_attributes></template>
+  <primitive id="derived" template="base"/>
+  <primitive id="expired" class="lsb" type="x"><meta_attributes id="m5">
+    <rule id="r" score="0"><date_expression id="e" operation="lt" end="2001-01-01"/></rule>
+    <nvpair id="n6" name="migration-threshold" value="9"/></meta_attributes></primitive>
+</resources>
+<constraints><rsc_location id="cli-ban-web-on-node2" rsc="web" role="Started" node="node2" score="-INFINITY"/>
+  <rsc_location id="cli-prefer-web" rsc="web" node="node1" score="INFINITY"/></constraints>
+<rsc_defaults><meta_attributes id="d"><nvpair id="n4" name="migration-threshold" value="3"/></meta_attributes>
+</rsc_defaults></configuration><status/></cib>"""
+
+
+def test_thresholds_follow_parents_templates_rules_and_defaults() -> None:
+    thresholds = {each.id: each.threshold for each in build_cluster_view(Cib.parse(CIB)).resources}
+    assert thresholds == {"vip": 2, "httpd": 5, "ping": 3, "free": None, "derived": 7, "expired": 3}
+
+
+def test_group_ban_applies_to_its_members() -> None:
+    bans = {each.id: each.banned for each in build_cluster_view(Cib.parse(CIB)).resources if each.banned}
+    assert bans == {name: {"node2": "cli-ban-web-on-node2"} for name in ("vip", "httpd")}
+
+
+def test_services_outlive_the_cluster_software(session: Session) -> None:
+    for node in ("node2", "node1"):
+        session.run(node, "pkill -9 corosync")
+    view = build_cluster_view(session)
+    assert not view.has_status
+    assert session.placement_graph().edges["httpd", "node1"]["state"] == "untracked"
+    assert "httpd runs on node1" in describe_placement(view, "en")
+
+
+def test_cloned_address_is_not_a_duplicate(session: Session) -> None:
+    session.run("node1", "crm configure primitive shared IPaddr2 params ip=192.168.0.210")
+    session.run("node1", "crm configure clone all shared")
+    session.settle()
+    assert [state for *_, state in session.placement_graph().edges("shared", data="state")] == ["running"] * 2

@@ -18,10 +18,9 @@ from hasim.draw.drawing.measure import fit, squeeze, strong, width
 from hasim.draw.history.failcounts import Timeline
 from hasim.draw.history.timeline import count_line, highest
 from hasim.text import join, say
-from hasim.views.animation.hearing import heard
 
 Scene = Mapping[str, Any]
-"""A moment in plain values, as `hasim.views.animation.scene` gives it."""
+"""A moment in plain values, as `hasim.views.animation.serialize` gives it."""
 
 # all lengths in inches
 WIDE: Final = 5.0
@@ -207,3 +206,9 @@ def in_words(before: Scene, after: Scene, lang: str) -> str:
             places.append(f"{node['name']} ({node['words']}): {join(items, lang) or '–'}")
         told.append(say(key, lang, places="; ".join(places)))
     return " ".join(told)
+
+
+def heard(scene: Any) -> str:
+    """The sides of a scene in one line, with scissors between them: "[node1 – node2] ✂ [node3]"."""
+    whole = " ✂ ".join(f"[{' – '.join(side)}]" for side in scene["sides"])
+    return ", ".join((whole, *(f"{one} ✂ {other}" for one, other in scene["broken"])))

@@ -7,8 +7,12 @@ import ipywidgets as widgets
 from hasim.lab.controls import button, change
 from hasim.lab.keeping.autosave import Autosave
 from hasim.text import say
+from hasim.views.palette import LIGHT
 
-NOTE = "background:#eef4fb;color:#1a1a1a;border-left:4px solid #1f5fa8;margin:4px 0;padding:4px 10px;font-size:14px"
+NOTE = (
+    f"background:{LIGHT.accent_surface};color:{LIGHT.text};border-left:4px solid {LIGHT.accent};"
+    f"margin:4px 0;padding:4px 10px;font-size:14px"
+)
 
 
 class AutosaveBar:

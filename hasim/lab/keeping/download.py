@@ -3,9 +3,12 @@
 from base64 import b64encode
 from html import escape
 
+from hasim.views.palette import LIGHT
+
 LINK = (
-    "display:inline-block;margin:2px;padding:3px 10px;border:1px solid #b3b9bf;border-radius:2px;background:#eee;"
-    "color:#1a1a1a;font-size:13px;text-decoration:none"
+    f"display:inline-block;margin:2px;padding:3px 10px;border:1px solid {LIGHT.border};border-radius:2px;"
+    f"background:{LIGHT.surface};"
+    f"color:{LIGHT.text};font-size:13px;text-decoration:none"
 )
 
 

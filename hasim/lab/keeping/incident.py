@@ -11,6 +11,7 @@ from typing import Any
 from hasim.draw.history.failcounts import Timeline, changes_to_lines
 from hasim.intake.incident import Incident
 from hasim.lab.live import STATIC, counts_of, words
+from hasim.lab.styles import load_css
 from hasim.text import say
 from hasim.text.typed import typed
 from hasim.views.animation import Frame
@@ -29,7 +30,7 @@ def _parts(incident: Incident, told: Sequence[Chapter], lang: str, zone: tzinfo)
     busy = [each for each in told if each.frames]
     times = [f"{datetime.fromtimestamp(incident.decisions[at].now, zone):%Y-%m-%d %H:%M:%S}" for at in (0, -1)]
     title = escape(say("incident.title", lang))
-    style = "".join(STATIC.joinpath(f"{name}.css").read_text(encoding="utf-8") for name in ("live", "incident"))
+    style = load_css("live", "incident")
     yield f'<!DOCTYPE html>\n<html lang="{lang}"><head><meta charset="utf-8">'
     yield '<meta name="viewport" content="width=device-width, initial-scale=1">'
     yield f"<title>{title}</title><style>{style}</style></head><body><header><h1>{title}</h1>"
@@ -56,7 +57,7 @@ def _film(incident: Incident, frames: Sequence[Frame], lang: str) -> dict[str, A
     state = {"still": True, "open": False, "veil": "", "question": "", "moved": {}}
     counts = counts_of(_failures(incident), lang)
     said = words(lang) | {"again": say("incident.play", lang)}
-    return {**told, **state, "frames": [each.to_json() for each in frames], "counts": counts, "words": said}
+    return {**told, **state, "frames": [each.to_json(lang) for each in frames], "counts": counts, "words": said}
 
 
 def _failures(incident: Incident) -> Timeline:
@@ -89,7 +90,7 @@ def _decision(each: Chapter, first: int, lang: str, new: str) -> str:
     ]
     body = "".join(f"<h2>{escape(say(key, lang))}</h2><pre>{escape(text)}</pre>" for key, text in parts if text)
     by = f" <small>({escape(say('incident.by', lang, node=new))})</small>" if new else ""
-    head = f"<time>{frame.scene['clock']}</time><strong>{escape(frame.text)}</strong>{by}"
+    head = f"<time>{frame.view.clock}</time><strong>{escape(frame.text)}</strong>{by}"
     return f'<details data-first="{first}"><summary>{head}</summary>{causes}{body}</details>\n'
 
 

@@ -13,9 +13,16 @@ import ipywidgets as widgets
 from hasim.lab.controls import SMALL, change
 from hasim.session import Session
 from hasim.text import say
+from hasim.views.palette import LIGHT
 
-SHEET = "background:#fff;color:#1a1a1a;padding:6px 8px;font-family:sans-serif;font-size:14px;line-height:1.45"
-ALERT = "background:#fff4ec;color:#1a1a1a;border-left:4px solid #c04a00;margin:4px 0;padding:4px 10px"
+SHEET = (
+    f"background:{LIGHT.background};color:{LIGHT.text};padding:6px 8px;font-family:sans-serif;"
+    f"font-size:14px;line-height:1.45"
+)
+ALERT = (
+    f"background:{LIGHT.error_surface};color:{LIGHT.text};border-left:4px solid {LIGHT.error};"
+    f"margin:4px 0;padding:4px 10px"
+)
 
 
 TELL_NOTHING = ("predict", "teach", "keys")

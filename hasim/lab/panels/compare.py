@@ -67,13 +67,19 @@ def side_by_side(sides: Sequence[tuple[str, Session]], lang: str) -> str:
     """Two named sessions as pictures beside each other, and a table of what differs, as HTML."""
     found = differences(sides[0][1], sides[1][1], lang)
     picks = {pick for each in found for pick in each.picks}
+    notice = ""
+    try:
+        bodies = [_render_placement(session, lang, picks) for _, session in sides]
+    except ImportError as error:
+        bodies = [escape(describe_placement(build_cluster_view(session), lang)) for _, session in sides]
+        notice = f"<p>{escape(say('placement.unavailable', lang, library=str(error.name).partition('.')[0]))}</p>"
     pictures = [
         f'<figure style="flex:1 1 360px;min-width:0;margin:0"><figcaption><b>{escape(_caption(side, lang))}</b>'
-        f"</figcaption>{_render_placement(side[1], lang, picks)}</figure>"
-        for side in sides
+        f"</figcaption>{body}</figure>"
+        for side, body in zip(sides, bodies, strict=True)
     ]
     row = f'<div style="display:flex;flex-wrap:wrap;gap:12px">{"".join(pictures)}</div>'
-    return f'<div class="hasim-compare" lang="{lang}" style="{SHEET}">{row}{table(found, sides, lang)}</div>'
+    return f'<div class="hasim-compare" lang="{lang}" style="{SHEET}">{row}{notice}{table(found, sides, lang)}</div>'
 
 
 def _caption(side: tuple[str, Session], lang: str) -> str:
@@ -81,15 +87,13 @@ def _caption(side: tuple[str, Session], lang: str) -> str:
 
 
 def _render_placement(session: Session, lang: str, highlight: set[str]) -> str:
-    alt = escape(describe_placement(build_cluster_view(session), lang))
-    try:
-        from matplotlib.figure import Figure
+    from matplotlib.figure import Figure
 
-        from hasim.plotting.placement import plot_placement, suggest_size
-    except ImportError as error:
-        return f"<p>{alt}</p><p>{escape(say('placement.unavailable', lang, library=error.name))}</p>"
+    from hasim.plotting.placement import plot_placement, suggest_size
+
     figure, image = Figure(suggest_size(session, lang=lang)), BytesIO()
     ax = plot_placement(session, ax=figure.add_axes((0.01, 0.01, 0.98, 0.98)), lang=lang, highlight=highlight)
+    alt = escape(str(ax.get_label()))
     ax.set_title("", loc="left")
     figure.savefig(image, format="png", dpi=192)
     size = f'width="{96 * figure.get_figwidth():.0f}" style="max-width:100%"'

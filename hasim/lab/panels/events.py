@@ -14,6 +14,7 @@ from hasim.linux.world import Record
 from hasim.pacemaker.telling import kind_text, told
 from hasim.session import Session
 from hasim.text import say
+from hasim.views.palette import LIGHT
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board
@@ -23,7 +24,7 @@ MOST = 200
 EVERY = ""
 WIDTHS = {"kind": "11em", "node": "8em", "resource": "9em", "text": "8em", "start": "4.5em", "end": "4.5em"}
 CELL = 'style="text-align:left;padding-right:1em;vertical-align:top"'
-LINK = "border:0;background:none;padding:0;font:inherit;color:#0b3d91;text-decoration:underline;cursor:pointer"
+LINK = f"border:0;background:none;padding:0;font:inherit;color:{LIGHT.accent};text-decoration:underline;cursor:pointer"
 
 
 @dataclass(frozen=True, slots=True)
@@ -146,7 +147,7 @@ def table(events: Iterable[Happening], passing: int, of: int, lang: str) -> str:
     hint = say("panel.events.hint", lang) if rows else ""
     body = f"<table><thead><tr>{head}</tr></thead><tbody>{''.join(reversed(rows))}</tbody></table>"
     scroll = f'<div tabindex="0" data-scroll style="max-height:320px;overflow:auto">{body}</div>'
-    note = f"{escape(count)} <span style='color:#555'>{escape(hint)}</span>"
+    note = f"{escape(count)} <span style='color:{LIGHT.muted}'>{escape(hint)}</span>"
     return f'<div class="hasim-events" lang="{lang}" style="{SHEET}">{note}{scroll}</div>'
 
 
@@ -158,5 +159,5 @@ def _row(event: Happening, lang: str) -> str:
     if event.future:
         kind += " " + say("panel.events.future", lang)
     cells = [escape(each) for each in (event.record.node, kind, told(event.record, lang))]
-    ink = ' style="color:#666;font-style:italic"' if event.future else ""
+    ink = f' style="color:{LIGHT.muted};font-style:italic"' if event.future else ""
     return f"<tr{ink}><td {CELL}>{link}</td>" + "".join(f"<td {CELL}>{cell}</td>" for cell in cells) + "</tr>"

@@ -15,6 +15,7 @@ from hasim.pacemaker import World
 from hasim.session import Session
 from hasim.session.steps import find_last_group
 from hasim.text import say
+from hasim.views.palette import LIGHT
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board
@@ -24,12 +25,13 @@ MOST = 300
 FOLDER = "/var/log/"
 JOURNAL = ""
 SCREEN = (
-    "background:#f6f7f8;color:#1a1a1a;border:1px solid #c9ced3;border-radius:4px;margin:2px 0;padding:4px 0;"
+    f"background:{LIGHT.surface};color:{LIGHT.text};border:1px solid {LIGHT.divider};border-radius:4px;"
+    f"margin:2px 0;padding:4px 0;"
     "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-size:12px;line-height:1.35;"
     "max-height:320px;overflow:auto"
 )
 OLD = "padding:0 8px 0 calc(8px + 1.5ch);white-space:pre-wrap;overflow-wrap:anywhere"
-NEW = "padding:0 8px 0 8px;white-space:pre-wrap;overflow-wrap:anywhere;background:#e6f2ff"
+NEW = f"padding:0 8px 0 8px;white-space:pre-wrap;overflow-wrap:anywhere;background:{LIGHT.accent_surface}"
 
 
 class LogsPanel:

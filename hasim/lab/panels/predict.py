@@ -19,6 +19,7 @@ from hasim.session import Session
 from hasim.text import join, say
 from hasim.views.alt_text import count_text
 from hasim.views.configuration import list_primitives
+from hasim.views.palette import LIGHT
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board
@@ -26,7 +27,7 @@ if TYPE_CHECKING:
 COUNTS = ("0", "1", "2", "3", "4", "5", "6", "7", "8", "9", "10", "INFINITY")
 MANY = 4
 """Up to this number of nodes, a clone can be predicted on any set of them; with more, on one node or all."""
-RIGHT, WRONG = "#007a5a", "#c04a00"
+RIGHT, WRONG = LIGHT.ok, LIGHT.error
 
 
 class PredictPanel:

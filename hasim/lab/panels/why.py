@@ -18,19 +18,20 @@ from hasim.linux.clock import zone
 from hasim.pacemaker.scheduler.scores import ScoreCause
 from hasim.session import Session
 from hasim.text import join, say
+from hasim.views.palette import LIGHT
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board
 
 BILL = (
-    "flex:1 1 320px;min-width:0;border:1px solid #c9ced3;border-left:5px solid {edge};border-radius:4px;"
-    "padding:4px 10px;background:#fff"
+    f"flex:1 1 320px;min-width:0;border:1px solid {LIGHT.divider};border-left:5px solid {{edge}};border-radius:4px;"
+    f"padding:4px 10px;background:{LIGHT.background}"
 )
 LINE = "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-size:12.5px"
-ORIGIN = "font-size:12px;color:#4d4d4d;overflow-wrap:anywhere"
+ORIGIN = f"font-size:12px;color:{LIGHT.muted};overflow-wrap:anywhere"
 NEVER = 2 * INFINITY
 """The sort key for nodes that were not considered, which places them behind every score."""
-CHOSEN, OTHER = "#007a5a", "#6b6b6b"
+CHOSEN, OTHER = LIGHT.ok, LIGHT.muted
 
 
 class WhyPanel:
@@ -162,7 +163,9 @@ def origin(statement: str, origins: Origins, lang: str, word: str = "") -> str:
         return ""
     said = escape(say("panel.why.from", lang, line=statement))
     rows = "\n".join(
-        f'<mark style="background:#fff0b3;color:#1a1a1a">{_marked(text, word)}</mark>' if here else escape(text)
+        f'<mark style="background:{LIGHT.warning_surface};color:{LIGHT.text}">{_marked(text, word)}</mark>'
+        if here
+        else escape(text)
         for text, here in origins.context(statement)
     )
     context = f'<pre style="{LINE};white-space:pre-wrap;margin:2px 0 4px 1em">{rows}</pre>'

@@ -6,10 +6,16 @@ from difflib import SequenceMatcher
 from html import escape
 from itertools import groupby
 
+from hasim.views.palette import LIGHT
+
 CONTEXT = 2
 """The number of unchanged lines that are shown before and after a change."""
 MONO = "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-size:12.5px;line-height:1.4"
-COLOURS = {"+": ("#e6f2ff", "#0b3d91"), "-": ("#fdeee3", "#8a3300"), " ": ("#fff", "#333")}
+COLOURS = {
+    "+": (LIGHT.accent_surface, LIGHT.accent),
+    "-": (LIGHT.error_surface, LIGHT.error),
+    " ": (LIGHT.background, LIGHT.text),
+}
 """Background and text colour of added, removed and unchanged lines; the signs have the same meaning."""
 
 

@@ -10,6 +10,7 @@ from hasim.pacemaker.telling import told
 from hasim.session import Session, Step
 from hasim.session.inputs import Fault, Run, Settle, Wait, Write
 from hasim.text import say
+from hasim.views.palette import LIGHT
 
 AROUND = 8
 """How many inputs before and after the present moment are listed."""
@@ -34,7 +35,7 @@ def inputs_html(session: Session, lang: str, moments: Moments) -> str:
         rows.append(_row(i + 1, text, now, lang))
     end = ["<div>…</div>"] if last < len(steps) else []
     events = _events(session.history[-1], lang) if now else ""
-    note = f'<div style="margin-top:4px;color:#4d4d4d">{escape(say("panel.travel.note", lang))}</div>'
+    note = f'<div style="margin-top:4px;color:{LIGHT.muted}">{escape(say("panel.travel.note", lang))}</div>'
     return (
         f'<div class="hasim-inputs" lang="{lang}" style="{SHEET}">{"".join([*begin, *rows, *end])}{events}{note}</div>'
     )
@@ -42,11 +43,11 @@ def inputs_html(session: Session, lang: str, moments: Moments) -> str:
 
 def _row(moment: int, text: str, now: int, lang: str) -> str:
     """One moment of the list; the present one and undone ones are also marked in words."""
-    edge, ink, mark = "#fff", "#1a1a1a", ""
+    edge, ink, mark = LIGHT.background, LIGHT.text, ""
     if moment == now:
-        edge, mark = "#0072b2", f" ◀ {say('panel.travel.now', lang)}"
+        edge, mark = LIGHT.accent, f" ◀ {say('panel.travel.now', lang)}"
     elif moment > now:
-        ink, mark = "#5a5a5a", f" ({say('panel.travel.future', lang)})"
+        ink, mark = LIGHT.muted, f" ({say('panel.travel.future', lang)})"
     style = ROW.format(edge=edge, ink=ink, mono=MONO)
     current = ' aria-current="step"' if moment == now else ""
     return f'<div{current} style="{style}">{moment}. {escape(text)}<b>{escape(mark)}</b></div>'

@@ -7,8 +7,9 @@ from hasim.intake import Forecast, Mode, Taken
 from hasim.intake.asked import Asked
 from hasim.lab.panels.base import SHEET
 from hasim.text import join, say
+from hasim.views.palette import LIGHT
 
-CELL = "border:1px solid #c9ced3;padding:3px 8px;text-align:left;vertical-align:top"
+CELL = f"border:1px solid {LIGHT.divider};padding:3px 8px;text-align:left;vertical-align:top"
 
 MOST_CAUSES = 5
 """The number of resources that run nowhere for which the cause is given; finding each of them takes time."""

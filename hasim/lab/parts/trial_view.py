@@ -6,9 +6,11 @@ from hasim.lab.panels.base import ALERT, SHEET
 from hasim.lab.parts.difference import MONO, difference, html
 from hasim.lab.parts.trial import Fate, Places, Trial, wrong_lines
 from hasim.text import join, say
+from hasim.views.palette import LIGHT
 
 PRINTED = (
-    f"{MONO};background:#f6f7f8;border:1px solid #c9ced3;border-radius:4px;margin:2px 0;padding:4px 8px;"
+    f"{MONO};background:{LIGHT.surface};border:1px solid {LIGHT.divider};border-radius:4px;margin:2px 0;"
+    f"padding:4px 8px;"
     "white-space:pre-wrap;overflow-wrap:anywhere"
 )
 CELL = 'style="text-align:left;vertical-align:top;padding:1px 12px 1px 0"'
@@ -63,7 +65,7 @@ def _fate(fate: Fate, lang: str) -> str:
     quiet = not text and fate.now == fate.then
     text = say("panel.configure.stays", lang) if quiet else text
     cells = [fate.resource, _places(fate.now, lang), _places(fate.then, lang), text]
-    ink = "color:#666" if quiet else "font-weight:bold" if fate.now != fate.then else ""
+    ink = f"color:{LIGHT.muted}" if quiet else "font-weight:bold" if fate.now != fate.then else ""
     return f'<tr style="{ink}">' + "".join(f"<td {CELL}>{escape(cell)}</td>" for cell in cells) + "</tr>"
 
 

@@ -14,13 +14,16 @@ from hasim.lab.typing.deeds import Deed, power, run
 from hasim.linux.clock import zone
 from hasim.session.verbs import require_admin_node
 from hasim.text import join, say
+from hasim.views.palette import LIGHT
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board
 
 MONO = "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-size:12.5px;overflow-wrap:anywhere"
-OFFER = "border:1px solid #c9ced3;border-left:5px solid {edge};border-radius:4px;margin:4px 0;padding:3px 10px"
-CHOSEN, OTHER = "#0072b2", "#6b6b6b"
+OFFER = (
+    f"border:1px solid {LIGHT.divider};border-left:5px solid {{edge}};border-radius:4px;margin:4px 0;padding:3px 10px"
+)
+CHOSEN, OTHER = LIGHT.accent, LIGHT.muted
 
 
 class WaysView:
@@ -132,12 +135,12 @@ def offers_html(found: Ways, chosen: int | None, lang: str) -> str:
 def _offer_html(offer: Offer, number: int, chosen: bool, lang: str) -> str:
     rows = "".join(
         f'<li>{escape(each.text(lang))}<div style="{MONO}">{escape(each.crm)}</div>'
-        f'<div style="{MONO};color:#4d4d4d">{escape(each.low)}</div></li>'
+        f'<div style="{MONO};color:{LIGHT.muted}">{escape(each.low)}</div></li>'
         for each in offer.changes
     )
     moved = [each.text(lang) for each in offer.effects] or [say("effect.none", lang)]
     besides = escape(say("ways.besides", lang, effects=join(moved, lang)))
     mark = " ◀" if chosen else ""
     style = OFFER.format(edge=CHOSEN if chosen else OTHER)
-    body = f'<b>{number}.{mark}</b><ul style="margin:0">{rows}</ul><div style="color:#4d4d4d">{besides}</div>'
+    body = f'<b>{number}.{mark}</b><ul style="margin:0">{rows}</ul><div style="color:{LIGHT.muted}">{besides}</div>'
     return f'<div class="hasim-way" style="{style}">{body}</div>'

@@ -5,10 +5,10 @@
 const PICK = "[data-hasim-pick]";
 const AREA = `${PICK}, [data-hasim-around]`; // a click beside what can be chosen chooses what is around it
 const TEXT = "textarea, select, [contenteditable=true], .cm-editor, input:not([type=checkbox]):not([type=button])";
-const MENU = `position:fixed;z-index:10000;background:#fff;color:#1a1a1a;border:2px solid #0072b2;border-radius:6px;
+const MENU = `position:fixed;z-index:10000;background:var(--hasim-background);color:var(--hasim-text);border:2px solid var(--hasim-accent);border-radius:6px;
   padding:4px;box-shadow:0 3px 12px rgba(0,0,0,.3);max-height:70vh;overflow:auto;line-height:1.3;
   font-family:sans-serif`;
-const ITEM = `display:block;width:100%;text-align:left;border:0;border-radius:4px;background:#fff;color:#1a1a1a;
+const ITEM = `display:block;width:100%;text-align:left;border:0;border-radius:4px;background:var(--hasim-background);color:var(--hasim-text);
   padding:5px 10px;cursor:pointer;font:inherit`;
 
 // Give each field a name for screen readers: the text that stands before it.
@@ -100,8 +100,8 @@ function initialize({ model }) {
       item.dataset.hasimOffer = key;
       item.textContent = label;
       const shade = (colour) => () => { item.style.background = colour; };
-      item.addEventListener("focus", shade("#d6eaf8"));
-      item.addEventListener("blur", shade("#fff"));
+      item.addEventListener("focus", shade("var(--hasim-accent-surface)"));
+      item.addEventListener("blur", shade("var(--hasim-background)"));
       item.addEventListener("mouseenter", () => item.focus());
       item.addEventListener("click", () => { const at = menu.pick; close(true); model.send({ offer: key, pick: at }); });
       box.append(item);

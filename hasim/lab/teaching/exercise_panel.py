@@ -29,9 +29,10 @@ from hasim.lab.teaching.repetition import Check, note
 from hasim.session import Session
 from hasim.session.journal import same_start
 from hasim.text import say
+from hasim.views.palette import LIGHT
 
 _ipython: Any = _display_module  # it has no types
-DONE, OPEN, HINT = "#007a5a", "#c04a00", "#0072b2"
+DONE, OPEN, HINT = LIGHT.ok, LIGHT.error, LIGHT.accent
 VERDICT = "verdict"
 """The remark of a session with the last verdict, to be shown again; a grade does not believe it."""
 

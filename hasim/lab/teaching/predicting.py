@@ -26,6 +26,7 @@ from hasim.lab.panels.predict import places
 from hasim.lab.teaching.ledger import NOWHERE, SEVERAL, Judged, Prediction
 from hasim.text import join, say
 from hasim.views.configuration import list_primitives
+from hasim.views.palette import LIGHT
 
 USAGE = "%%predict where RESOURCE | fail-count RESOURCE NODE | online NODE"
 ASKING = "HASIM_PREDICT"
@@ -39,7 +40,7 @@ FACTS = {
 COUNTS = ("0", "1", "2", "3", "4", "INFINITY")
 UNANSWERED = "hasim-asking"
 """The CSS class of an open question: the page hides the text below it, which may reveal the answer."""
-RIGHT, WRONG, OPEN = "#1b8a5a", "#c4362f", "#5b6770"
+RIGHT, WRONG, OPEN = LIGHT.ok, LIGHT.error, LIGHT.muted
 
 
 def predict(line: str, cell: str) -> None:

@@ -8,6 +8,7 @@ import anywidget
 import traitlets
 
 from hasim.lab.controls import change
+from hasim.lab.styles import load_css
 from hasim.text import say
 from hasim.text.typed import typed
 
@@ -18,7 +19,7 @@ class CommandList(anywidget.AnyWidget):
     """Equivalent command lines, one or more for each family of tools (``crm``, ``pcs``, ``low``)."""
 
     _esm = STATIC / "commands.js"
-    _css = STATIC / "commands.css"
+    _css = load_css("commands")
     lines = traitlets.List(traitlets.Dict()).tag(sync=True)
     words = traitlets.Dict().tag(sync=True)
 

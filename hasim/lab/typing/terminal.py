@@ -7,6 +7,8 @@ from typing import Any
 import anywidget
 import traitlets
 
+from hasim.lab.styles import load_css
+
 STATIC = Path(__file__).parents[1] / "static"
 
 
@@ -18,7 +20,7 @@ class Terminal(anywidget.AnyWidget):
     """
 
     _esm = STATIC / "terminal.js"
-    _css = STATIC / "terminal.css"
+    _css = load_css("terminal")
     screen = traitlets.Unicode().tag(sync=True)
     prompt = traitlets.Unicode().tag(sync=True)
     history = traitlets.List(traitlets.Unicode()).tag(sync=True)

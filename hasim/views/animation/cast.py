@@ -7,11 +7,11 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from hasim.cib import Cib
-from hasim.cib.moment import moment_of
 from hasim.pacemaker import World
-from hasim.pacemaker.view import configuration, read_thresholds
+from hasim.pacemaker.view import configuration
 from hasim.text import join, say
 from hasim.views.cluster import ADDRESS, CLONE, FENCE
+from hasim.views.collect import build_cluster_view
 from hasim.views.configuration import list_primitives
 
 NAMED: Final = 4
@@ -66,28 +66,15 @@ def listed(found: list[str], lang: str) -> str:
     return say("film.names.pair", lang, one=found[0], other=found[1]) if len(found) == 2 else join(found, lang)
 
 
-def cast(*worlds: World) -> Cast:
-    """The cast of a film that shows these worlds; the configuration of later worlds takes precedence."""
-    documents = [
-        (found, int(world.now), world.timezone) for world in worlds if (found := configuration(world)) is not None
-    ]
-    gateways = frozenset(machine.gateway for world in worlds for machine in world.machines.values())
-    return _build_cast(documents, gateways)
-
-
-def cast_of(*documents: Cib) -> Cast:
-    """The same of configurations alone."""
-    return _build_cast([(document, moment_of(document), "UTC") for document in documents], frozenset())
-
-
-def _build_cast(documents: Iterable[tuple[Cib, int, str]], gateways: frozenset[str]) -> Cast:
-    kinds: dict[str, str] = {}
-    limits: dict[str, int | None] = {}
-    asked: set[str] = set()
-    for document, now, timezone in documents:
-        thresholds = read_thresholds(document, now, timezone)
-        for each in list_primitives(document):
-            kinds[each.id] = each.kind
-            limits[each.id] = thresholds.get(each.id)
-        asked |= {each.get("attribute") or "" for each in document.constraints.walk() if each.tag == "expression"}
-    return Cast(kinds, limits, gateways, frozenset(asked))
+def cast(*sources: World | Cib) -> Cast:
+    """The cast of a film that shows these worlds or CIBs; later ones take precedence."""
+    worlds = [source for source in sources if isinstance(source, World)]
+    cibs = [configuration(source) if isinstance(source, World) else source for source in sources]
+    constraints = (element for cib in cibs if cib is not None for element in cib.constraints.walk())
+    views = [view for view in map(build_cluster_view, sources) if view.has_status]
+    return Cast(
+        {each.id: each.kind for cib in cibs if cib is not None for each in list_primitives(cib)},
+        {each.id: each.threshold for view in views for each in view.resources},
+        frozenset(machine.gateway for world in worlds for machine in world.machines.values()),
+        frozenset(element.get("attribute") or "" for element in constraints if element.tag == "expression"),
+    )

@@ -13,9 +13,11 @@ from hasim.text import say
 from hasim.views.animation.cast import Cast, cast, nodes
 from hasim.views.animation.clauses import sentences, text
 from hasim.views.animation.lines import CAUSE, LEAVING, STEP, Line, Reader
-from hasim.views.animation.scene import Scene, scene
+from hasim.views.animation.serialize import serialize_view
 from hasim.views.animation.shots import Shot, shots
 from hasim.views.animation.tale import Ends, places, seen_in, tale
+from hasim.views.cluster import ClusterView, InstanceView
+from hasim.views.collect import build_cluster_view
 
 NEAR: Final = 300
 """If the last shot of a step is less than this (in simulated ms) before the end, it shows the end of the step."""
@@ -33,15 +35,16 @@ WHOLE: Final = 10_000
 
 @dataclass(frozen=True, slots=True)
 class Frame:
-    """A picture with its sentence, shown for `pause` ms; `scene` is a moment in plain values."""
+    """A picture with its sentence, shown for `pause` ms. The `stopped` instances are grayed out."""
 
-    scene: Scene
+    view: ClusterView
     text: str = ""
     pause: int = 0
+    stopped: tuple[InstanceView, ...] = ()
 
-    def to_json(self) -> dict[str, Any]:
+    def to_json(self, lang: str) -> dict[str, Any]:
         """The frame as the page receives it."""
-        return {**self.scene, "text": self.text, "pause": self.pause}
+        return {**serialize_view(self.view, lang, self.stopped), "text": self.text, "pause": self.pause}
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,34 +55,34 @@ class Film:
     sentence: str = ""
 
 
-def still(world: World, lang: str, words: str = "") -> Film:
+def still(world: World, words: str = "") -> Film:
     """A film of one frame: the present state of the world."""
-    return Film((Frame(scene(world, lang), words),), words)
+    return Film((Frame(build_cluster_view(world), words),), words)
 
 
 def film(before: World, steps: Sequence[Step], lang: str) -> Film:
     """The film of successive steps; `before` is the world before the first one."""
     if not steps:
-        return still(before, lang)
+        return still(before)
     end = steps[-1].world
     known = cast(before, end)
-    ends = Ends(scene(before, lang), scene(end, lang), cast(end).kinds)
+    ends = Ends(build_cluster_view(before), build_cluster_view(end))
     lines = _lines(before, steps, known, ends.first, lang)
     missed = outages(record for step in steps for record in step.records)
     sentence = tale(lines, ends, missed, known, lang)
     kept = _near(shots(lines))
-    seen = [scene(world, lang) for world in _worlds(before, steps, kept)]
+    seen = [build_cluster_view(world) for world in _worlds(before, steps, kept)]
     made = list(_frames(_telling(kept, seen, ends), ends.first, known, lang))
     if not made:
-        return still(end, lang, sentence)
+        return still(end, sentence)
     return Film(tuple(_timed(_waiting(made), lang)), sentence or text((frame.text for frame in made), lang))
 
 
-def _lines(before: World, steps: Sequence[Step], known: Cast, first: Scene, lang: str) -> list[Line]:
+def _lines(before: World, steps: Sequence[Step], known: Cast, first: ClusterView, lang: str) -> list[Line]:
     """All lines about the steps, in order of time."""
     from hasim.views.animation.deeds import deeds  # loads much, which a cluster's first picture does not need
 
-    led = any(node["dc"] for node in first["nodes"])
+    led = any(node.dc for node in first.nodes)
     reader, world = Reader(before, known, places(first, seen=True), led), before
     told: list[Line] = []
     going: dict[str, Line] = {}
@@ -131,9 +134,9 @@ def _worlds(before: World, steps: Sequence[Step], kept: Sequence[Shot]) -> list[
     return found
 
 
-def _telling(kept: Sequence[Shot], seen: Sequence[Scene], ends: Ends) -> list[tuple[Shot, Scene]]:
-    """The shots with their scenes, without those that show nothing new; the last scene is the present."""
-    found: list[tuple[Shot, Scene]] = []
+def _telling(kept: Sequence[Shot], seen: Sequence[ClusterView], ends: Ends) -> list[tuple[Shot, ClusterView]]:
+    """The shots with their views, without those that show nothing new; the last view is the present."""
+    found: list[tuple[Shot, ClusterView]] = []
     for shot, new in zip(kept, seen, strict=True):
         old = found[-1][1] if found else ends.first
         if any(line.key for line in shot.lines) or _served(old) != _served(new):
@@ -141,13 +144,13 @@ def _telling(kept: Sequence[Shot], seen: Sequence[Scene], ends: Ends) -> list[tu
     return [*found[:-1], (found[-1][0], ends.last)] if found else []
 
 
-def _served(seen: Scene) -> bool:
+def _served(seen: ClusterView) -> bool:
     """Whether there is no client that misses the page."""
-    return seen["client"] is None or bool(seen["client"]["served"])
+    return seen.client is None or seen.client.served
 
 
-def _frames(kept: Sequence[tuple[Shot, Scene]], first: Scene, known: Cast, lang: str) -> Iterator[Frame]:
-    """A frame for each shot. Its text also mentions what the scene newly shows of the client and of quorum."""
+def _frames(kept: Sequence[tuple[Shot, ClusterView]], first: ClusterView, known: Cast, lang: str) -> Iterator[Frame]:
+    """A frame for each shot. Its text also mentions what the view newly shows of the client and of quorum."""
     old, earlier = first, None
     for shot, new in kept:
         names = {name for line in shot.lines for name in line.names}
@@ -160,23 +163,21 @@ def _frames(kept: Sequence[tuple[Shot, Scene]], first: Scene, known: Cast, lang:
         old, earlier = new, shot.time
 
 
-def _shown(old: Scene, new: Scene, fresh: Collection[str], lang: str) -> Iterator[str]:
-    """Sentences about what a scene shows and the one before it did not.
+def _shown(old: ClusterView, new: ClusterView, fresh: Collection[str], lang: str) -> Iterator[str]:
+    """Sentences about what a view shows and the one before it did not.
 
     The votes of nodes that are `fresh` in the cluster count a moment later, so nothing is said of their quorum.
     """
-    dead = [
-        {(n["name"], i["id"]) for n in each["nodes"] for i in n["items"] if i["look"] == "dead"} for each in (old, new)
-    ]
-    up = {node["name"] for node in new["nodes"] if node["state"] in ("online", "standby", "maintenance")}
+    dead = [{(i.node.name, i.resource.id) for i in each.instances if i.state == "dead"} for each in (old, new)]
+    up = {node.name for node in new.nodes if node.display_state in ("online", "standby", "maintenance")}
     if any(node in up for node, _ in dead[1] - dead[0]):
         yield say("film.unnoticed", lang)
-    without, lost = ([node["name"] for node in each["nodes"] if node["quorate"] is False] for each in (old, new))
+    without, lost = ([node.name for node in each.nodes if node.quorate is False] for each in (old, new))
     if lost := [name for name in lost if name not in without and name not in fresh]:
         yield say("film.quorum.lost", lang, node=nodes(lost, lang))
-    if _served(old) and not _served(new):
-        yield say(f"film.visitors.{new['client']['seen']}", lang)
-    elif _served(new) and not _served(old) and new["client"] is not None:
+    if _served(old) and new.client is not None and not new.client.served:
+        yield say(f"film.visitors.{new.client.result}", lang)
+    elif _served(new) and not _served(old) and new.client is not None:
         yield say("film.visitors.back", lang)
 
 
@@ -184,13 +185,11 @@ def _waiting(frames: list[Frame]) -> list[Frame]:
     """Add to each frame the resources that run nowhere at that moment, greyed out where they ran before."""
     made = frames[:1]
     for frame in frames[1:-1]:
-        here = {item["key"] for node in frame.scene["nodes"] for item in node["items"]}
-        gone = {item["id"] for item in frame.scene["nowhere"]}
-        found = []
-        for old, new in zip(made[-1].scene["nodes"], frame.scene["nodes"], strict=False):
-            left = [i | {"look": "gone", "note": ""} for i in old["items"] if i["key"] not in here and i["id"] in gone]
-            found.append(new | {"items": [*new["items"], *left]})
-        made.append(replace(frame, scene=frame.scene | {"nodes": found} if found else frame.scene))
+        present = {instance.key for instance in frame.view.instances}
+        inactive = {resource.id for resource in frame.view.inactive}
+        previous = (*made[-1].view.instances, *made[-1].stopped)
+        stopped = tuple(each for each in previous if each.key not in present and each.resource.id in inactive)
+        made.append(replace(frame, stopped=stopped))
     return [*made, *frames[1:][-1:]]
 
 
@@ -198,7 +197,7 @@ def _timed(frames: Sequence[Frame], lang: str) -> Iterator[Frame]:
     """Set how long each frame is shown: the time to read it, within the limit for the whole film."""
     served, pauses = True, []
     for frame in frames:
-        now = _served(frame.scene)
+        now = _served(frame.view)
         least = BACK if now and not served else SHORTEST
         served = now
         pauses.append(min(LONGEST, max(least, LETTER[lang] * len(frame.text))))

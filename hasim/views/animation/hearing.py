@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Sequence
 from itertools import combinations
-from typing import Any
+
+from hasim.views.cluster import ClusterView
 
 
 def sides(names: Sequence[str], cut: Collection[frozenset[str]]) -> list[list[str]]:
@@ -36,7 +37,13 @@ def broken(groups: Sequence[Sequence[str]], cut: Collection[frozenset[str]]) -> 
     return [sorted(pair) for side in groups for pair in combinations(side, 2) if frozenset(pair) in cut]
 
 
-def heard(scene: Mapping[str, Any]) -> str:
-    """The sides of a scene in one line, with scissors between them: "[node1 – node2] ✂ [node3]"."""
-    whole = " ✂ ".join(f"[{' – '.join(side)}]" for side in scene["sides"])
-    return ", ".join((whole, *(f"{one} ✂ {other}" for one, other in scene["broken"])))
+def group_connected_nodes(view: ClusterView) -> list[list[str]]:
+    """Group the running machines, other than guests, by network connectivity."""
+    return sides([node.name for node in view.nodes if not node.host and node.state not in ("off", "booting")], view.cut)
+
+
+def heard(view: ClusterView) -> str:
+    """Format the connectivity as one line, such as "[node1 – node2] ✂ [node3]"."""
+    groups = group_connected_nodes(view)
+    whole = " ✂ ".join(f"[{' – '.join(group)}]" for group in groups)
+    return ", ".join((whole, *(f"{one} ✂ {other}" for one, other in broken(groups, view.cut))))

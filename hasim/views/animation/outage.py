@@ -1,30 +1,41 @@
-"""Says in one or two sentences what visitors miss at a moment at which nothing happens, and what keeps it down."""
+"""Describe an ongoing outage from what the cluster view shows. Other causes are left for the learner to find."""
 
 from __future__ import annotations
 
-from hasim.text import say
-from hasim.views.animation.cast import Cast
+from hasim.text import join, say
+from hasim.views.animation.cast import Cast, nodes
 from hasim.views.animation.clauses import text
-from hasim.views.animation.scene import Scene
-from hasim.views.cluster import CLONE, FENCE, MEMBER_STATES
+from hasim.views.cluster import ABSENT_STATES, CLONE, FENCE, MEMBER_STATES, ClusterView, ResourceView
 
 
-def outage(seen: Scene, lang: str) -> str:
-    """What visitors miss in a scene, and which resources run nowhere; "" if visitors are served, or there are none.
-
-    It tells no more than the picture: other causes are for the learner to find, who is told how to ask for them.
-    """
-    client = seen["client"]
-    if client is None or client["served"]:
+def outage(view: ClusterView, lang: str) -> str:
+    """Describe what clients experience and which resources are stopped, or return "" if there is no outage."""
+    if view.client is None or view.client.served:
         return ""
-    down = [each for each in seen["nowhere"] if each["kind"] not in (CLONE, FENCE)]
-    told = say(f"film.visitors.{client['seen']}", lang)
+    down = [resource for resource in view.inactive if resource.kind not in (CLONE, FENCE)]
+    symptom = say(f"film.visitors.{view.client.result}", lang)
     if not down:
-        unnoticed = any(
-            i["look"] == "dead" for node in seen["nodes"] if node["state"] in MEMBER_STATES for i in node["items"]
-        )
-        return text([told, say("film.unnoticed", lang) if unnoticed else ""], lang)
-    why = next((each["why"] for each in down if each["why"]), "")
-    same = [each["id"] for each in down if each["why"] == why]
-    what = Cast({each["id"]: each["kind"] for each in down}).names(same, lang)
-    return text([told, say("film.nowhere.why" if why else "film.nowhere.ask", lang, what=what, why=why)], lang)
+        undetected = any(each.state == "dead" and each.node.display_state in MEMBER_STATES for each in view.instances)
+        return text([symptom, say("film.unnoticed", lang) if undetected else ""], lang)
+    reasons = {resource.id: explain_inactive(view, resource, lang) for resource in down}
+    why = next(filter(None, reasons.values()), "")
+    what = Cast({each.id: each.kind for each in down}).names([name for name in reasons if reasons[name] == why], lang)
+    return text([symptom, say("film.nowhere.why" if why else "film.nowhere.ask", lang, what=what, why=why)], lang)
+
+
+def explain_inactive(view: ClusterView, resource: ResourceView, lang: str) -> str:
+    """Explain why no node can run a resource, or return "" unless the view shows a reason for every node."""
+    reasons: dict[str, list[str]] = {}
+    for node in view.nodes:
+        if node.state in ABSENT_STATES:
+            key = "absent"
+        elif node.state == "standby":
+            key = "standby"
+        elif resource.has_reached_threshold(node.name):
+            key = "failed"
+        elif node.name in resource.banned:
+            key = "forbidden"
+        else:
+            return ""
+        reasons.setdefault(key, []).append(node.name)
+    return join([say(f"film.kept.{key}", lang, node=nodes(names, lang)) for key, names in reasons.items()], lang)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime, tzinfo
 from functools import partial
 from typing import Final
@@ -15,12 +15,11 @@ from hasim.intake.asked import Asked
 from hasim.intake.incident import Decided, Incident
 from hasim.pacemaker.view import view_of
 from hasim.text import say
-from hasim.views.animation.cast import Cast, cast_of
+from hasim.views.animation.cast import Cast, cast
 from hasim.views.animation.clauses import sentences, text
 from hasim.views.animation.cut import LETTER, Frame
 from hasim.views.animation.deeds import configured
 from hasim.views.animation.lines import CAUSE, RESULT, STEP, Line
-from hasim.views.animation.scene import recorded_scene
 from hasim.views.cluster import MEMBER_STATES, ClusterView
 from hasim.views.collect import build_cluster_view
 
@@ -49,9 +48,9 @@ def chapters(incident: Incident, lang: str, zone: tzinfo = UTC) -> Iterator[Chap
         begin = incident.decisions[0].now
         answers = tuple(_answers(each, lang, zone))
         told = _news(last, each, lang) if last is not None else say("incident.begins", lang)
-        when = (each.now - begin) * 1000, f"{datetime.fromtimestamp(each.now, zone):%m-%d %H:%M:%S}"
+        time, clock = (each.now - begin) * 1000, f"{datetime.fromtimestamp(each.now, zone):%m-%d %H:%M:%S}"
         frames = [
-            Frame(recorded_scene(cib, *when, lang), words, _pause(words, lang))
+            Frame(replace(build_cluster_view(cib), time=time, clock=clock), words, _pause(words, lang))
             for cib, words in _pictures(each, told, text((answer.cause for answer in answers), lang))
         ]
         yield Chapter(each, tuple(frames), answers)
@@ -92,7 +91,7 @@ def _answers(decided: Decided, lang: str, zone: tzinfo) -> Iterator[Answer]:
 
 def _news(before: Decided, after: Decided, lang: str) -> str:
     """What was done and what happened between two decisions, as far as the second one knew."""
-    known = cast_of(before.cib, after.cib)
+    known = cast(before.cib, after.cib)
     found = configured(before.cib, after.cib, partial(Line, weight=CAUSE))
     old, new = build_cluster_view(before.cib), build_cluster_view(after.cib)
     found += [*_members(old, new, after.node), *_failures(old, new, known), *_attributes(before, after, known)]

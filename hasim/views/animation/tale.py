@@ -11,8 +11,7 @@ from hasim.text import say
 from hasim.views.animation.cast import Cast, apart, nodes
 from hasim.views.animation.clauses import sentences, text
 from hasim.views.animation.lines import CAUSE, Line
-from hasim.views.animation.scene import Scene
-from hasim.views.cluster import MEMBER_STATES
+from hasim.views.cluster import MEMBER_STATES, ClusterView
 
 Places = Mapping[str, frozenset[str]]
 """The nodes where each resource runs."""
@@ -38,23 +37,18 @@ STARTS: Final = ("started", "again", "over", "too", "live")
 
 @dataclass(frozen=True, slots=True)
 class Ends:
-    """The first and the last scene of a film, and what is `configured` at its end.
+    """The first and the last view of a film."""
 
-    Where no cluster software runs, nobody tells the scene what is configured.
-    """
-
-    first: Scene
-    last: Scene
-    configured: Collection[str] = ()
+    first: ClusterView
+    last: ClusterView
 
 
-def places(scene: Scene, *, seen: bool = False) -> dict[str, frozenset[str]]:
-    """The nodes where each resource runs in a scene; with `seen`, also those where it has died."""
+def places(view: ClusterView, *, seen: bool = False) -> dict[str, frozenset[str]]:
+    """The nodes where each resource runs; with `seen`, also those where it has died or failed."""
     found: dict[str, set[str]] = {}
-    for node in scene["nodes"]:
-        for item in node["items"]:
-            if seen or item["look"] in ("", "busy", "twice") or item["stray"]:
-                found.setdefault(item["id"], set()).add(node["name"])
+    for instance in view.instances:
+        if seen or instance.state not in ("dead", "failed", "blocked"):
+            found.setdefault(instance.resource.id, set()).add(instance.node.name)
     return {name: frozenset(where) for name, where in found.items()}
 
 
@@ -94,10 +88,10 @@ def tale(lines: Sequence[Line], ends: Ends, missed: Sequence[Outage], known: Cas
     return sentences([*told, felt], lang, names)
 
 
-def _about(merged: Sequence[Line], last: Scene) -> Iterator[Line]:
+def _about(merged: Sequence[Line], last: ClusterView) -> Iterator[Line]:
     """The lines about what came about, without machines that came back and are gone again at the end."""
-    off = {node["name"] for node in last["nodes"] if node["state"] == "off"}
-    out = off | {node["name"] for node in last["nodes"] if node["state"] in ("booting", "stopped", "offline")}
+    off = {node.name for node in last.nodes if node.display_state == "off"}
+    out = off | {node.name for node in last.nodes if node.display_state in ("booting", "stopped", "offline")}
     for line in merged:
         gone = out if line.key in ("joined", "met") else off
         there = tuple(node for node in line.nodes if node not in gone)
@@ -194,7 +188,7 @@ def _results(merged: Sequence[Line], lines: Sequence[Line], ends: Ends, known: C
 
 def _without_quorum(ends: Ends) -> list[str]:
     """The nodes without quorum at the end, if there are others than at the beginning."""
-    first, last = ([n["name"] for n in each["nodes"] if n["quorate"] is False] for each in (ends.first, ends.last))
+    first, last = ([n.name for n in each.nodes if n.quorate is False] for each in (ends.first, ends.last))
     return last if set(last) - set(first) else []
 
 
@@ -205,15 +199,15 @@ def _moves(
     before, after = places(ends.first), places(ends.last)
     known_at = places(ends.first, seen=True)
     started = {name for line in merged if line.key in STARTS for name in line.what}
-    looks = {item["id"]: (item["look"], node) for node in ends.last["nodes"] for item in node["items"]}
-    sides = {node["name"]: node["side"] for node in ends.last["nodes"]}
-    configured = {*looks, *ends.configured}
+    instances = {instance.resource.id: instance for instance in ends.last.instances}
+    sides = {node.name: node.partition for node in ends.last.nodes}
+    configured = {resource.id for resource in ends.last.resources}
     for name in known.kinds:
         old, new = before.get(name, frozenset()), after.get(name, frozenset())
         if known.quiet(name) or name not in configured or (old == new and name not in started):
             continue
         old = old or (known_at.get(name, frozenset()) if new else old)
-        look, node = looks.get(name, ("", {}))
+        instance = instances.get(name)
         if old == new:
             key = "again" if new else "gone"
         elif len(new) > 1 or len(old) > 1:
@@ -221,24 +215,25 @@ def _moves(
             key = ("brain" if apart else "double") if len(new) > 1 else "single" if new else "gone"
         elif new:
             key = "over" if old else "started"
-        elif look == "dead":
-            key, new = ("unnoticed", new) if node["state"] in MEMBER_STATES else ("waits", frozenset((node["name"],)))
+        elif instance and instance.state == "dead":
+            node = instance.node
+            key, new = ("unnoticed", new) if node.display_state in MEMBER_STATES else ("waits", frozenset((node.name,)))
         else:
-            key = "blocked" if look == "failed" else "gone"
+            key = "blocked" if instance and instance.state in ("failed", "blocked") else "gone"
         yield name, key, old, new
 
 
 def _felt(ends: Ends, missed: Sequence[Outage], lang: str) -> str:
     """How clients were affected: how long they were not served, or that they are not served at the end."""
-    old, new = ends.first["client"], ends.last["client"]
+    old, new = ends.first.client, ends.last.client
     if new is None:
         return ""
-    served = old is None or old["served"]
-    if not new["served"]:
-        return say(f"film.now.{new['seen']}" if served else "film.felt.still", lang)
+    served = old is None or old.served
+    if not new.served:
+        return say(f"film.now.{new.result}" if served else "film.felt.still", lang)
     if not served:
         return say("film.felt.again", lang)
-    end = ends.last["time"] / 1000
+    end = ends.last.time / 1000
     seconds = round(sum((each.end or end) - each.start for each in missed))
     seen = {word for each in missed for word in each.seen.split(", ")}
     if not seconds:

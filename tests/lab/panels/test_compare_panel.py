@@ -1,9 +1,13 @@
 """Two branches side by side: all that differs is named, and nothing else."""
 
+import sys
+from unittest.mock import patch
+
 import pytest
 
 from hasim.lab import Board
 from hasim.lab.parts.differences import differences, statements
+from hasim.plotting.placement import plot_placement
 from hasim.session import Session
 from hasim.text import LANGUAGES
 
@@ -51,16 +55,27 @@ def test_two_branches_are_shown_with_what_differs_marked(start: Session, lang: s
     board = Board(start.fork(""), lang=lang)
     board.fork("what if")
     board.standby("node1")
-    board.drawer.open("compare")
+    with patch("hasim.plotting.placement.plot_placement", wraps=plot_placement) as plot:
+        board.drawer.open("compare")
     panel = board.drawer.panel("compare")
     first = board.branches.names[0]
     assert (panel._left.value, panel._right.value) == (first, "what if")
     html = panel._shown.value
-    assert html.count("<svg") == 2
-    assert html.count(">≠</text>") > 4
+    assert html.count("<img alt=") == 2
+    assert {"node:node1", "resource:httpd@node1", "resource:httpd@node2"} <= plot.call_args.kwargs["highlight"]
     assert html.count("<tr>") == 1 + len(differences(board.branches.all[first], board.session, lang))
-    board.undo()
-    assert ">≠</text>" not in panel._shown.value
+    with patch("hasim.plotting.placement.plot_placement", wraps=plot_placement) as plot:
+        board.undo()
+    assert not plot.call_args.kwargs["highlight"]
+
+
+def test_comparison_without_matplotlib(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
+    board.fork("other")
+    monkeypatch.setitem(sys.modules, "matplotlib.figure", None)
+    board.drawer.open("compare")
+    html = board.drawer.panel("compare")._shown.value
+    assert html.count("could not be imported") == 1
+    assert "httpd runs on node1" in html
 
 
 def test_one_branch_alone_is_not_compared(board: Board) -> None:

@@ -23,7 +23,7 @@ def fencing() -> Session:
 
 def states(found: Film, node: str) -> list[str]:
     """The state of a node in each frame."""
-    return [each["state"] for frame in found.frames for each in frame.scene["nodes"] if each["name"] == node]
+    return [each.display_state for frame in found.frames for each in frame.view.nodes if each.name == node]
 
 
 @pytest.mark.parametrize(

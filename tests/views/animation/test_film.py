@@ -10,7 +10,8 @@ from hypothesis import strategies as st
 
 from hasim.session import Session
 from hasim.text import LANGUAGES
-from hasim.views.animation import Film, film, scene
+from hasim.views.animation import Film, film
+from hasim.views.collect import build_cluster_view
 from tests.japanese import english_in
 from tests.pacemaker.random_inputs import Data, begin, concrete, inputs, worlds
 
@@ -38,14 +39,15 @@ def check(found: Film, session: Session, lang: str) -> None:
     frames = found.frames
     assert 1 <= len(frames) <= MOST
     assert sum(frame.pause for frame in frames) <= WHOLE
-    assert frames[-1].scene == scene(session.world, lang)
-    times = [frame.scene["time"] for frame in frames]
+    assert frames[-1].view == build_cluster_view(session.world)
+    assert frames[-1].view.time == session.world.time
+    times = [frame.view.time for frame in frames]
     assert times == sorted(times)
     for text in (found.sentence, *(frame.text for frame in frames)):
         assert not RAW.search(text.replace(" | ", " ")), text
     assert all(frame.text for frame in frames) or len(frames) == 1
     assert bool(found.sentence) == bool(frames[-1].text)
-    json.dumps([frame.to_json() for frame in frames])
+    json.dumps([frame.to_json(lang) for frame in frames])
 
 
 @settings(max_examples=60, suppress_health_check=[HealthCheck.too_slow])
@@ -65,7 +67,7 @@ def test_a_kill_in_one_sentence() -> None:
         r"httpd started again on node1, failure 1 of 3; visitors were refused for \d+ s\.",
         found.sentence,
     )
-    assert [frame.scene["client"]["served"] for frame in found.frames] == [False, False, True]
+    assert [frame.to_json("en")["client"]["served"] for frame in found.frames] == [False, False, True]
 
 
 def test_the_third_kill_tells_why_it_moves() -> None:
@@ -98,11 +100,13 @@ def test_what_runs_on_both_sides_of_a_cut_is_marked_with_a_word(lang: str, mark:
     session = Session("tutorial")
     cut = {"fault": "cut", "between": ["node1", "node2"]}
     found = made(session, cut, {"settle": True}, lang=lang)
-    looks = [{i["id"]: (i["look"], i["note"]) for i in node["items"]} for node in found.frames[-1].scene["nodes"]]
+    looks = [
+        {i["id"]: (i["look"], i["note"]) for i in node["items"]} for node in found.frames[-1].to_json("en")["nodes"]
+    ]
     assert looks == [{"vip": ("twice", mark), "httpd": ("twice", mark), "ping": ("", "")}] * 2
     assert found.sentence.count(word) == 1
     found = made(session, cut | {"fault": "heal"}, {"settle": True}, lang=lang)
-    assert not [i for node in found.frames[-1].scene["nodes"] for i in node["items"] if i["look"]]
+    assert not [i for node in found.frames[-1].to_json("en")["nodes"] for i in node["items"] if i["look"]]
 
 
 def test_a_cluster_that_splits_says_who_is_on_which_side() -> None:
@@ -159,4 +163,4 @@ def test_visitors_are_asked_anew_for_each_picture() -> None:
         session.wait(number * 1.7)
         found = made(session, *typed("kill -9 $(cat /etc/httpd/run/httpd.pid)", "node1" if number < 3 else "node2"))
         if "refused" in found.sentence:
-            assert not all(frame.scene["client"]["served"] for frame in found.frames)
+            assert not all(frame.to_json("en")["client"]["served"] for frame in found.frames)

@@ -8,8 +8,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from hasim.session import Session
-from hasim.views.animation import scene
 from hasim.views.animation.hearing import broken, heard, sides
+from hasim.views.collect import build_cluster_view
 
 NAMES = [f"node{number}" for number in range(1, 8)]
 PAIRS = [frozenset(pair) for pair in combinations(NAMES, 2)]
@@ -33,7 +33,7 @@ def three(*cuts: tuple[str, str]) -> str:
     session = Session("two-servers", nodes=NAMES[:3])
     for pair in cuts:
         session.fault("cut", between=list(pair))
-    return heard(scene(session.world, "en"))
+    return heard(build_cluster_view(session.world))
 
 
 def test_the_ways_in_which_three_machines_can_be_apart() -> None:
@@ -56,4 +56,4 @@ def test_neighbours_in_a_side_hear_each_other() -> None:
 def test_a_machine_that_is_off_hears_nobody() -> None:
     session = Session("two-servers", nodes=NAMES[:3])
     session.fault("power-off", node="node2")
-    assert heard(scene(session.world, "en")) == "[node1 – node3]"
+    assert heard(build_cluster_view(session.world)) == "[node1 – node3]"

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from hasim.session import Session
-from hasim.views.animation import scene
 from hasim.views.animation.outage import outage
+from hasim.views.collect import build_cluster_view
 from tests.japanese import english_in
 
 KILLS = [("node1", "pkill -9 httpd")] * 3 + [("node2", "pkill -9 httpd")] * 3
@@ -44,12 +44,12 @@ def after(*lines: tuple[str, str], settle: bool = True) -> Session:
 )
 def test_what_keeps_the_site_down(lines: list[tuple[str, str]], said: str) -> None:
     session = after(*lines)
-    assert outage(scene(session.world, "en"), "en") == said
-    japanese = outage(scene(session.world, "ja"), "ja")
+    assert outage(build_cluster_view(session.world), "en") == said
+    japanese = outage(build_cluster_view(session.world), "ja")
     assert bool(japanese) == bool(said)
     assert english_in(japanese) == []
 
 
 def test_a_death_that_nobody_has_noticed() -> None:
     session = after(KILLS[0], settle=False)
-    assert outage(scene(session.world, "en"), "en") == "Visitors are refused. Nobody has noticed yet."
+    assert outage(build_cluster_view(session.world), "en") == "Visitors are refused. Nobody has noticed yet."

@@ -14,8 +14,7 @@ from hasim.session import Session
 from hasim.text.film import MESSAGES
 from hasim.views.animation import Film
 from hasim.views.animation.cast import cast
-from hasim.views.animation.scene import Scene
-from hasim.views.cluster import CLONE, FENCE
+from hasim.views.cluster import CLONE, FENCE, ClusterView
 from tests.pacemaker.random_inputs import Data, begin
 from tests.views.animation.test_film import made, typed
 
@@ -54,12 +53,11 @@ def claims(text: str) -> Iterator[tuple[str, str, set[str]]]:
                 yield name, key, _named(where) if where else set()
 
 
-def _places(scene: Scene) -> dict[str, set[str]]:
+def _places(view: ClusterView) -> dict[str, set[str]]:
     found: dict[str, set[str]] = {}
-    for node in scene["nodes"]:
-        for item in node["items"]:
-            if item["look"] not in ("gone", "dead"):
-                found.setdefault(item["id"], set()).add(node["name"])
+    for instance in view.instances:
+        if instance.state != "dead":
+            found.setdefault(instance.resource.id, set()).add(instance.node.name)
     return found
 
 
@@ -73,7 +71,7 @@ def check(found: Film, session: Session) -> None:
         part = kinds.get(name) in QUIET or key == "too"  # which are said to have started on some of their machines
         assert where.isdisjoint(now) if key == "briefly" else where <= now if part else where == now, found.sentence
     for frame in found.frames:
-        seen = _places(frame.scene)
+        seen = _places(frame.view)
         for name, key, where in claims(frame.text):
             now = seen.get(name, set())
             assert key == "briefly" or where <= now, frame.text
@@ -129,7 +127,7 @@ def test_what_goes_on_without_cluster_software_is_in_the_picture() -> None:
     session = Session("tutorial")
     made(session, *typed("crm configure property maintenance-mode=true"))
     found = made(session, *({"at": node, "run": STOP} for node in session.nodes))
-    assert _places(found.frames[-1].scene)["httpd"] == {"node1"}
+    assert _places(found.frames[-1].view)["httpd"] == {"node1"}
     assert found.sentence == "The cluster software stopped on node1 and node2."
 
 

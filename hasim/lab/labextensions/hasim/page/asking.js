@@ -77,7 +77,7 @@ function follow(app, panel, context) {
     question.setAttribute("aria-label", question.querySelector("b").textContent);
     question.focus({ preventScroll: true });
     reveal(question);
-    question.animate([{ background: "#2f7fd1" }, {}], 600);
+    question.animate([{ background: "var(--hasim-accent)" }, {}], 600);
   };
 
   /** Shift+Enter, or the run button: go on in the notebook wherever the focus is, but not past an open question. */
@@ -137,7 +137,7 @@ export default {
 const STYLE = `
 .hasim-asking { animation: hasim-asked 1ms; }
 @keyframes hasim-asked { from { outline-offset: 0; } }
-.hasim-asking:focus { outline: 3px solid #2f7fd1; outline-offset: -3px; }
+.hasim-asking:focus { outline: 3px solid var(--hasim-accent); outline-offset: -3px; }
 .hasim-asks:is(:not(:has(.jp-OutputArea-child)), :has(${OPEN})) + .jp-MarkdownCell .jp-MarkdownOutput > * {
   display: none; }
 .hasim-asks + .jp-MarkdownCell .jp-MarkdownOutput::after { color: var(--jp-ui-font-color2); font-style: italic; }

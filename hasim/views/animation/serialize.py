@@ -1,0 +1,105 @@
+"""Convert a `ClusterView` to the JSON that ``live.js`` draws."""
+
+from collections.abc import Sequence
+from typing import Any, Final
+
+from hasim.views.animation.hearing import broken, group_connected_nodes
+from hasim.views.animation.outage import explain_inactive
+from hasim.views.cluster import ClientView, ClusterView, HostView, InstanceView, NodeView, ResourceView
+from hasim.views.labels import label_client, label_instance, label_node, label_role, list_node_labels, list_restrictions
+from hasim.views.selection import Pick
+
+_CSS_CLASSES: Final = {
+    "running": "",
+    "duplicate": "twice",
+    "untracked": "failed",
+    "pending": "busy",
+    "dead": "dead",
+    "failed": "failed",
+    "blocked": "failed",
+}
+
+
+def serialize_view(view: ClusterView, lang: str, stopped: Sequence[InstanceView] = ()) -> dict[str, Any]:
+    """Serialize a view with labels in `lang`. The `stopped` instances are drawn grayed out where they last ran."""
+    timestamp = {"time": view.time, "clock": view.clock}
+    if not (view.nodes or view.has_status):
+        return timestamp
+    groups = group_connected_nodes(view)
+    return timestamp | {
+        "nodes": [_serialize_node(view, node, stopped, lang) for node in view.nodes],
+        "hosts": [_serialize_host(host) for host in view.hosts],
+        "cut": sorted(sorted(pair) for pair in view.cut),
+        "sides": groups if view.has_network else None,
+        "broken": broken(groups, view.cut),
+        "client": _serialize_client(view.client, lang) if view.client else None,
+        "nowhere": [_serialize_inactive(view, resource, lang) for resource in view.inactive],
+    }
+
+
+def _serialize_node(view: ClusterView, node: NodeView, stopped: Sequence[InstanceView], lang: str) -> dict[str, Any]:
+    items = [_serialize_instance(each, lang) for each in view.instances if each.node is node]
+    items += [
+        _serialize_instance(each, lang) | {"look": "gone", "note": ""}
+        for each in stopped
+        if each.node.name == node.name
+    ]
+    return {
+        "name": node.name,
+        "state": node.display_state,
+        "kind": node.kind,
+        "inside": node.host,
+        "words": label_node(node, lang),
+        "brief": list_node_labels(node, lang)[-1].partition(":")[0].partition("（")[0],
+        "dc": node.dc,
+        "quorate": node.quorate,
+        "side": node.partition,
+        "pick": str(Pick("node", (node.name,))),
+        "items": items,
+        "barred": [
+            {"id": name, "note": note, "pick": str(Pick("resource", (name, node.name)))}
+            for name, note in list_restrictions(view, node.name, lang)
+        ],
+    }
+
+
+def _serialize_instance(instance: InstanceView, lang: str) -> dict[str, Any]:
+    return {
+        "id": instance.resource.id,
+        "key": instance.key,
+        "kind": instance.resource.kind,
+        "role": label_role(instance),
+        "look": _CSS_CLASSES[instance.state],
+        "stray": instance.state == "untracked",
+        "note": label_instance(instance, lang),
+        "pick": str(Pick("resource", (instance.resource.id, instance.node.name))),
+    }
+
+
+def _serialize_inactive(view: ClusterView, resource: ResourceView, lang: str) -> dict[str, Any]:
+    return {
+        "id": resource.id,
+        "kind": resource.kind,
+        "why": explain_inactive(view, resource, lang),
+        "pick": str(Pick("resource", (resource.id,))),
+    }
+
+
+def _serialize_host(host: HostView) -> dict[str, Any]:
+    return {
+        "name": host.name,
+        "gateway": host.gateway,
+        "down": host.down,
+        "lost": list(host.unreachable_from),
+        "pick": str(Pick("host", (host.name,))),
+    }
+
+
+def _serialize_client(client: ClientView, lang: str) -> dict[str, Any]:
+    return {
+        "address": client.address,
+        "served": client.served,
+        "seen": client.result,
+        "words": label_client(client, lang),
+        "servers": list(client.servers),
+    }
