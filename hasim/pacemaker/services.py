@@ -1,15 +1,15 @@
-"""What users have of a cluster: its services, and who truly serves them.
+"""The definition of "the service is up", shared by ``Session.downtime``, the plots and ``hasim check``.
 
-A service is a resource as a person speaks of it: a group, a clone, or a primitive in neither. Fence devices and agents
-that only watch the cluster serve nobody.
+A service is a top-level resource: a group, a clone, a bundle, or a primitive outside these. Fence devices and agents
+that only monitor the cluster are not services. `assess_service` holds the rule.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import Final
+from typing import Final, NamedTuple
 
 from hasim.cib import Cib, Element
 from hasim.linux.machine import Machine
@@ -54,6 +54,7 @@ class Part:
     agent: Agent
     parameters: Mapping[str, str]
     kind: Kind
+    has_clients: bool = True
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,16 +118,18 @@ def _runs(part: Part, machines: Collection[Machine]) -> bool:
 
 def _parts(world: World, element: Element, known: Cib) -> list[Part]:
     inside = {one.id for one in element.walk() if one.tag == "primitive"}
-    found = []
-    for one in primitives(known):
-        type_ = one.get("type") or ""
-        if one.id not in inside or one.get("class") == "stonith" or type_ in WATCHERS:
-            continue
-        agent = find(one.get("class") or "", one.get("provider") or "", type_, world.stand_ins)
-        if agent is not None and not agent.in_executor:
-            parameters = parameters_of(one)
-            found.append(Part(one.id, agent, parameters, _kind(type_, parameters)))
-    return found
+    parts = (read_part(one, world.stand_ins) for one in primitives(known) if one.id in inside)
+    return [part for part in parts if part is not None and part.has_clients]
+
+
+def read_part(primitive: Element, stand_ins: Collection[str]) -> Part | None:
+    """Look up the agent and parameters of a primitive. Return None if the agent is not installed."""
+    standard, provider, type_ = (primitive.get(name) or "" for name in ("class", "provider", "type"))
+    agent, parameters = find(standard, provider, type_, stand_ins), parameters_of(primitive)
+    if agent is None:
+        return None
+    has_clients = standard != "stonith" and type_ not in WATCHERS and not agent.in_executor
+    return Part(primitive.id, agent, parameters, _kind(type_, parameters), has_clients)
 
 
 def _kind(type_: str, parameters: Mapping[str, str]) -> Kind:
@@ -138,67 +141,81 @@ def _kind(type_: str, parameters: Mapping[str, str]) -> Kind:
     return Kind.PROGRAM
 
 
+class MachineActivity(NamedTuple):
+    """The ids of the primitives that serve clients on one machine, and of those that are promoted there."""
+
+    serving: frozenset[str] = frozenset()
+    promoted: frozenset[str] = frozenset()
+
+
+def read_activity(machine: Machine, parts: Iterable[Part]) -> MachineActivity:
+    """Inspect a machine, regardless of what the cluster believes about it."""
+    if not machine.on:
+        return MachineActivity()
+    serving = [part for part in parts if part.agent.is_serving(machine, part.parameters)]
+    promoted = (part.id for part in serving if part.agent.promoted(machine, part.parameters))
+    return MachineActivity(frozenset(part.id for part in serving), frozenset(promoted))
+
+
+def assess_service(service: Service, activity: Mapping[str, MachineActivity], unplugged: Collection[str]) -> Served:
+    """Determine which machines provide a service.
+
+    A machine provides it if it is connected to the network and runs all of its parts or, for a promotable clone, a
+    promoted instance. The service is up (`Served.well`) if there is such a machine, unless two machines hold the same
+    address or write the same data.
+    """
+    needed = {part.id for part in service.parts}
+    connected = tuple(name for name in activity if name not in unplugged)
+    if service.promoted:
+        promoted = tuple(name for name, state in activity.items() if needed & state.promoted)
+        conflict = Kind.DATA if len(promoted) > service.promoted else None
+        return Served(tuple(name for name in promoted if name in connected), conflict, promoted if conflict else ())
+    providers = tuple(name for name in connected if needed and needed <= activity[name].serving)
+    for kind in () if service.clone else Kind:
+        # An unplugged machine can still write to a shared disk.
+        candidates = tuple(activity) if kind is Kind.DATA else connected
+        for part in (part for part in service.parts if part.kind is kind):
+            holders = tuple(name for name in candidates if part.id in activity[name].serving)
+            if len(holders) > 1:
+                return Served(providers, kind, holders)
+    return Served(providers)
+
+
+def has_same_resources(old: Machine, new: Machine) -> bool:
+    """Return whether a machine has changed so little, such as in its logs, that the same resources must run on it."""
+    return old is new or (
+        old.power is new.power
+        and old.processes is new.processes
+        and old.interfaces is new.interfaces
+        and old.units is new.units
+        and old.files.alike(new.files, *ASIDE)
+    )
+
+
 class Watcher:
-    """Knows who serves each service, and looks again only at machines that have changed."""
+    """Assess a fixed set of services repeatedly, inspecting only the machines that have changed."""
 
     def __init__(self, known: Collection[Service]) -> None:
         self.services = tuple(known)
-        self._seen: dict[str, tuple[Machine, tuple[tuple[frozenset[str], bool], ...]]] = {}
+        self._parts = [part for service in known for part in service.parts]
+        self._machines: dict[str, Machine] = {}
+        self._activity: dict[str, MachineActivity] = {}
         self._network: Network | None = None
         self._last: tuple[Served, ...] = ()
 
     def look(self, machines: Mapping[str, Machine], network: Network) -> tuple[Served, ...]:
-        """For each service who serves it now; the very same value while nothing has changed."""
+        """Return the state of each service; the identical tuple as long as nothing has changed."""
         changed = network is not self._network
         for name, machine in machines.items():
-            known = self._seen.get(name)
-            if known is None or known[0] is not machine:
-                same = known is not None and _alike(known[0], machine)
-                runs = known[1] if known and same else tuple(_on(machine, service) for service in self.services)
-                changed = changed or known is None or known[1] != runs
-                self._seen[name] = machine, runs
+            old = self._machines.get(name)
+            if old is machine:
+                continue
+            self._machines[name] = machine
+            if old is None or not has_same_resources(old, machine):
+                activity = read_activity(machine, self._parts)
+                changed = changed or activity != self._activity.get(name)
+                self._activity[name] = activity
         if changed:
             self._network = network
-            self._last = tuple(self._served(index, network) for index in range(len(self.services)))
+            self._last = tuple(assess_service(each, self._activity, network.unplugged) for each in self.services)
         return self._last
-
-    def _served(self, index: int, network: Network) -> Served:
-        service = self.services[index]
-        runs = {name: seen[1][index] for name, seen in self._seen.items()}
-        need = {part.id for part in service.parts}
-        here = tuple(name for name in runs if name not in network.unplugged)
-        if service.promoted:
-            leaders = tuple(name for name, (_, leads) in runs.items() if leads)
-            twice = Kind.DATA if len(leaders) > service.promoted else None
-            return Served(tuple(name for name in leaders if name in here), twice, leaders if twice else ())
-        by = tuple(name for name in here if runs[name][0] == need)
-        if service.clone:
-            return Served(by)
-        for kind in Kind:
-            parts = [part.id for part in service.parts if part.kind is kind]
-            # A disk may be reached where no user is: for data every machine counts.
-            among = tuple(runs) if kind is Kind.DATA else here
-            holders = next((on for part in parts if len(on := _holding(runs, among, part)) > 1), ())
-            if holders:
-                return Served(by, kind, holders)
-        return Served(by)
-
-
-def _alike(one: Machine, other: Machine) -> bool:
-    """Whether two moments of a machine differ in nothing but what was logged, so that the same runs there."""
-    if one.power is not other.power or one.processes is not other.processes or one.interfaces is not other.interfaces:
-        return False
-    return one.files.alike(other.files, *ASIDE)
-
-
-def _on(machine: Machine, service: Service) -> tuple[frozenset[str], bool]:
-    """The parts of a service that run on a machine, and whether it is promoted there."""
-    if not machine.on:
-        return frozenset(), False
-    running = [part for part in service.parts if part.agent.running(machine, part.parameters)]
-    leads = bool(service.promoted) and any(part.agent.promoted(machine, part.parameters) for part in running)
-    return frozenset(part.id for part in running), leads
-
-
-def _holding(runs: Mapping[str, tuple[frozenset[str], bool]], among: Collection[str], part: str) -> tuple[str, ...]:
-    return tuple(name for name in among if part in runs[name][0])

@@ -18,10 +18,9 @@ from hasim.explain.observed import witness
 from hasim.linux.budget import Interrupted, limited, spend
 from hasim.linux.clock import zone
 from hasim.pacemaker import Stage, World
-from hasim.pacemaker.clients import outages
 from hasim.pacemaker.telling import told
 from hasim.pacemaker.view import View, cib, fingerprint, running, view, views
-from hasim.session.errors import UnknownNameError, VerbError
+from hasim.session.errors import UnknownNameError, VerbError, check_name
 from hasim.session.frames import build_frame
 from hasim.session.inputs import (
     KEPT,
@@ -41,6 +40,7 @@ from hasim.session.prepared import prepared
 from hasim.session.scenarios import start_world
 from hasim.session.steps import Step, count_joined, find_last_group, play
 from hasim.session.storage import storage
+from hasim.session.timeline import Timeline, TimelineBuilder
 from hasim.session.verbs import VerbMixin
 from hasim.tools.runner import Result
 
@@ -51,6 +51,7 @@ if TYPE_CHECKING:
     from hasim.explain import Receipt
     from hasim.explain.answer import Answer, Remedy
     from hasim.linux.world import Record
+    from hasim.plotting.accessor import PlotAccessor
 
 __all__ = [
     "Difference",
@@ -139,6 +140,7 @@ class Session(VerbMixin):
         self._undone: list[Step] = []
         self._watchers: list[Callable[[], None]] = []
         self._begun: int | None = None
+        self._timeline = TimelineBuilder()
 
     # -- state --------------------------------------------------------------------------------------------------------
 
@@ -388,6 +390,7 @@ class Session(VerbMixin):
         twin._undone = []
         twin._watchers = []
         twin._begun = None
+        twin._timeline = TimelineBuilder(self._timeline)
         return twin
 
     # -- saving -------------------------------------------------------------------------------------------------------
@@ -450,10 +453,27 @@ class Session(VerbMixin):
         """The records of all visible events, oldest first; those that led to the starting point are the first."""
         return [record for step in (*self._earlier, *self._steps) for record in step.records]
 
-    def failcount_changes(self) -> list[tuple[float, str, str, int, str]]:
-        """Each change of a fail count as (seconds, node, resource, new value, cause)."""
-        changes = [record for record in self.records() if record.kind == "fail-count"]
-        return [(r.time / 1000, r.node, r.details["resource"], r.details["value"], r.details["cause"]) for r in changes]
+    def timeline(self) -> Timeline:
+        """Return the data behind `placement`, `failcounts`, `downtime` and the time plots, without using pandas.
+
+        Returns
+        -------
+        hasim.session.timeline.Timeline
+            Times are simulated seconds.
+
+        Examples
+        --------
+        >>> Session("tutorial").timeline().services
+        ('web',)
+        """
+        return self._timeline.build(self._scene, self._earlier, self._steps)
+
+    @property
+    def plot(self) -> PlotAccessor:
+        """The matplotlib plots of this session; see :class:`hasim.plotting.accessor.PlotAccessor`."""
+        from hasim.plotting.accessor import PlotAccessor
+
+        return PlotAccessor(self)
 
     def events(self) -> pd.DataFrame:
         """Return the events that occurred since the session started.
@@ -476,18 +496,92 @@ class Session(VerbMixin):
         rows = [(record.time / 1000, record.node, record.kind, told(record, self.lang)) for record in records]
         return build_frame(rows, {"time": float, "node": str, "kind": str, "text": str})
 
-    def failcounts(self) -> pd.DataFrame:
-        """The history of the fail counts: time (s), node, resource, fail_count (INFINITY is 1000000), cause."""
-        dtypes = {"time": float, "node": str, "resource": str, "fail_count": "int64", "cause": str}
-        return build_frame(self.failcount_changes(), dtypes)
+    def placement(self) -> pd.DataFrame:
+        """Return where each primitive really ran, regardless of what the cluster believed.
 
-    def downtime(self) -> pd.DataFrame:
-        """The outages that a client of the floating address saw: start, end, duration (s), seen, address."""
-        rows = [
-            (one.start, one.end, (self.time if one.end is None else one.end) - one.start, one.seen, one.address)
-            for one in outages(self.records())
-        ]
-        return build_frame(rows, {"start": float, "end": float, "duration": float, "seen": str, "address": str})
+        Returns
+        -------
+        pandas.DataFrame
+            One row per period, ordered by start. The columns are ``resource``, ``node``, ``role`` ("Started",
+            "Promoted" or "Unpromoted"), ``start`` and ``end`` (float, simulated seconds). ``end`` is NaN while the
+            resource still runs, so those rows equal `running`.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> session.standby("node1")
+        >>> session.placement().query("resource == 'httpd'")["node"].tolist()
+        ['node1', 'node2']
+        """
+        dtypes = {"resource": str, "node": str, "role": str, "start": float, "end": float}
+        return build_frame(self.timeline().placement, dtypes)
+
+    def failcounts(self) -> pd.DataFrame:
+        """Return the history of the fail counts, as ``crm_failcount`` reported them on each node.
+
+        Returns
+        -------
+        pandas.DataFrame
+            One row per change. The columns are ``time`` (float, simulated seconds), ``node``, ``resource``,
+            ``fail_count`` (int; INFINITY is 1000000) and ``cause``, which is one of:
+
+            - "failure": an operation failed.
+            - "cleanup" or "expired": it was cleared by a user or by ``failure-timeout``.
+            - "lost": the node left the cluster or was fenced, which erases its transient attributes.
+            - "initial": it was part of the starting state, such as an imported status.
+            - "synchronized": it was taken over from another node's CIB.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> session.kill("httpd")
+        >>> session.cleanup("httpd")
+        >>> session.failcounts()[["node", "fail_count", "cause"]]
+            node  fail_count    cause
+        0  node1           1  failure
+        1  node1           0  cleanup
+        """
+        dtypes = {"time": float, "node": str, "resource": str, "fail_count": "int64", "cause": str}
+        return build_frame(self.timeline().fail_counts, dtypes)
+
+    def downtime(self, resource: str | None = None) -> pd.DataFrame:
+        """Return the periods in which a configured resource was not up.
+
+        A resource is up if a machine that is connected to the network runs all of its members or, for a promotable
+        clone, a promoted instance, and no second machine holds the same address or writes the same data. The plots and
+        ``hasim check`` use the same rule. Planned stops count; firewalls and application errors do not.
+
+        Parameters
+        ----------
+        resource : str, optional
+            A primitive, group, clone or bundle. By default, all top-level resources except fence devices, monitoring
+            agents such as ping, and resources that were disabled throughout.
+
+        Returns
+        -------
+        pandas.DataFrame
+            One row per outage of a resource. The columns are ``resource``, ``reason`` ("not running", "not promoted",
+            "unreachable" or "multiple active", at the start), ``start``, ``end`` and ``seconds`` (float, simulated
+            seconds). For an ongoing outage, ``end`` is NaN and ``seconds`` is the duration so far.
+
+        Raises
+        ------
+        UnknownNameError
+            If the resource was never configured.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> session.kill("httpd")
+        >>> session.downtime("web")["reason"].tolist()
+        ['not running']
+        """
+        timeline = self.timeline()
+        if resource is not None:
+            check_name("resource", resource, timeline.resources, self.lang)
+        outages = timeline.select_outages(timeline.services if resource is None else [resource])
+        rows = [(*outage, round(timeline.resolve_end(outage.end) - outage.start, 3)) for outage in outages]
+        return build_frame(rows, {"resource": str, "reason": str, "start": float, "end": float, "seconds": float})
 
     def scores(self, node: str | None = None) -> pd.DataFrame:
         """Return the scores that the scheduler computes for the current CIB, as ``crm_simulate -s`` lists them.

@@ -16,7 +16,7 @@ from hasim.tools.runner import Result, run_line, write_file
 if TYPE_CHECKING:
     from hasim.linux.world import Record
 
-__all__ = ["Step", "count_joined", "find_last_group", "moments", "play"]
+__all__ = ["Step", "apply_input", "count_joined", "find_last_group", "moments", "play"]
 
 _NOTHING = Result("", "", 0)
 _INTERRUPTED = Result("", "^C\n", 130)
@@ -72,7 +72,7 @@ def play(world: World, given: Input, watch: Callable[[Stage], bool] | None = Non
     stage = Stage(world) if watch is None else _Shown(world, watch)
     try:
         with limited():
-            result, settled = _do(stage, given)
+            result, settled = apply_input(stage, given)
     except Interrupted:
         result, settled = _INTERRUPTED, False
     if watch is not None:
@@ -104,7 +104,7 @@ def moments(world: World, given: Input, counts: Collection[int]) -> dict[int, Wo
     stage = _Watched(world, counts)
     try:
         with limited():
-            _do(stage, given)
+            apply_input(stage, given)
         stage.look()
     except (_Seen, Interrupted):
         pass
@@ -138,7 +138,7 @@ class _Watched(Stage):
         return stepped
 
 
-def _do(stage: Stage, given: Input) -> tuple[Result, bool]:
+def apply_input(stage: Stage, given: Input) -> tuple[Result, bool]:
     """Play an input; return its result, and whether settling ended before its time limit."""
     match given.action:
         case Run(at, line):

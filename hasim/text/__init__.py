@@ -34,6 +34,7 @@ from hasim.text.pictures import MESSAGES as PICTURES
 from hasim.text.reasons import MESSAGES as REASONS
 from hasim.text.report import MESSAGES as REPORT
 from hasim.text.session import MESSAGES as SESSION
+from hasim.text.timeline import MESSAGES as TIMELINE
 from hasim.text.whatif import MESSAGES as WHATIF
 from hasim.text.why import MESSAGES as WHY
 from hasim.text.years import MESSAGES as YEARS
@@ -67,6 +68,7 @@ CATALOGUE: dict[str, Message] = {
     **REASONS,
     **SESSION,
     **TEACH,
+    **TIMELINE,
     **TRAVEL,
     **REPORT,
     **WEAKNESS,

@@ -188,6 +188,8 @@ MESSAGES: dict[str, Message] = {
     "kind.double-mount": Message(en="double-mount", ja="二重マウント"),
     "kind.split-brain": Message(en="split-brain", ja="スプリットブレイン"),
     # the causes of changes of fail counts
+    "fail-count.initial": Message(en="initial value", ja="初期値"),
+    "fail-count.synchronized": Message(en="synchronized from another node", ja="他のノードから同期"),
     "fail-count.failure": Message(en="failure", ja="故障"),
     "fail-count.cleanup": Message(en="cleaned up", ja="クリーンアップ"),
     "fail-count.expired": Message(en="failure-timeout is over", ja="failure-timeout が過ぎた"),

@@ -74,7 +74,7 @@ def test_users_wait_until_the_other_node_serves(world: World) -> None:
     session.settle()
     session.fault("power-off", node="node1")
     session.settle()
-    seen = float(session.downtime()["duration"].iloc[0])  # by a client that asks once a second
+    seen = float(session.downtime()["seconds"].iloc[0])
     assert found.waited is not None
     assert abs(found.waited - seen) <= 1
 

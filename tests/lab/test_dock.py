@@ -34,7 +34,7 @@ def present(page: Any) -> None:
 
 def failures(page: Any) -> int:
     """How often httpd has failed, in the kernel of the page."""
-    return int(browser.ask(page, "len(session.failcount_changes())"))
+    return int(browser.ask(page, "len(session.timeline().fail_counts)"))
 
 
 def survives(page: Any) -> None:

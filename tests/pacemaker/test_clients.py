@@ -35,7 +35,7 @@ def test_a_lost_node_is_missed_for_some_seconds() -> None:
     assert outage.seen.startswith("timeout")
     assert 2 <= outage.end - outage.start <= 6
     table = session.downtime()
-    assert [2 <= float(value) <= 6 for value in table["duration"]] == [True]
+    assert [2 <= float(value) <= 6 for value in table["seconds"]] == [True]
 
 
 def test_a_split_is_seen_as_an_address_that_is_there_twice() -> None:

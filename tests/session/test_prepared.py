@@ -35,7 +35,7 @@ def test_the_shells_do_not_tell_what_was_typed_before() -> None:
 def test_what_happened_before_still_explains_the_state() -> None:
     head = BROKEN | {"prepared": [{"at": "node1", "run": "pkill -9 httpd"}, {"wait": 30}]}
     session = Session.start(head)
-    assert [count for _, _, _, count, _ in session.failcount_changes()] == [1]
+    assert [count for _, _, _, count, _ in session.timeline().fail_counts] == [1]
     assert len(session.events()) == 0
 
 

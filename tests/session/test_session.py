@@ -33,7 +33,7 @@ def test_a_kill_is_counted_and_recovered(killed: Session) -> None:
     assert view is not None
     assert {"httpd": {"node1": 1}} == view.failcounts
     assert ["node1"] == killed.running()["httpd"]
-    assert [("node1", "httpd", 1, "failure")] == [row[1:] for row in killed.failcount_changes()]
+    assert [("node1", "httpd", 1, "failure")] == [row[1:] for row in killed.timeline().fail_counts]
 
 
 def test_the_same_inputs_give_the_same_world(killed: Session) -> None:

@@ -84,7 +84,7 @@ def changes_to_lines(changes: Iterable[tuple[float, str, str, int, str]]) -> tup
 
 def read_timeline(session: Recorded) -> Timeline:
     """A session's fail counts so far."""
-    lines = changes_to_lines(session.failcount_changes())
+    lines = changes_to_lines(session.timeline().fail_counts)
     cib = session.cib()
     names = {line.resource for line in lines}
     limits = (

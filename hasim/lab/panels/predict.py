@@ -176,7 +176,7 @@ def because(session: Session, judged: Judged, lang: str) -> str:
     """Why a prediction missed: the scores of the resource on each node, or each change of its fail count."""
     said_of = judged.prediction
     if said_of.kind == "fail_count":
-        changes = [each for each in session.failcount_changes() if each[1:3] == (said_of.node, said_of.resource)]
+        changes = [each for each in session.timeline().fail_counts if each[1:3] == (said_of.node, said_of.resource)]
         told = [(time, count_text(count), say(f"fail-count.{cause}", lang)) for time, _, _, count, cause in changes]
         rows = [f"{time:.1f} s: {count} ({cause})" for time, count, cause in told]
         return f'<ul style="margin:2px 0">{"".join(f"<li>{escape(row)}</li>" for row in rows)}</ul>'

@@ -108,6 +108,10 @@ class Agent:
         """Whether the resource really runs on that machine, whatever the cluster believes."""
         raise LookupError(f"{type(self).__name__} cannot tell whether it runs")
 
+    def is_serving(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether clients are served. Override this if worker processes can outlive the resource."""
+        return self.running(machine, parameters)
+
     def promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether it is truly promoted there; never, for an agent that knows no promotion."""
         return False

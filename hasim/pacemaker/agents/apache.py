@@ -56,6 +56,12 @@ class Apache(Agent):
             return any(path in process.command for process in machine.processes.named("httpd"))
         return self.pid(machine, parameters) != 0
 
+    def is_serving(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether any server process is alive: workers keep answering after their parent is killed."""
+        path = self._config(parameters)
+        processes = machine.processes.named("httpd")
+        return any(path in process.command for process in processes) or self.running(machine, parameters)
+
     def _invalid(self, call: Call) -> str:
         """Why the agent cannot run (no program or no configuration file); "" if it can."""
         binary = call.parameters.get("httpd", BINARY)

@@ -1,0 +1,101 @@
+"""The time axis, outage bands and action markers of the time plots."""
+
+from __future__ import annotations
+
+import matplotlib as mpl
+from matplotlib.axes import Axes
+from matplotlib.collections import LineCollection, PolyCollection
+from matplotlib.lines import Line2D
+from matplotlib.ticker import MaxNLocator
+from matplotlib.transforms import ScaledTranslation
+
+from hasim.plotting._axes import blend, get_font_size, get_palette, get_size, measure_text
+from hasim.session import Session
+from hasim.session.timeline import Timeline
+from hasim.text import say
+from hasim.views.history import describe_outages, format_action, merge_outages
+
+_MIN_SECONDS = 20
+
+
+def resolve_source(source: Session | Timeline, lang: str | None) -> tuple[Timeline, str]:
+    """Return the timeline to plot and the language of its labels."""
+    if isinstance(source, Timeline):
+        return source, lang or "en"
+    return source.timeline(), lang or source.lang
+
+
+def get_node_colors(ax: Axes, timeline: Timeline) -> dict[str, str]:
+    """Assign a color to each node, from the style's color cycle if the user has changed it."""
+    cycle = mpl.rcParams["axes.prop_cycle"]
+    is_default = cycle == mpl.rcParamsDefault["axes.prop_cycle"] or "color" not in cycle.keys
+    colors = get_palette(ax).series if is_default else cycle.by_key()["color"]
+    return {node: colors[index % len(colors)] for index, node in enumerate(timeline.nodes)}
+
+
+def set_time_axis(ax: Axes, timeline: Timeline, lang: str, margin: float = 6) -> None:
+    """Label the x axis in seconds, leaving `margin` points after the current time."""
+    width = get_size(ax)[0]
+    span = max((timeline.end - timeline.start) / max(0.5, 1 - margin / width), _MIN_SECONDS)
+    right = timeline.start + span
+    # Another plot may already have set a wider shared axis.
+    ax.set_xlim(timeline.start, right if ax.get_autoscalex_on() else max(right, ax.get_xlim()[1]))
+    label_width = measure_text(f"{right:.0f}000", get_font_size(mpl.rcParams["xtick.labelsize"]))
+    ax.xaxis.set_major_locator(MaxNLocator(max(2, min(6, int(width / label_width))), steps=[1, 2, 3, 6, 10]))
+    ax.xaxis.set_major_formatter("{x:.0f}")
+    ax.set_xlabel(say("plot.time", lang))
+    ax.spines[["top", "right"]].set_visible(False)
+
+
+def get_points_per_second(ax: Axes) -> float:
+    """Return the scale of the x axis."""
+    left, right = ax.get_xlim()
+    return get_size(ax)[0] / (right - left)
+
+
+def draw_outages(ax: Axes, timeline: Timeline, lang: str, top: float = 1) -> list[PolyCollection]:
+    """Shade the outages up to `top` (a fraction of the height) and return the legend handle, if any."""
+    periods = merge_outages(timeline)
+    if not periods:
+        return []
+    bands = PolyCollection(
+        [[(start, 0), (start, top), (end, top), (end, 0)] for start, end in periods],
+        transform=ax.get_xaxis_transform(),
+        color=blend(ax, get_palette(ax).error, 0.22),
+        linewidth=0.6,  # Keeps very short outages visible.
+        zorder=0.4,
+        label=describe_outages(timeline, lang),
+        gid="outages",
+    )
+    ax.add_collection(bands, autolim=False)
+    return [bands]
+
+
+def get_action_height() -> float:
+    """Return the height in points that the action labels need."""
+    return get_font_size("small") + 7
+
+
+def draw_actions(ax: Axes, timeline: Timeline, lang: str, top: float, *, labels: bool = True) -> None:
+    """Mark each action with a line up to `top`. Where labels would overlap, the most recent one is kept."""
+    if not timeline.actions:
+        return
+    palette, transform = get_palette(ax), ax.get_xaxis_transform()
+    times = [action.time for action in timeline.actions]
+    segments = [[(time, 0), (time, top)] for time in times]
+    lines = LineCollection(segments, transform=transform, color=palette.border, lw=0.7, ls=":", zorder=0.6)
+    ax.add_collection(lines, autolim=False)
+    if not labels:
+        return
+    markers = Line2D(times, [top] * len(times), ls="", marker="v", ms=4, color=palette.muted)
+    markers.set(transform=transform, clip_on=False, gid="actions")
+    ax.add_artist(markers)
+    size, scale, limit = get_font_size("small"), get_points_per_second(ax), get_size(ax)[0] + 4
+    for action in reversed(timeline.actions):
+        label = format_action(action, lang)
+        width, x = measure_text(label, size), (action.time - timeline.start) * scale
+        left = max(2, min(x - width / 2, limit - width))
+        if x - 2 <= left + width <= limit + 0.01:
+            offset = ScaledTranslation((left - x) / 72, 5 / 72, ax.figure.dpi_scale_trans)
+            ax.text(action.time, top, label, transform=transform + offset, size=size, color=palette.muted)
+            limit = left - 5

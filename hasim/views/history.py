@@ -1,0 +1,134 @@
+"""Series and alternative text for the fail-count and placement-history plots."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from dataclasses import replace
+from itertools import pairwise
+from typing import NamedTuple
+
+from hasim.cib import INFINITY
+from hasim.session.timeline import ActionMarker, PlacementInterval, Timeline
+from hasim.text import join, say
+
+RECENT_ACTIONS = 12
+"""The number of actions that the figure after a step covers."""
+_MAX_DESCRIBED = 8
+
+
+class PlacementSegment(NamedTuple):
+    """A period, in seconds, in which a primitive ran on the same nodes in the same roles."""
+
+    start: float
+    end: float
+    nodes: tuple[str, ...]
+    promoted: tuple[str, ...]
+
+
+def crop_to_recent(timeline: Timeline) -> Timeline:
+    """Limit a timeline to the last `RECENT_ACTIONS` actions, so that the latest step stays legible."""
+    if len(timeline.actions) <= RECENT_ACTIONS:
+        return timeline
+    first = timeline.actions[-RECENT_ACTIONS].time
+    start = max(timeline.start, first - max(1, 0.03 * (timeline.end - first)))
+    earlier = {(row.resource, row.node): row for row in timeline.fail_counts if row.time < start}
+    carried = [row._replace(time=start, cause="initial") for row in earlier.values() if row.fail_count]
+    return replace(
+        timeline,
+        start=start,
+        placement=tuple(row for row in timeline.placement if row.end is None or row.end > start),
+        fail_counts=(*carried, *(row for row in timeline.fail_counts if row.time >= start)),
+        thresholds=tuple(row for row in timeline.thresholds if row.end is None or row.end > start),
+        outages=tuple(row for row in timeline.outages if row.end is None or row.end > start),
+        actions=tuple(row for row in timeline.actions if row.time >= start),
+    )
+
+
+def build_failcount_series(timeline: Timeline) -> dict[tuple[str, str], list[tuple[float, int]]]:
+    """Return (seconds, fail count) points from start to end, for each (primitive, node) that has had a failure."""
+    series: dict[tuple[str, str], list[tuple[float, int]]] = {}
+    for change in timeline.fail_counts:
+        first = [] if change.cause == "initial" else [(timeline.start, 0)]
+        series.setdefault((change.resource, change.node), first).append((change.time, change.fail_count))
+    return {key: [*points, (timeline.end, points[-1][1])] for key, points in series.items()}
+
+
+def build_placement_segments(timeline: Timeline) -> dict[str, tuple[PlacementSegment, ...]]:
+    """Divide the history of each primitive into segments. The last one is the current placement."""
+    intervals: dict[str, list[PlacementInterval]] = {name: [] for name in timeline.primitives}
+    for interval in timeline.placement:
+        intervals[interval.resource].append(interval)
+    return {name: _split(rows, timeline) for name, rows in intervals.items()}
+
+
+def _split(intervals: list[PlacementInterval], timeline: Timeline) -> tuple[PlacementSegment, ...]:
+    changes: dict[float, dict[str, str]] = defaultdict(dict, {timeline.start: {}})
+    for interval in intervals:
+        changes[max(interval.start, timeline.start)][interval.node] = interval.role
+        if interval.end is not None:
+            changes[interval.end][interval.node] = ""
+    roles = dict.fromkeys(timeline.nodes, "")
+    segments = []
+    for start, end in pairwise([*sorted(changes), timeline.end]):
+        roles |= changes[start]
+        nodes = tuple(node for node, role in roles.items() if role)
+        segments.append(PlacementSegment(start, end, nodes, tuple(n for n in nodes if roles[n] == "Promoted")))
+    return tuple(segments)
+
+
+def merge_outages(timeline: Timeline) -> list[tuple[float, float]]:
+    """Return the (start, end) periods in which at least one service was down."""
+    periods: list[tuple[float, float]] = []
+    for outage in timeline.select_outages(timeline.services):
+        start, end = max(outage.start, timeline.start), timeline.resolve_end(outage.end)
+        if periods and start <= periods[-1][1]:
+            periods[-1] = periods[-1][0], max(end, periods[-1][1])
+        else:
+            periods.append((start, end))
+    return periods
+
+
+def describe_outages(timeline: Timeline, lang: str) -> str:
+    """Return the total of `merge_outages` as a short label, or "" if there was no outage."""
+    periods = merge_outages(timeline)
+    total = sum(end - start for start, end in periods)
+    return say("plot.outage", lang, seconds=f"{total:.{int(total < 10)}f}") if periods else ""
+
+
+def format_action(action: ActionMarker, lang: str) -> str:
+    """Return the label of a marker. Words of a command are not translated."""
+    return action.name if action.is_command else say(f"plot.action.{action.name}", lang)
+
+
+def describe_failcounts(timeline: Timeline, lang: str) -> str:
+    """Return the alternative text of the fail-count plot."""
+    clauses = []
+    for (resource, node), points in build_failcount_series(timeline).items():
+        values = _join_steps(["INFINITY" if count >= INFINITY else str(count) for _, count in points[:-1]])
+        clauses.append(f"{say('plot.failcounts.series', lang, resource=resource, node=node)}: {values}")
+    clauses = [*(_truncate(clauses, lang) or [say("plot.failcounts.empty", lang)]), describe_outages(timeline, lang)]
+    return _join_clauses(say("plot.failcounts.title", lang), clauses, lang)
+
+
+def describe_history(timeline: Timeline, lang: str) -> str:
+    """Return the alternative text of the placement-history plot."""
+    stopped = say("plot.history.stopped", lang)
+    clauses = [
+        f"{name}: {_join_steps([join(list(segment.nodes), lang) or stopped for segment in segments])}"
+        for name, segments in build_placement_segments(timeline).items()
+    ]
+    clauses = _truncate(clauses, lang) or [say("plot.history.empty", lang)]
+    return _join_clauses(say("plot.history.title", lang), clauses, lang)
+
+
+def _join_steps(values: list[str]) -> str:
+    return " → ".join(values if len(values) <= _MAX_DESCRIBED else ["…", *values[-_MAX_DESCRIBED:]])
+
+
+def _truncate(clauses: list[str], lang: str) -> list[str]:
+    rest = len(clauses) - _MAX_DESCRIBED
+    return [*clauses[:_MAX_DESCRIBED], say("plot.more", lang, count=rest)] if rest > 0 else clauses
+
+
+def _join_clauses(title: str, clauses: list[str], lang: str) -> str:
+    return say("plot.alt_text", lang, title=title, details=say("sentence.join", lang).join(filter(None, clauses)))
