@@ -13,7 +13,7 @@ from hasim.plotting._axes import blend, get_font_size, get_palette, get_size, me
 from hasim.session import Session
 from hasim.session.timeline import Timeline
 from hasim.text import say
-from hasim.views.history import describe_outages, format_action, merge_outages
+from hasim.views.history import add_lead_in, describe_outages, format_action, merge_outages
 
 _MIN_SECONDS = 20
 
@@ -21,8 +21,8 @@ _MIN_SECONDS = 20
 def resolve_source(source: Session | Timeline, lang: str | None) -> tuple[Timeline, str]:
     """Return the timeline to plot and the language of its labels."""
     if isinstance(source, Timeline):
-        return source, lang or "en"
-    return source.timeline(), lang or source.lang
+        return add_lead_in(source), lang or "en"
+    return add_lead_in(source.timeline()), lang or source.lang
 
 
 def get_node_colors(ax: Axes, timeline: Timeline) -> dict[str, str]:
@@ -41,7 +41,7 @@ def set_time_axis(ax: Axes, timeline: Timeline, lang: str, margin: float = 6) ->
     # Another plot may already have set a wider shared axis.
     ax.set_xlim(timeline.start, right if ax.get_autoscalex_on() else max(right, ax.get_xlim()[1]))
     label_width = measure_text(f"{right:.0f}000", get_font_size(mpl.rcParams["xtick.labelsize"]))
-    ax.xaxis.set_major_locator(MaxNLocator(max(2, min(6, int(width / label_width))), steps=[1, 2, 3, 6, 10]))
+    ax.xaxis.set_major_locator(MaxNLocator(max(2, min(7, int(width / label_width))), steps=[1, 2, 5, 10]))
     ax.xaxis.set_major_formatter("{x:.0f}")
     ax.set_xlabel(say("plot.time", lang))
     ax.spines[["top", "right"]].set_visible(False)

@@ -167,7 +167,9 @@ def _draw_thresholds(
     ceiling = float("inf")
     for value, rows in sorted(by_value.items(), reverse=True):
         y = levels.get(value, value)
-        periods = sorted({(max(row.start, timeline.start), row.end or ax.get_xlim()[1]) for row in rows})
+        periods = sorted(
+            {(max(row.start, timeline.start), ax.get_xlim()[1] if row.end is None else row.end) for row in rows}
+        )
         merged = [periods[0]]  # Overlapping dashed lines would look solid.
         for start, end in periods[1:]:
             if end > merged[-1][1]:

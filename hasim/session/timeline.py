@@ -173,11 +173,15 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
 
 
 def find_intervals(states: Iterable[tuple[float, Mapping[Key, Value]]]) -> list[tuple[Key, Value, float, float | None]]:
-    """Convert (time, mapping) pairs to (key, value, start, end) rows. Of simultaneous states, the last one counts."""
+    """Convert (time, mapping) pairs to (key, value, start, end) rows.
+
+    Of simultaneous states only the last one counts, except that the initial state is always kept.
+    """
+    initial, *later = states
     rows: list[tuple[Key, Value, float, float | None]] = []
     open_rows: dict[Key, int] = {}
     previous: Mapping[Key, Value] = {}
-    for time, state in dict(states).items():
+    for time, state in (initial, *dict(later).items()):
         if state == previous:
             continue
         for key, value in previous.items():

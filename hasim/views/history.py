@@ -44,11 +44,24 @@ def crop_to_recent(timeline: Timeline) -> Timeline:
     )
 
 
+def add_lead_in(timeline: Timeline) -> Timeline:
+    """Extend the initial placement to the left of time 0, where the first action would otherwise hide it."""
+    if timeline.start != 0:
+        return timeline
+    start = -0.04 * max(timeline.end, 20)
+    return replace(
+        timeline,
+        start=start,
+        placement=tuple(row if row.start else row._replace(start=start) for row in timeline.placement),
+        thresholds=tuple(row if row.start else row._replace(start=start) for row in timeline.thresholds),
+    )
+
+
 def build_failcount_series(timeline: Timeline) -> dict[tuple[str, str], list[tuple[float, int]]]:
     """Return (seconds, fail count) points from start to end, for each (primitive, node) that has had a failure."""
     series: dict[tuple[str, str], list[tuple[float, int]]] = {}
     for change in timeline.fail_counts:
-        first = [] if change.cause == "initial" else [(timeline.start, 0)]
+        first = [] if change.cause == "initial" else [(max(0, timeline.start), 0)]
         series.setdefault((change.resource, change.node), first).append((change.time, change.fail_count))
     return {key: [*points, (timeline.end, points[-1][1])] for key, points in series.items()}
 
