@@ -35,7 +35,6 @@ from hasim.cib.xml import write_xml
 from hasim.cli import main as hasim
 from hasim.cli.processes import SELDOM
 from hasim.host import read_text
-from hasim.intake import take
 from hasim.session import Session
 
 BASIC = ("power-off", "unplug", "cut", "standby")
@@ -43,7 +42,7 @@ BASIC = ("power-off", "unplug", "cut", "standby")
 
 def session(name: str) -> Session:
     """The cluster of a file; without a name the tutorial's."""
-    return take(read_text(name)).session() if name else Session("tutorial")
+    return Session.from_config(read_text(name)) if name else Session("tutorial")
 
 
 def workers(worlds: int = 2000, name: str = "") -> None:

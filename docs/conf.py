@@ -9,7 +9,7 @@ project = "hasim"
 author = "the hasim developers"
 copyright = "the hasim developers"
 version = release = hasim.__version__
-extensions = ["myst_parser", "sphinx.ext.autodoc"]
+extensions = ["myst_parser", "sphinx.ext.autodoc", "sphinx.ext.napoleon"]
 root_doc = "index"
 html_theme = "furo"
 html_title = "hasim"

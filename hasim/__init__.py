@@ -20,6 +20,11 @@ __version__ = "0.1.0"
 storage.install(host.HostStorage())
 
 
+def __dir__() -> list[str]:
+    """Include the lazily imported names, for tab completion."""
+    return sorted({*globals(), *__all__})
+
+
 def __getattr__(name: str) -> Any:
     """Load the session machinery on first use, so that ``import hasim`` stays cheap."""
     if name == "Session":

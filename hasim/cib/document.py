@@ -133,6 +133,13 @@ class Cib:
         """The document as XML text."""
         return write_xml(self.root)
 
+    def __repr__(self) -> str:
+        primitives = sum(element.tag == "primitive" for element in self.resources.walk())
+        counts = (
+            f"nodes={len(self.nodes.children)}, primitives={primitives}, constraints={len(self.constraints.children)}"
+        )
+        return f"<Cib epoch={self.root.get('epoch')}, {counts}>"
+
 
 def _put(parent: Element, child: Element) -> Element:
     for index, present in enumerate(parent.children):

@@ -9,6 +9,7 @@ from functools import cached_property
 from hasim.explain.cause import Cause, Link
 from hasim.explain.whatif import Change, Effect
 from hasim.text import join, say
+from hasim.text.display import display_text, truncate
 
 FIRST_LINE = 240
 """The maximum length of the causes in the first line, in characters, so that the line can be read at a glance."""
@@ -51,6 +52,11 @@ class Remedy:
 
     def __str__(self) -> str:
         return self.text(self.lang)
+
+    _repr_pretty_ = display_text
+
+    def __repr__(self) -> str:
+        return f"<Remedy: {self}>"
 
 
 @dataclass(frozen=True)
@@ -151,6 +157,11 @@ class Answer:
 
     def __str__(self) -> str:
         return "\n".join(self.lines())
+
+    _repr_pretty_ = display_text
+
+    def __repr__(self) -> str:
+        return f"<Answer: {truncate(self.cause, FIRST_LINE)}>"
 
 
 def links(causes: Iterable[Cause], lang: str) -> str:

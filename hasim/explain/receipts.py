@@ -15,6 +15,7 @@ from hasim.cib.score import score_text
 from hasim.pacemaker.scheduler import schedule
 from hasim.pacemaker.scheduler.scores import Fact, ScoreCause, ScoreRecord
 from hasim.text import CATALOGUE, say
+from hasim.text.display import display_text
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,9 +26,11 @@ class Receipt:
     node: str
     score: int | None
     causes: tuple[ScoreCause, ...] = ()
+    lang: str = "en"
 
-    def lines(self, lang: str = "en") -> list[str]:
+    def lines(self, lang: str = "") -> list[str]:
         """The receipt in the learner's language: a heading, then one line for each cause, its own causes below it."""
+        lang = lang or self.lang
         if self.score is None:
             return [say("receipt.not_considered", lang, resource=self.resource, node=self.node)]
         head = say("receipt.head", lang, resource=self.resource, node=self.node, score=score_text(self.score))
@@ -40,6 +43,11 @@ class Receipt:
 
     def __str__(self) -> str:
         return "\n".join(self.lines())
+
+    _repr_pretty_ = display_text
+
+    def __repr__(self) -> str:
+        return f"<Receipt: {self.lines()[0]}>"
 
 
 def _entries(causes: Iterable[ScoreCause], depth: int) -> Iterator[tuple[int, ScoreCause]]:

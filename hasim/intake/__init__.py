@@ -2,7 +2,7 @@
 
 ============== ============================================================================================
 `take`         makes a `Taken` of a pasted text or a file's bytes; raises `IntakeError` for anything else
-`Taken`        the configuration; `session()` runs it in a simulated cluster, `forecast()` asks the scheduler
+`Taken`        the configuration; `forecast()` asks the scheduler. To run one, use `Session.from_config`
 `Finding`      one difference from the cluster that the configuration comes from, and its consequences
 ============== ============================================================================================
 """

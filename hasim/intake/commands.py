@@ -139,7 +139,7 @@ def _failures(stderr: str) -> Iterator[str]:
             error = error or line.removeprefix("Error: ")
 
 
-def cib_of(script: str) -> tuple[Cib, tuple[str, ...]]:
+def cib_of(script: str, nodes: tuple[str, ...] = ()) -> tuple[Cib, tuple[str, ...]]:
     """Return the CIB that the commands create, and those that failed. IntakeError if they configure nothing."""
     for pattern, instead in _REWRITTEN:
         script = pattern.sub(instead, script)
@@ -147,7 +147,7 @@ def cib_of(script: str) -> tuple[Cib, tuple[str, ...]]:
     found: list[tuple[Cib, tuple[str, ...]]] = []
     error = ""
     for text in dict.fromkeys((script, _alone(script))):
-        names = nodes_in(text)
+        names = nodes or nodes_in(text)
         session = Session("two-servers", nodes=list(names))
         node = session.nodes[0]
         session.write(node, _FILE, with_nodes(Cib.empty(), names).text())

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from itertools import count
 from typing import Final
 
 from hasim.cib import Cib, Element
@@ -55,7 +56,9 @@ def with_nodes(cib: Cib, names: tuple[str, ...]) -> Cib:
     """Add nodes to a CIB."""
     nodes = cib.nodes
     for name in names:
-        nodes = nodes.with_child(Element("node", {"id": str(len(nodes.children) + 1), "uname": name}))
+        used = {node.id for node in nodes.children}
+        free = next(text for text in map(str, count(len(nodes.children) + 1)) if text not in used)
+        nodes = nodes.with_child(Element("node", {"id": free, "uname": name}))
     return cib.with_section(nodes)
 
 

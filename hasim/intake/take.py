@@ -28,7 +28,7 @@ from hasim.intake.recognise import Kind, decoded, recognise
 from hasim.intake.remarks import remarks
 from hasim.pacemaker.references import primitives
 from hasim.session import Session
-from hasim.session.scenarios.plan import MOST_NODES, is_host_name
+from hasim.session.scenarios.plan import MOST_NODES, OTHER_NODES, is_host_name
 from hasim.tools.crmsh.schema import Schema
 from hasim.tools.crmsh.writing.show import show
 
@@ -104,8 +104,10 @@ class Taken:
         return forecast(self.cib, dead=dead, down=down)
 
 
-def take(data: str | bytes) -> Taken:
+def take(data: str | bytes, nodes: tuple[str, ...] = ()) -> Taken:
     """Take in a CIB, the output of ``cibadmin -Q``, ``crm configure show`` or ``pcs config``, or crm or pcs commands.
+
+    `nodes` are the cluster nodes, which are otherwise read from the text or guessed.
 
     Raises IntakeError if the text is something else or invalid, and Unsupported (with the feature and the element) if
     not even the scheduler supports the configuration.
@@ -117,7 +119,7 @@ def take(data: str | bytes) -> Taken:
         if given.dropped:
             notes.append(_left_out("dropped", "line", given.dropped))
     elif given.kind is Kind.SCRIPT:
-        (cib, failed), guessed = commands.cib_of(given.text), ()
+        (cib, failed), guessed = commands.cib_of(given.text, nodes), ()
         if failed:
             notes.append(_left_out("failed", "command", failed))
     elif given.kind is Kind.PCS:
@@ -135,11 +137,21 @@ def take(data: str | bytes) -> Taken:
             notes.append(Finding("nodes.status", "node", from_status))
         guessed = () if from_status or cib.nodes.all("node") else crm_text.mentioned(cib) or crm_text.USUAL_NODES
         cib = tidy.with_named_failures(crm_text.with_nodes(cib, guessed))
-    if guessed:
+    if nodes:
+        cib = _complete_nodes(cib.with_section(cib.nodes.with_children(())) if guessed else cib, nodes)
+    elif guessed:
         notes.append(Finding("nodes.guessed", "node", guessed))
     bare = given.kind not in (Kind.SCRIPT, Kind.PCS)  # a script may contain passwords of users
     bare = bare and given.text.strip() == decoded(data).strip() and _REMARK.search(given.text) is None
     return _judged(given.kind, cib, notes, bare)
+
+
+def _complete_nodes(cib: Cib, nodes: tuple[str, ...]) -> Cib:
+    """Add the nodes that a CIB lacks. Raises IntakeError if it defines others."""
+    defined = [one.get("uname") or "" for one in cib.nodes.all("node") if one.get("type") not in OTHER_NODES]
+    if missing := [name for name in defined if name not in nodes]:
+        raise IntakeError("nodes", names=", ".join(missing))
+    return crm_text.with_nodes(cib, tuple(name for name in nodes if name not in defined))
 
 
 def _left_out(key: str, tag: str, lines: tuple[str, ...]) -> Finding:

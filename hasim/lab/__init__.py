@@ -54,6 +54,11 @@ _PLACES = {
 }
 
 
+def __dir__() -> list[str]:
+    """Include the lazily imported names, for tab completion."""
+    return sorted({*globals(), *__all__})
+
+
 def __getattr__(name: str) -> Any:
     """Import a public name on first use, so that `hasim lab` starts without loading widgets or figures."""
     if name in _PLACES:

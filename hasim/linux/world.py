@@ -82,3 +82,6 @@ class World:
     def now(self) -> float:
         """The wall-clock time in epoch seconds."""
         return self.start + self.time / 1000
+
+    def __repr__(self) -> str:
+        return f"<World nodes={list(self.nodes)}, dialect={self.dialect}, time={self.time / 1000:.1f}s>"

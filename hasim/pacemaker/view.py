@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 
 from hasim.cib import INFINITY, Cib, Element
+from hasim.cib.score import score_text
 from hasim.linux.clock import zone
 from hasim.pacemaker.agents import find, is_running
 from hasim.pacemaker.daemons.attributes import FAIL_COUNT, LAST_FAILURE
@@ -19,6 +20,7 @@ from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.stack import held
 from hasim.pacemaker.world import Stage, World
+from hasim.text.display import display_text
 
 Table = dict[str, dict[str, str]]
 
@@ -48,6 +50,23 @@ class View:
             one: {node: role for node, role in places.items() if (one, node) not in self.changing}
             for one, places in self.resources.items()
         }
+
+    _repr_pretty_ = display_text
+
+    def __repr__(self) -> str:
+        return (
+            f"<View dc={self.dc!r}, quorate={self.quorate}, nodes={len(self.nodes)}, resources={len(self.resources)}>"
+        )
+
+    def __str__(self) -> str:
+        lines = [repr(self), *(f"  {node}: {state}" for node, state in self.nodes.items())]
+        for resource, roles in self.resources.items():
+            places = ", ".join(f"{role} {node}" for node, role in roles.items()) or "-"
+            counts = ", ".join(
+                f"{node}={score_text(count)}" for node, count in self.failcounts.get(resource, {}).items()
+            )
+            lines.append(f"  {resource}: {places}" + (f" (fail-count {counts})" if counts else ""))
+        return "\n".join(lines)
 
 
 def cib(world: World | Stage, node: str) -> Cib | None:

@@ -43,7 +43,7 @@ class Brought:
         return Brought(failures, {**self.promotion, resource: scores})
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, repr=False)
 class World(world.World):
     """All machines with their cluster software.
 

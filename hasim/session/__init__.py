@@ -14,6 +14,11 @@ if TYPE_CHECKING:
 __all__ = ["Difference", "Result", "Session", "SessionError", "Step", "UnknownNameError", "Unplayable", "VerbError"]
 
 
+def __dir__() -> list[str]:
+    """Include the lazily imported names, for tab completion."""
+    return sorted({*globals(), *__all__})
+
+
 def __getattr__(name: str) -> Any:
     """Load the session classes on first use, as links and the autosave need no simulated world."""
     if name in __all__:

@@ -159,7 +159,9 @@ def _fault(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str], Acti
     else:
         known = (*NODE_FAULTS, *PATH_FAULTS, *REACH_FAULTS, *HOST_FAULTS, *DISK_FAULTS)
         raise SessionError(f"unknown fault {kind!r}; known are {', '.join(known)}")
-    if data.get("link") in (0, 1) and kind in (*LINK_FAULTS, *PATH_FAULTS):
+    if "link" in data and kind in (*LINK_FAULTS, *PATH_FAULTS):
+        if data["link"] not in (0, 1):
+            raise SessionError(f'"link" is {data["link"]!r}, expected 0 or 1')
         where["link"] = data["link"]
     return {"fault", *where}, Fault(kind, where)
 

@@ -6,9 +6,11 @@ work in the same way: by replaying the inputs.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from copy import deepcopy
 from dataclasses import dataclass, replace
+from os import PathLike
 from typing import TYPE_CHECKING, Any, Self, overload
 
 from hasim import __version__
@@ -18,9 +20,11 @@ from hasim.explain.observed import witness
 from hasim.linux.budget import Interrupted, limited, spend
 from hasim.linux.clock import zone
 from hasim.pacemaker import Stage, World
+from hasim.pacemaker.kill import index_resources
 from hasim.pacemaker.telling import told
-from hasim.pacemaker.view import View, cib, fingerprint, running, view, views
+from hasim.pacemaker.view import View, cib, fingerprint, running, unpacked, view, views
 from hasim.session.errors import UnknownNameError, VerbError, check_name
+from hasim.session.faults import build_fault
 from hasim.session.frames import build_frame
 from hasim.session.inputs import (
     KEPT,
@@ -42,6 +46,8 @@ from hasim.session.steps import Step, count_joined, find_last_group, play
 from hasim.session.storage import storage
 from hasim.session.timeline import Timeline, TimelineBuilder
 from hasim.session.verbs import VerbMixin
+from hasim.text import LANGUAGES, say
+from hasim.text.display import display_text
 from hasim.tools.runner import Result
 
 if TYPE_CHECKING:
@@ -86,11 +92,45 @@ class Unplayable(SessionError):
 
 
 class Session(VerbMixin):
-    r"""A simulated cluster, and the history of what was done to it.
+    """A simulated cluster and the history of its inputs.
 
-    >>> session = Session("two-servers")
-    >>> session.run("node1", "hostname").stdout
-    'node1\n'
+    The simulation is deterministic, so a session is saved and pickled as its inputs and restored by replaying them.
+
+    Parameters
+    ----------
+    scenario : {"tutorial", "two-servers", "bare", "own"}, default "tutorial"
+        The initial state: a running web cluster, a running cluster without resources, servers without cluster
+        software, or machines built to fit `cib` (see `from_config`).
+    dialect : {"1.1", "2.1", "3.0"}, default "2.1"
+        Pacemaker version whose syntax and output the tools use. It does not affect scheduling.
+    nodes : list of str, optional
+        Names of 1 to 16 cluster nodes. By default, those in `cib`, or node1 and node2.
+    remotes : list of str, optional
+        Additional machines that can become Pacemaker Remote nodes.
+    cib : str, optional
+        Initial configuration as XML.
+    configure : str, optional
+        Initial configuration as ``crm configure`` statements.
+    lang : {"en", "ja"}, default "en"
+        Language of explanations and errors. Command output is not translated.
+    start : str, optional
+        Simulated start time in ISO 8601 format.
+    timezone : str, default "UTC"
+        Time zone of the machines.
+    links : {1, 2}, default 1
+        Number of networks between the nodes.
+
+    Raises
+    ------
+    ValueError
+        If an argument is invalid.
+
+    Examples
+    --------
+    >>> session = Session("tutorial")
+    >>> session.standby("node1")
+    >>> session.running()["httpd"]
+    ['node2']
     """
 
     differs: Difference | None = None
@@ -110,13 +150,7 @@ class Session(VerbMixin):
         timezone: str | None = None,
         links: int | None = None,
     ) -> None:
-        """Start from a scenario: ``bare``, ``two-servers`` or ``tutorial``, or ``own`` for machines that fit `cib`.
-
-        `dialect` is the generation of the software (default 2.1), `cib` and `configure` are a configuration as XML or
-        as crm commands, `start` is an ISO time. `remotes` are machines beside the cluster's nodes that can become its
-        Pacemaker Remote nodes, `links` is 2 for a second network between the machines. Raises ValueError if one of them
-        is invalid.
-        """
+        """Build the initial state of the scenario."""
         given: dict[str, Any] = {"dialect": dialect, "start": start, "timezone": timezone, "lang": lang, "nodes": nodes}
         given |= {"remotes": remotes, "links": links}
         given |= {"cib": cib, "configure": configure}
@@ -124,8 +158,84 @@ class Session(VerbMixin):
         self._begin(head)
 
     @classmethod
+    def from_config(
+        cls,
+        source: str | bytes | PathLike[str],
+        *,
+        nodes: Sequence[str] | None = None,
+        dialect: str | None = None,
+        lang: str = "en",
+        **options: Any,
+    ) -> Self:
+        r"""Create a running cluster from an existing configuration.
+
+        A CIB with a status section resumes from that status. Otherwise the resources are already started. Passwords are
+        masked, and agents that are not simulated are replaced by stubs.
+
+        Parameters
+        ----------
+        source : str, bytes or pathlib.Path
+            CIB XML, ``crm configure show`` or ``pcs config`` output, or crm or pcs commands. A `str` is the text
+            itself, never a file name.
+        nodes : sequence of str, optional
+            All cluster nodes, including any that `source` defines. By default, the nodes that it defines or mentions,
+            or node1 and node2.
+        dialect : {"1.1", "2.1", "3.0"}, optional
+            By default, inferred from `source`.
+        lang : {"en", "ja"}, default "en"
+            Language of explanations and errors. Command output is not translated.
+        **options
+            Passed to `Session`, for example `start` or `timezone`.
+
+        Returns
+        -------
+        Session
+            A session with an empty history.
+
+        Raises
+        ------
+        hasim.intake.IntakeError
+            If `source` is invalid, too large to simulate, or conflicts with `nodes`.
+        hasim.cib.Unsupported
+            If it uses a feature that is not simulated.
+        OSError
+            If the file cannot be read.
+
+        Warns
+        -----
+        UserWarning
+            If lines or failed commands were skipped.
+
+        Examples
+        --------
+        >>> text = "primitive app ocf:pacemaker:Dummy\nproperty stonith-enabled=false"
+        >>> Session.from_config(text, nodes=["a", "b", "c"]).running()
+        {'app': ['a']}
+        """
+        from hasim.intake.importing import import_config
+
+        taken = import_config(source, nodes, lang)
+        return cls("own", cib=taken.cib.text(), dialect=dialect or str(taken.dialect), lang=lang, **options)
+
+    @classmethod
     def start(cls, head: Mapping[str, Any]) -> Session:
-        """Start the session that a session file's head describes, without any input. Raises ValueError, CibError."""
+        """Create a session from the header of a session file.
+
+        Parameters
+        ----------
+        head : mapping
+            The parsed first line of the file.
+
+        Returns
+        -------
+        Session
+            A session with an empty history.
+
+        Raises
+        ------
+        ValueError
+            If the header is invalid.
+        """
         session = object.__new__(cls)
         session._begin(head)
         return session
@@ -141,6 +251,36 @@ class Session(VerbMixin):
         self._watchers: list[Callable[[], None]] = []
         self._begun: int | None = None
         self._timeline = TimelineBuilder()
+
+    _repr_pretty_ = display_text
+
+    def __repr__(self) -> str:
+        state = f"nodes={list(self.nodes)}, inputs={len(self._steps)}, time={self.time:.1f}s"
+        return f"<Session {self.name or self.scenario!r}, dialect={self.dialect}, {state}>"
+
+    def __str__(self) -> str:
+        return "\n".join([repr(self), *(f"  {name}: {', '.join(on) or '-'}" for name, on in self.running().items())])
+
+    def __getstate__(self) -> dict[str, Any]:
+        inputs = (step.input for step in (*self._steps, *self.future))
+        return {"text": write_lines(self.head, inputs), "position": len(self._steps), "name": self.name}
+
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        # A pickle is trusted, so the work limit of `loads` does not apply.
+        head, rows = read_lines(state["text"])
+        self._begin(head)
+        self.name = state["name"]
+        for _, data in rows:
+            self.input(data)
+        self.travel(state["position"])
+
+    def __copy__(self) -> Self:
+        twin = self.fork(self.name)
+        twin.head, twin._undone, twin.differs = deepcopy(self.head), list(self._undone), self.differs
+        return twin
+
+    def __deepcopy__(self, memo: dict[int, object]) -> Self:
+        return self.__copy__()  # steps are immutable, so no replay is needed
 
     # -- state --------------------------------------------------------------------------------------------------------
 
@@ -205,22 +345,78 @@ class Session(VerbMixin):
         return self.world.time / 1000
 
     def clock(self) -> float:
-        """The simulated wall-clock time, epoch seconds."""
+        """Return the simulated wall-clock time in seconds since the epoch."""
         return self.world.now
 
     def view(self, node: str | None = None) -> View | None:
-        """The cluster as `node` sees it, or as the first node that can; None if no CIB manager is running."""
+        """Return the cluster status as one node sees it.
+
+        Parameters
+        ----------
+        node : str, optional
+            By default, the first node in alphabetical order that is running Pacemaker.
+
+        Returns
+        -------
+        View or None
+            None if Pacemaker is not running there.
+
+        Raises
+        ------
+        UnknownNameError
+            If the node does not exist.
+
+        Examples
+        --------
+        >>> Session("tutorial").view("node2").resources["httpd"]
+        {'node1': 'Started'}
+        """
         if node is not None:
+            self._check_node(node)
             return view(self.world, node)
         return next(iter(views(self.world).values()), None)
 
     def cib(self, node: str | None = None) -> Cib | None:
-        """The copy of the CIB on `node`, or on the first node that has one; None if there is none."""
+        """Return one node's copy of the Cluster Information Base.
+
+        Parameters
+        ----------
+        node : str, optional
+            By default, the first node in alphabetical order that is running Pacemaker.
+
+        Returns
+        -------
+        Cib or None
+            None if Pacemaker is not running there.
+
+        Raises
+        ------
+        UnknownNameError
+            If the node does not exist.
+
+        Examples
+        --------
+        >>> Session("tutorial").cib().by_id("httpd").get("type")
+        'apache'
+        """
+        if node is not None:
+            self._check_node(node)
         names = [node] if node is not None else list(views(self.world))
         return cib(self.world, names[0]) if names else None
 
     def running(self) -> dict[str, list[str]]:
-        """All configured primitives and the nodes on which each really runs."""
+        """Return where each primitive actually runs, which can differ from what Pacemaker reports.
+
+        Returns
+        -------
+        dict of str to list of str
+            Sorted node names by primitive id. The list is empty for a stopped resource.
+
+        Examples
+        --------
+        >>> Session("tutorial").running()["ping"]
+        ['node1', 'node2']
+        """
         return running(self.world)
 
     def placement_graph(self) -> nx.DiGraph[str]:
@@ -254,27 +450,163 @@ class Session(VerbMixin):
     # -- inputs -------------------------------------------------------------------------------------------------------
 
     def run(self, node: str, line: str) -> Result:
-        """Run a command line in the login shell of `node`; simulated time passes until it ends."""
+        r"""Run a command line in a node's simulated root shell.
+
+        Time passes only until the command exits. Call `settle` to let the cluster react.
+
+        Parameters
+        ----------
+        node : str
+            Node name.
+        line : str
+            Shell command line.
+
+        Returns
+        -------
+        Result
+            ``stdout``, ``stderr`` and ``exit``. A failed command does not raise; the status is 255 if the node is off.
+
+        Raises
+        ------
+        UnknownNameError
+            If the node does not exist.
+
+        Examples
+        --------
+        >>> Session("bare").run("node1", "hostname").stdout
+        'node1\n'
+        """
+        self._check_node(node)
         return self.do(Run(node, line)).result
 
     def write(self, node: str, path: str, text: str) -> Result:
-        """Save a file on `node`, as an editor does."""
+        """Create or overwrite a file on a simulated node.
+
+        Parameters
+        ----------
+        node : str
+            Node name.
+        path : str
+            Path on that node.
+        text : str
+            File content.
+
+        Returns
+        -------
+        Result
+            ``exit`` is 1 and ``stderr`` has the reason if the file cannot be written.
+
+        Raises
+        ------
+        UnknownNameError
+            If the node does not exist.
+
+        Examples
+        --------
+        >>> Session("bare").write("node1", "/root/note", "hello").exit
+        0
+        """
+        self._check_node(node)
         return self.do(Write(node, path, text)).result
 
     def fault(self, kind: str, **where: Any) -> Step:
-        """Cause or repair a fault: ``fault("cut", between=["node1", "node2"])``."""
-        return self.input({"fault": kind, **where})
+        """Inject or repair a power, network or disk fault.
+
+        The cluster reacts only as time passes: call `settle` or `wait` afterwards.
+
+        Parameters
+        ----------
+        kind : str
+            One of these, with the keywords that it needs:
+
+            - "power-off", "broken", "power-on": `node`. A broken node also loses its BMC.
+            - "unplug", "plug": `node`, optionally `link`.
+            - "cut", "heal": `between`, optionally `link`.
+            - "unreachable", "reachable": `node`, `host`.
+            - "host-down", "host-up": `host`.
+            - "disk-lost", "disk-found": `node`, `disk`.
+        **where
+            `node` is a node name, `between` a pair of them, `host` an IP address, `disk` the path of a shared disk, and
+            `link` 0 (default) or 1 for the second network.
+
+        Returns
+        -------
+        Step
+            The new history entry.
+
+        Raises
+        ------
+        SessionError
+            If a keyword is missing, or the kind, a keyword or its value is unknown.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> _ = session.fault("cut", between=["node1", "node2"])
+        >>> _ = session.settle()
+        >>> session.running()["httpd"]
+        ['node1', 'node2']
+        """
+        return self.do(build_fault(self.world, kind, where, self.lang))
 
     def wait(self, seconds: float) -> Step:
-        """Let simulated seconds pass."""
+        """Advance the simulated time.
+
+        Parameters
+        ----------
+        seconds : float
+            Duration, from 0 to 10,000,000.
+
+        Returns
+        -------
+        Step
+            The new history entry.
+
+        Raises
+        ------
+        SessionError
+            If `seconds` is not a number in that range.
+
+        Examples
+        --------
+        >>> Session("bare").wait(30)
+        <Step wait=30, time=30.0s>
+        """
         return self.input({"wait": seconds})
 
     def settle(self) -> bool:
-        """Let time pass until the cluster has nothing left to do; False if 600 simulated seconds are not enough."""
+        """Advance the simulated time until the cluster is idle, by at most 600 seconds.
+
+        Returns
+        -------
+        bool
+            False if the cluster is still busy at the limit.
+
+        Examples
+        --------
+        >>> Session("tutorial").settle()
+        True
+        """
         return self.do(Settle()).settled
 
     def step(self, limit: float = 600) -> Step | None:
-        """Wait until the next visible event, at most `limit` seconds; None, without waiting, if there is none."""
+        """Advance the simulated time to the next event.
+
+        Parameters
+        ----------
+        limit : float, default 600
+            Maximum wait in seconds.
+
+        Returns
+        -------
+        Step or None
+            None if there is no event within the limit; no time passes then.
+
+        Examples
+        --------
+        >>> Session("tutorial").step() is None
+        True
+        """
         stage = Stage(self.world)
         end = stage.time + int(limit * 1000)
         while not stage.records:
@@ -285,13 +617,39 @@ class Session(VerbMixin):
         return self.do(Wait((stage.time - self.world.time) / 1000))
 
     def input(self, data: Mapping[str, Any]) -> Step:
-        """Play an input, given as the JSON object of a session file. Raises SessionError if it is invalid."""
+        """Play one input in the format of a session file.
+
+        Parameters
+        ----------
+        data : mapping
+            For example ``{"wait": 30}``. Unknown keys are stored and otherwise ignored.
+
+        Returns
+        -------
+        Step
+            The new history entry.
+
+        Raises
+        ------
+        SessionError
+            If the input is invalid.
+        """
         given = read_input(dict(data), self.machines)
         return self._append(given if self._begun is None else given.join(len(self._steps) > self._begun))
 
     @contextmanager
     def together(self) -> Iterator[None]:
-        """Mark the inputs within this context as belonging together, such as those of one click."""
+        """Group the inputs of a ``with`` block into one undo step.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> with session.together():
+        ...     session.standby("node1")
+        ...     session.online("node1")
+        >>> session.undo(), session.history
+        (True, ())
+        """
         outer = self._begun
         self._begun = len(self._steps) if outer is None else outer
         try:
@@ -310,7 +668,23 @@ class Session(VerbMixin):
         self._changed()
 
     def do(self, action: Action) -> Step:
-        """Play an action and add it to the history. Raises SessionError for a node that does not exist."""
+        """Play an action and add it to the history.
+
+        Parameters
+        ----------
+        action : Run, Write, Wait, Settle or Fault
+            For example, ``step.input.action`` from another session.
+
+        Returns
+        -------
+        Step
+            The new history entry.
+
+        Raises
+        ------
+        SessionError
+            If the action is invalid.
+        """
         return self.input(Input(action).to_json())
 
     def _append(self, given: Input) -> Step:
@@ -326,16 +700,36 @@ class Session(VerbMixin):
         return step
 
     def remark(self, name: str, value: Any) -> None:
-        """Store a remark in the session's head, such as the answer to a question; "" or None removes it."""
+        """Store metadata in the header of the session.
+
+        Parameters
+        ----------
+        name : str
+            Key in the header.
+        value : object
+            A JSON-serializable value. A false value removes the key.
+        """
         self.head = {key: text for key, text in self.head.items() if key != name} | ({name: value} if value else {})
         self._changed()
 
     def watch(self, changed: Callable[[], None]) -> None:
-        """Have a function called after every change: an input played, taken back or redone, or a remark."""
+        """Register a callback for changes to the history or the header.
+
+        Parameters
+        ----------
+        changed : callable
+            Called without arguments after each change.
+        """
         self._watchers.append(changed)
 
     def unwatch(self, changed: Callable[[], None]) -> None:
-        """Stop calling a function; one that is not registered is ignored."""
+        """Remove a callback, if it is registered.
+
+        Parameters
+        ----------
+        changed : callable
+            The callback that was passed to `watch`.
+        """
         self._watchers = [each for each in self._watchers if each != changed]
 
     def _changed(self) -> None:
@@ -355,19 +749,46 @@ class Session(VerbMixin):
         return bool(self._undone)
 
     def undo(self) -> bool:
-        """Take the last input back; False if there is none."""
+        """Revert the last verb, click, `together` block or single input.
+
+        Use `travel` to move by individual inputs.
+
+        Returns
+        -------
+        bool
+            False if there is nothing to undo.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> session.kill("httpd")
+        >>> session.undo(), session.view().failcounts
+        (True, {})
+        """
         before = len(self._steps)
         self.travel(find_last_group(self._steps))
         return len(self._steps) < before
 
     def redo(self) -> bool:
-        """Redo the input that was last taken back; False if there is none."""
+        """Restore what the last `undo` reverted.
+
+        Returns
+        -------
+        bool
+            False if there is nothing to redo. A new input discards everything that was undone.
+        """
         before = len(self._steps)
         self.travel(before + 1 + count_joined(self.future[1:]))
         return len(self._steps) > before
 
     def travel(self, moment: int) -> None:
-        """Undo or redo until `moment` inputs are done, or as many as there are; inputs taken back can be redone."""
+        """Move backward or forward in the history.
+
+        Parameters
+        ----------
+        moment : int
+            Number of inputs to have applied, clipped to the available range.
+        """
         before = len(self._steps)
         while len(self._steps) > max(moment, 0):
             self._undone.append(self._steps.pop())
@@ -377,11 +798,29 @@ class Session(VerbMixin):
             self._changed()
 
     def reset(self) -> None:
-        """Take all inputs back; they can be redone one by one."""
+        """Undo all inputs; `redo` and `travel` can restore them."""
         self.travel(0)
 
     def fork(self, name: str = "") -> Self:
-        """A new session with the same past; the two are then independent."""
+        """Return an independent session with the same history.
+
+        Parameters
+        ----------
+        name : str, optional
+            Label of the new session.
+
+        Returns
+        -------
+        Session
+            The fork, without callbacks or undone inputs.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> session.fork().standby("node1")
+        >>> session.running()["httpd"]
+        ['node1']
+        """
         twin = object.__new__(type(self))
         twin.head = dict(self.head)
         twin.name = name
@@ -396,19 +835,59 @@ class Session(VerbMixin):
     # -- saving -------------------------------------------------------------------------------------------------------
 
     def dumps(self) -> str:
-        """The session as the text of a session file."""
+        """Serialize the session.
+
+        Returns
+        -------
+        str
+            JSON Lines: the header, then one input per line. Undone inputs are omitted.
+        """
         return write_lines(self.head, (step.input for step in self._steps))
 
-    def save(self, path: str) -> None:
-        """Save the session to a file. Raises OSError if that fails; an existing file is then unchanged."""
+    def save(self, path: str | PathLike[str]) -> None:
+        """Write the session to a file in the format of `dumps`.
+
+        Parameters
+        ----------
+        path : str or pathlib.Path
+            Path on the real machine.
+
+        Raises
+        ------
+        OSError
+            If writing fails. An existing file is then unchanged.
+        """
         storage().write(str(path), self.dumps())
 
     @classmethod
     def loads(cls, text: str, progress: Callable[[int, int], None] | None = None) -> Session:
-        """Load a session from the text of a session file and replay it. Raises SessionError, Unplayable.
+        """Replay the text of a session file.
 
-        `progress` is called after each input with (inputs played, all inputs). All inputs together have the budget of
-        `_INPUTS` single ones, so that loading a stranger's file takes a minute at most.
+        The total work is limited, so that an untrusted file cannot run indefinitely.
+
+        Parameters
+        ----------
+        text : str
+            The output of `dumps`.
+        progress : callable, optional
+            Called after each input with the number of inputs played and their total.
+
+        Returns
+        -------
+        Session
+            The session after its last input.
+
+        Raises
+        ------
+        SessionError
+            If the text is not a session file.
+        Unplayable
+            If an input is invalid or exceeds the limit. Its ``beginning`` is the session up to there.
+
+        Examples
+        --------
+        >>> Session.loads(Session("bare").dumps()).scenario
+        'bare'
         """
         head, rows = read_lines(text)
         with limited(_INPUTS):
@@ -430,8 +909,20 @@ class Session(VerbMixin):
         return session
 
     def link(self) -> str:
-        """The session as a short text for a mail or a link. Raises LinkError (a SessionError) if it is too large.
+        """Encode the session for a URL or an email.
 
+        Returns
+        -------
+        str
+            Compressed text for `from_link`.
+
+        Raises
+        ------
+        SessionError
+            If the session is too large.
+
+        Examples
+        --------
         >>> Session.from_link(Session("bare").link()).scenario
         'bare'
         """
@@ -439,18 +930,58 @@ class Session(VerbMixin):
 
     @classmethod
     def from_link(cls, text: str) -> Session:
-        """Load a session from such a text, or from a link or mail that contains it. Raises LinkError, SessionError."""
+        """Replay a session that `link` encoded.
+
+        Parameters
+        ----------
+        text : str
+            The encoded session, or a URL or message that contains it.
+
+        Returns
+        -------
+        Session
+            The session after its last input.
+
+        Raises
+        ------
+        SessionError
+            If the text contains no valid session.
+        """
         return cls.loads(unpack(text))
 
     @classmethod
-    def load(cls, path: str) -> Session:
-        """Load a session from a file. Raises OSError or SessionError."""
+    def load(cls, path: str | PathLike[str]) -> Session:
+        """Replay a session file; see `loads`.
+
+        Parameters
+        ----------
+        path : str or pathlib.Path
+            Path on the real machine.
+
+        Returns
+        -------
+        Session
+            The session after its last input.
+
+        Raises
+        ------
+        OSError
+            If the file cannot be read.
+        SessionError
+            If its content is invalid.
+        """
         return cls.loads(storage().read(str(path)))
 
     # -- tables and explanations --------------------------------------------------------------------------------------
 
     def records(self) -> list[Record]:
-        """The records of all visible events, oldest first; those that led to the starting point are the first."""
+        """Return the raw event records, including those that prepared an exercise.
+
+        Returns
+        -------
+        list of Record
+            Oldest first. ``time`` is in simulated milliseconds.
+        """
         return [record for step in (*self._earlier, *self._steps) for record in step.records]
 
     def timeline(self) -> Timeline:
@@ -615,87 +1146,139 @@ class Session(VerbMixin):
     def why(self, resource: str, *, moment: int | None = None, lang: str = "") -> Answer: ...
 
     @overload
-    def why(self, resource: str, node: str, *, lang: str = "") -> Receipt: ...
+    def why(self, resource: str, node: str, *, moment: int | None = None, lang: str = "") -> Receipt: ...
 
     def why(
         self, resource: str, node: str | None = None, *, moment: int | None = None, lang: str = ""
     ) -> Answer | Receipt:
-        """Explain the state of a resource or a node, with the true cause in the first line. KeyError for unknown names.
+        """Explain the state of a resource or node, or the score of a resource on a node.
 
-        `moment` asks about the past: the state after so many inputs. `lang` is by default the session's language. With
-        `node`, the result is instead the resource's present score there, with each addition and its cause.
+        Parameters
+        ----------
+        resource : str
+            Resource id or, without `node`, a node name.
+        node : str, optional
+            Break down the score of the resource on this node.
+        moment : int, optional
+            Explain the state after this many inputs instead of the current one.
+        lang : {"en", "ja"}, optional
+            By default, the language of the session.
+
+        Returns
+        -------
+        Answer or Receipt
+            An Answer, whose text has the cause in its first line, or a Receipt if `node` is given.
+
+        Raises
+        ------
+        UnknownNameError
+            If a name does not exist, or no node is running Pacemaker.
+        SessionError
+            If `moment` is outside the history.
+
+        Examples
+        --------
+        >>> Session("tutorial").why("httpd").places
+        ('node1',)
         """
         from hasim.explain import receipt
         from hasim.explain.why import answer
 
-        if node is not None:
-            return receipt(self._asked(), int(self.clock()), resource, node, zone=zone(self.world.timezone))
+        lang = self._choose_language(lang)
+        if moment is not None and abs(moment) > len(self._steps):
+            raise SessionError(say("session.moment", lang, moment=moment, count=len(self._steps)))
         steps = self._steps[:moment]
+        world = steps[-1].world if steps else self._origin
+        copy = _require_subject(world, resource, node, lang)
+        if node is not None:
+            return replace(receipt(copy, int(world.now), resource, node, zone=zone(world.timezone)), lang=lang)
         records = [record for step in (*self._earlier, *steps) for record in step.records]
-        return answer(steps[-1].world if steps else self._origin, records, resource, lang or self.lang)
+        return answer(world, records, resource, lang)
 
-    def constraint_graph(self) -> nx.MultiDiGraph[str]:
-        """Return the constraints as a graph, with resource sets, tags and patterns expanded.
-
-        Returns
-        -------
-        networkx.MultiDiGraph
-            Resources, nodes and tickets by id, with an edge per constraint and pair.
-            `hasim.views.constraints.build_constraint_graph` lists the attributes.
-
-        Examples
-        --------
-        >>> Session("tutorial").constraint_graph().nodes["web"]["children"]
-        ['vip', 'httpd']
-        """
-        from hasim.views.constraints import build_constraint_graph
-
-        return build_constraint_graph(self)
-
-    def transition_graph(self, number: int | None = None) -> nx.DiGraph[int]:
-        """Return the actions of a transition, with an edge from each action to those that wait for it.
+    def troubles(self, *, lang: str = "") -> list[Answer]:
+        """Explain every resource and node that is not in its expected state.
 
         Parameters
         ----------
-        number : int, optional
-            The transition number in the log. Defaults to the current transition or, on a settled cluster, to the
-            most recent one that had actions.
+        lang : {"en", "ja"}, optional
+            By default, the language of the session.
 
         Returns
         -------
-        networkx.DiGraph
-            Actions by id. `hasim.views.transition.build_transition_graph` lists the attributes.
+        list of Answer
+            Empty if the cluster is healthy, or if no node is running Pacemaker.
+
+        Examples
+        --------
+        >>> Session("tutorial").troubles()
+        []
+        """
+        from hasim.explain.why import troubles
+
+        return troubles(self.world, self.records(), self._choose_language(lang))
+
+    def remedies(self, resource: str, node: str | None = None, *, lang: str = "") -> list[Remedy]:
+        """Suggest changes that would let a resource run.
+
+        Parameters
+        ----------
+        resource : str
+            Resource id.
+        node : str, optional
+            Suggest how to get the resource onto this node.
+        lang : {"en", "ja"}, optional
+            By default, the language of the session.
+
+        Returns
+        -------
+        list of Remedy
+            Most advisable first. ``commands`` has the crm commands and ``pcs`` their pcs equivalents.
 
         Raises
         ------
-        ValueError
-            If no transition with this number was recorded.
+        UnknownNameError
+            If a name does not exist, or no node is running Pacemaker.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> _ = session.run("node1", "crm -w resource stop web")
+        >>> session.remedies("httpd")[0].commands
+        ('crm resource meta web set target-role Started',)
         """
-        from hasim.views.transition import build_transition_graph
-
-        return build_transition_graph(self, number)
-
-    def troubles(self, *, lang: str = "") -> list[Answer]:
-        """The explanations of all resources and nodes that are not as they should be."""
-        from hasim.explain.why import troubles
-
-        return troubles(self.world, self.records(), lang or self.lang)
-
-    def remedies(self, resource: str, node: str | None = None, *, lang: str = "") -> list[Remedy]:
-        """What would help the resource, or bring it to `node`, the best remedy first. KeyError for unknown names."""
         from hasim.explain.asking import remedies
 
         if node is None:
             return list(self.why(resource, lang=lang).remedies)
         known, where = witness(self.world), zone(self.world.timezone)
-        now, lang = int(self.clock()), lang or self.lang
-        return remedies(self._asked(), now, resource, node, lang=lang, witness=known, zone=where)
+        now, lang = int(self.clock()), self._choose_language(lang)
+        return remedies(
+            _require_subject(self.world, resource, node, lang),
+            now,
+            resource,
+            node,
+            lang=lang,
+            witness=known,
+            zone=where,
+        )
 
-    def _asked(self) -> Cib:
-        found = self.cib()
-        if found is None:
-            raise KeyError("no node has a configuration now: the cluster is down everywhere")
-        return found
+    def _choose_language(self, lang: str) -> str:
+        check_name("language", lang or self.lang, LANGUAGES, self.lang)
+        return lang or self.lang
+
+
+def _require_subject(world: World, name: str, node: str | None, lang: str) -> Cib:
+    """Return the CIB that explanations use, after checking the names against it."""
+    copy = cib(world, next(iter(views(world)), ""))
+    if copy is None:
+        raise UnknownNameError(say("session.cluster_down", lang))
+    cluster = unpacked(copy, int(world.now), world.timezone)
+    if cluster.resource(name) is None:
+        kind, nodes = ("subject", world.nodes) if node is None else ("resource", ())
+        check_name(kind, name, [*index_resources(cluster), *nodes], lang)
+    if node is not None:
+        check_name("node", node, [one.name for one in cluster.nodes], lang)
+    return copy
 
 
 def _without_secrets(head: Mapping[str, Any]) -> dict[str, Any]:

@@ -11,6 +11,7 @@ from hasim.linux.budget import Interrupted, limited
 from hasim.pacemaker import Stage, World, apply_fault, settle
 from hasim.pacemaker.view import View, running, views
 from hasim.session.inputs import Fault, Input, Run, Settle, Wait, Write
+from hasim.text.display import truncate
 from hasim.tools.runner import Result, run_line, write_file
 
 if TYPE_CHECKING:
@@ -44,6 +45,13 @@ class Step:
         state = {"time": self.world.time / 1000, "settled": self.settled, "running": running(self.world)}
         top = {name: first.get(name, {}) for name in ("nodes", "resources", "failcounts")}
         return {**answer, **state, "views": seen, **top}
+
+    def __repr__(self) -> str:
+        action = ", ".join(f"{key}={value!r}" for key, value in Input(self.input.action).to_json().items())
+        status = (f", exit={self.result.exit}" if self.result.exit else "") + (
+            "" if self.settled else ", settled=False"
+        )
+        return f"<Step {truncate(action)}{status}, time={self.world.time / 1000:.1f}s>"
 
 
 def count_joined(steps: Iterable[Step]) -> int:

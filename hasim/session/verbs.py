@@ -162,7 +162,8 @@ class VerbMixin(ABC):
         node : str
             Destination node.
         force : bool, default False
-            Also ban the resource from its current node.
+            Also ban the resource from its current node. This is needed if its stickiness is INFINITY, as in the
+            tutorial scenario.
         settle : bool, default True
             Let the cluster react before returning; see `settle`.
         tools : {"crm", "pcs", "low"}, default "crm"
@@ -179,7 +180,7 @@ class VerbMixin(ABC):
         --------
         >>> from hasim import Session
         >>> session = Session("tutorial")
-        >>> session.move("web", "node2")
+        >>> session.move("web", "node2", force=True)
         >>> session.running()["httpd"]
         ['node2']
         """

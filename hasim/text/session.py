@@ -28,6 +28,10 @@ MESSAGES: dict[str, Message] = {
         en="{name!r} must be True or False, not {value!r}.",
         ja="{name!r} には {value!r} ではなく True か False を指定してください。",
     ),
+    "session.moment": Message(
+        en="There is no moment {moment}; the history ends at {count}.",
+        ja="時点 {moment} はありません。履歴は {count} までです。",
+    ),
     "session.single_link": Message(
         en="There is no second network. Create the session with links=2.",
         ja="2 つ目のネットワークがありません。links=2 を指定してセッションを作成してください。",

@@ -26,6 +26,7 @@ from hasim.linux.shell.state import NAME, Input, ShellExit, State, Streams, coll
 from hasim.linux.shell.words import Unmodelled
 from hasim.pacemaker.refusals import agent_file
 from hasim.pacemaker.world import Stage
+from hasim.text.display import display_text, truncate
 from hasim.tools.crmsh.agents import added_agents
 from hasim.tools.filehost import CibFile
 from hasim.tools.live import LiveAccess, NodeContext
@@ -76,6 +77,15 @@ class Result:
     stdout: str = ""
     stderr: str = ""
     exit: int = 0
+
+    _repr_pretty_ = display_text
+
+    def __repr__(self) -> str:
+        return f"Result(stdout={truncate(self.stdout)!r}, stderr={truncate(self.stderr)!r}, exit={self.exit})"
+
+    def __str__(self) -> str:
+        lines = [text.rstrip("\n") for text in (self.stdout, self.stderr) if text]
+        return "\n".join(lines if lines and not self.exit else [*lines, f"[exit {self.exit}]"])
 
 
 def run_line(stage: Stage, node: str, line: str) -> Result:

@@ -5,7 +5,6 @@ import gc
 import pytest
 from ipywidgets.widgets import widget
 
-from hasim.intake import take
 from hasim.lab import Board, magics
 from hasim.session import Session
 from tests.lab.seen import barred, items
@@ -166,5 +165,5 @@ def test_first_frame_is_shown_before_settling(board: Board, monkeypatch: pytest.
 
 def test_toolbar_does_not_default_to_a_fence_device() -> None:
     text = "primitive fence stonith:fence_ipmilan params ip=10.0.0.1\nprimitive app Dummy op monitor interval=5"
-    actions = Board(take(text).session()).actions
+    actions = Board(Session.from_config(text)).actions
     assert (actions._chosen, actions._kill.disabled) == ("app", False)

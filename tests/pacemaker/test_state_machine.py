@@ -9,17 +9,19 @@ from __future__ import annotations
 import os
 import re
 import shutil
+from dataclasses import fields
 from datetime import UTC, datetime
 from hashlib import sha256
 from pathlib import Path
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 from hypothesis import HealthCheck, Phase, seed, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, rule, run_state_machine_as_test
 
-from hasim.cib import Dialect
+from hasim.cib import Cib, Dialect
 from hasim.linux.process import running as processes
 from hasim.pacemaker import World
 from hasim.pacemaker.scheduler import schedule
@@ -43,7 +45,9 @@ LOSSES = {"membership", "node-lost", "killed", "panic", "watchdog", "fault", "jo
 
 def fingerprint(world: World) -> str:
     """All that a world holds, byte for byte."""
-    return sha256(repr(world).encode()).hexdigest()
+    with patch.object(Cib, "__repr__", lambda cib: repr(cib.root)):  # the usual reprs are summaries
+        text = repr([getattr(world, field.name) for field in fields(world)])
+    return sha256(text.encode()).hexdigest()
 
 
 class Cluster(RuleBasedStateMachine):

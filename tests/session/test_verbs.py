@@ -6,7 +6,6 @@ from importlib.resources import files
 import pytest
 
 from hasim import Session
-from hasim.intake import take
 from hasim.pacemaker.clients import outages
 from hasim.session import SessionError, VerbError
 from hasim.session.inputs import read_lines
@@ -61,7 +60,7 @@ def test_verbs_on_groups_and_promotable_clones(dialect: str, tools: str) -> None
 
 @pytest.mark.parametrize("name", ["box", "app"])
 def test_kill_in_bundle_affects_one_replica(name: str) -> None:
-    session = take(BUNDLE).session()
+    session = Session.from_config(BUNDLE)
     session.kill(name, "node1", settle=False)
     assert len(session.running()["app"]) == 1
     session.wait(120)
@@ -145,6 +144,25 @@ def test_undo_reverts_a_whole_verb() -> None:
         (lambda s: s.standby("node9"), "Unknown node"),
         (lambda s: s.online("node1", tools="psc"), "Did you mean 'pcs'"),
         (lambda s: s.power("node1", "off"), "True or False"),
+        (lambda s: s.view("node9"), "Unknown node"),
+        (lambda s: s.cib("node9"), "Unknown node"),
+        (lambda s: s.scores("node9"), "Unknown node"),
+        (lambda s: s.run("nod1", "ls"), "Did you mean 'node1'"),
+        (lambda s: s.why("htpd"), "Did you mean 'httpd'"),
+        (lambda s: s.why("httpd", "nod2"), "Did you mean 'node2'"),
+        (lambda s: s.why("httpd", lang="jp"), "Unknown language"),
+        (lambda s: s.why("httpd", moment=5), "no moment 5"),
+        (lambda s: s.remedies("httpd", "node9"), "Unknown node"),
+        (lambda s: s.fault("poweroff", node="node1"), "Did you mean 'power-off'"),
+        (lambda s: s.fault("unplug"), "needs the keyword 'node'"),
+        (lambda s: s.fault("unplug", node="node1", lnk=1), "Did you mean 'link'"),
+        (lambda s: s.fault("unplug", node="node1", link=1), "links=2"),
+        (lambda s: s.fault("cut", between=s.nodes, link=2), "Unknown link"),
+        (lambda s: s.fault("cut", between=["node1", "node1"]), "different"),
+        (lambda s: s.fault("host-down", host="192.168.1.1"), "Unknown host"),
+        (lambda s: s.fault("disk-lost", node="node1", disk="sdb"), "Unknown shared disk"),
+        (lambda s: s.input({"fault": "unplug", "node": "node1", "link": 2}), "expected 0 or 1"),
+        (lambda s: Session("tutorail"), "Did you mean 'tutorial'"),
     ],
 )
 def test_rejected_call_changes_nothing(call: Callable[[Session], object], message: str) -> None:

@@ -15,6 +15,7 @@ from hasim.pacemaker.clients import begin
 from hasim.pacemaker.references import primitives
 from hasim.pacemaker.scheduler.remote import is_connection
 from hasim.pacemaker.world import World
+from hasim.session.errors import check_name
 from hasim.session.scenarios.files import CLUSTER_NAME
 from hasim.session.scenarios.needs import addresses_in, cluster_name_in
 from hasim.text import LANGUAGES
@@ -93,10 +94,9 @@ def start_world(head: Mapping[str, Any]) -> World:
 def read_head(head: Mapping[str, Any]) -> Plan:
     """Check a head's options and fill in the defaults."""
     name = _text(head, "scenario", "tutorial")
-    if name not in _builders:
-        raise ValueError(f"unknown scenario {name!r}; known are {', '.join(sorted(_builders))}")
-    if (lang := _text(head, "lang", "en")) not in LANGUAGES:
-        raise ValueError(f"unknown language {lang!r}; known are {', '.join(LANGUAGES)}")
+    lang = _text(head, "lang", "en")
+    check_name("language", lang, LANGUAGES, "en")
+    check_name("scenario", name, sorted(_builders), lang)
     dialect = Dialect.parse(str(head.get("dialect") or Dialect.V2_1))
     timezone = _text(head, "timezone", DEFAULT_ZONE)
     cib = Cib.parse(_text(head, "cib", "")) if head.get("cib") else None
@@ -114,6 +114,11 @@ def read_head(head: Mapping[str, Any]) -> Plan:
     configure = _text(head, "configure", "")
     plan = Plan(name, dialect, start, timezone, addresses, cib, configure, remotes=remotes, links=links)
     return replace(plan, cluster_name=cluster_name_in(cib)) if cib is not None and name == "own" else plan
+
+
+def validate_nodes(nodes: object) -> tuple[str, ...]:
+    """Return the node names as a tuple. Raises ValueError unless they are a list of distinct host names."""
+    return tuple(_addresses(_names(nodes, "nodes"), (), frozenset()))
 
 
 def _members(cib: Cib) -> list[str] | None:

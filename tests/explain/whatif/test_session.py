@@ -156,9 +156,9 @@ def test_the_score_is_just_enough(states: dict[str, Session]) -> None:
 
 
 def test_unknown_names(start: Session) -> None:
-    with pytest.raises(KeyError, match="no such resource"):
+    with pytest.raises(KeyError, match="Unknown resource"):
         asked(start, "nothing", "node1")
-    with pytest.raises(KeyError, match="no such node"):
+    with pytest.raises(KeyError, match="Unknown node"):
         asked(start, "vip", "nowhere")
 
 

@@ -1,0 +1,31 @@
+"""The import behind `Session.from_config`."""
+
+from __future__ import annotations
+
+import warnings
+from collections.abc import Sequence
+from os import PathLike
+from pathlib import Path
+
+from hasim.intake.errors import IntakeError
+from hasim.intake.remarks import remarks
+from hasim.intake.take import Mode, Taken, take
+from hasim.session.errors import check_name
+from hasim.session.scenarios.plan import validate_nodes
+from hasim.text import LANGUAGES
+
+
+def import_config(source: str | bytes | PathLike[str], nodes: Sequence[str] | None, lang: str) -> Taken:
+    """Import a configuration that can be simulated, and warn about the lines that were skipped."""
+    check_name("language", lang, LANGUAGES, "en")
+    data = source if isinstance(source, str | bytes) else Path(source).read_bytes()
+    try:
+        taken = take(data, () if nodes is None else validate_nodes(nodes))
+        if taken.mode is not Mode.LIVE:
+            raise IntakeError("static")
+    except IntakeError as error:
+        error.args = (error.said(lang),)
+        raise
+    if skipped := [finding for finding in taken.findings if finding.key in ("failed", "dropped")]:
+        warnings.warn("\n".join(remarks(skipped, lang, runs=False)), stacklevel=3)
+    return taken

@@ -1,0 +1,13 @@
+"""Plain-text display of objects in IPython and Jupyter."""
+
+from typing import Any
+
+
+def display_text(value: object, printer: Any, cycle: bool) -> None:
+    """Implement `_repr_pretty_`: show `str(value)` as the result of a cell, and its repr inside a container."""
+    printer.text(repr(value) if len(printer.stack) > 1 else str(value))
+
+
+def truncate(text: str, limit: int = 120) -> str:
+    """Cut a text to at most `limit` characters, marking the cut with an ellipsis."""
+    return text if len(text) <= limit else text[: limit - 1] + "…"
