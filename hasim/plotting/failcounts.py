@@ -164,12 +164,10 @@ def _draw_thresholds(
     for row in thresholds:
         by_value[row.threshold].append(row)
     color, size, width = get_palette(ax).muted, get_font_size("small"), get_size(ax)[0]
-    ceiling = float("inf")
+    ceiling, right = float("inf"), ax.get_xlim()[1]
     for value, rows in sorted(by_value.items(), reverse=True):
         y = levels.get(value, value)
-        periods = sorted(
-            {(max(row.start, timeline.start), ax.get_xlim()[1] if row.end is None else row.end) for row in rows}
-        )
+        periods = sorted({(max(row.start, timeline.start), right if row.end is None else row.end) for row in rows})
         merged = [periods[0]]  # Overlapping dashed lines would look solid.
         for start, end in periods[1:]:
             if end > merged[-1][1]:

@@ -12,11 +12,16 @@ OTHERS = ("exam", "practice", "short-test")
 LESSONS = {path.stem for path in NOTEBOOKS.glob("source/*.md") if path.stem.partition("-")[2] not in OTHERS}
 
 
-def run(lang: str, lesson: str, folder: Path) -> nbformat.NotebookNode:
+def run(lang: str, lesson: str, folder: Path, *, verify_plots: bool = False) -> nbformat.NotebookNode:
     """The lesson with its outputs. CellExecutionError where a cell raises."""
     place = folder / lang
     place.mkdir()
     notebook = nbformat.read(NOTEBOOKS / lang / lesson, as_version=4)
+    if verify_plots:
+        setup = f"import sys; sys.path.append({str(NOTEBOOKS.parent)!r})\n"
+        setup += "from tests.plotting.oracle import NotebookVerifier; _verifier = NotebookVerifier(get_ipython())"
+        first, last = map(nbformat.v4.new_code_cell, (setup, "_verifier.verify()"))
+        notebook.cells = [first, *notebook.cells, last]
     client = NotebookClient(notebook, timeout=300, kernel_name="python3", resources={"metadata": {"path": str(place)}})
     client.execute(env=os.environ | {"HASIM_PREDICT": "off"})  # nobody is there to answer
     return notebook

@@ -61,8 +61,8 @@ def test_lessons_are_shipped_without_outputs(lesson: str, lang: str) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("lesson", LESSONS)
-def test_every_lesson_runs_from_top_to_bottom(lesson: str, tmp_path: Path) -> None:
-    _goes_well(run("ja", lesson, tmp_path))
+def test_every_lesson_runs_and_its_plots_match_the_tools(lesson: str, tmp_path: Path) -> None:
+    _goes_well(run("ja", lesson, tmp_path, verify_plots=True))
 
 
 @pytest.mark.slow

@@ -1,0 +1,84 @@
+"""Compare the artists of the plots with ``crm_failcount`` and ``Session.running()``."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any
+
+from matplotlib.axes import Axes
+from matplotlib.figure import Figure
+
+from hasim import Session
+from hasim.lab import current
+from hasim.pacemaker import Stage
+from hasim.tools.runner import run_line
+
+
+def read_failcounts(ax: Axes) -> dict[str, str]:
+    """Read the non-zero final value of each line off the y axis, by ``resource@node``."""
+    labels = {label.get_position()[1]: label.get_text() for label in ax.get_yticklabels()}
+    lines = [line for line in ax.lines if str(line.get_gid()).startswith("failcount:")]
+    heights = {line.get_gid().removeprefix("failcount:"): line.get_ydata()[-1] for line in lines}
+    return {key: labels.get(y, f"{y:g}") for key, y in heights.items() if y}
+
+
+def query_failcounts(session: Session) -> dict[str, str]:
+    """Run ``crm_failcount`` for each resource on each node; for a node that cannot answer, on a quorate peer."""
+    stage = Stage(replace(session.world, agenda=(), dormant={}))  # The cluster must not move on meanwhile.
+    members = [node for node in sorted(session.nodes) if session.view(node) is not None]
+    members.sort(key=lambda node: not session.view(node).quorate)
+    counts = {}
+    for resource in session.timeline().primitives if members else ():
+        for node in session.machines:
+            result = run_line(
+                stage, node if node in members else members[0], f"crm_failcount -GQ -r {resource} -N {node}"
+            )
+            assert result.exit == 0, result
+            if not result.stderr and result.stdout != "0\n":
+                counts[f"{resource}@{node}"] = result.stdout.strip()
+    return counts
+
+
+def assert_plots_match(session: Session) -> None:
+    """Check the placement, history and fail-count plots of the current state."""
+    placement, history, failcounts = Figure(figsize=(24, 24)).subplots(3)
+    context = session.dumps()[-1500:]
+    plotted, expected = read_failcounts(session.plot.failcounts(failcounts)), query_failcounts(session)
+    assert plotted == expected, (plotted, expected, context)
+
+    running = {f"{resource}@{node}" for resource, nodes in session.running().items() for node in nodes}
+    gids = [str(artist.get_gid()) for artist in session.plot.placement(placement).get_children()]
+    boxes = {gid.removeprefix("running:") for gid in gids if gid.startswith("running:")}
+    assert boxes == running, (boxes, running, context)
+
+    labels = {
+        f"{text.get_gid().removeprefix('current:')}@{word}"
+        for text in session.plot.history(history, lang="en").texts
+        if text.get_gid()
+        for word in text.get_text().replace(",", " ").split()
+        if word not in ("stopped", "promoted", "+")
+    }
+    assert labels == running, (labels, running, context)
+
+
+class NotebookVerifier:
+    """Collect every state that the sessions of a notebook pass through, and check the plots of each."""
+
+    def __init__(self, shell: Any) -> None:
+        self._shell = shell
+        self._states: dict[int, Session] = {}
+        shell.events.register("post_run_cell", self._collect)
+
+    def _collect(self, _: object) -> None:
+        candidates = [*self._shell.user_ns.values(), *(board.session for board in current.BOARDS)]
+        for session in (each for each in candidates if isinstance(each, Session)):
+            session.timeline()  # Forks share the samples.
+            for position in range(len(session.history) + 1):
+                fork = session.fork()
+                fork.travel(position)
+                self._states.setdefault(id(fork.world), fork)
+
+    def verify(self) -> None:
+        assert self._states or not current.BOARDS
+        for session in self._states.values():
+            assert_plots_match(session)

@@ -1,0 +1,41 @@
+"""The plots agree with the tools after every step of generated sessions. Lessons: ``tests/lab/test_lessons.py``."""
+
+import random
+
+import pytest
+
+from tests import support
+from tests.pacemaker.random_inputs import begin
+from tests.plotting.oracle import assert_plots_match
+
+
+@pytest.mark.parametrize("seed", support.seeds(2))
+@pytest.mark.parametrize("cluster", ["tutorial 1.1", "rich 2.1", "fenced 2.1"])
+def test_plots_match_the_tools_after_every_step(cluster: str, seed: int) -> None:
+    session, rng = begin(cluster), random.Random(f"{cluster} {seed}")
+    for kind in rng.sample(["fence", "reboot", "split", "cleanup", "power"], 5):
+        node, peer = rng.sample(session.nodes, 2)
+        victims = [(name, at) for name, nodes in session.running().items() for at in nodes if name != "switch"]
+        if victims:  # A failure first, so that the disturbance has a fail count to affect.
+            resource, node = rng.choice(victims)
+            peer = rng.choice([other for other in session.nodes if other != node])
+            session.kill(resource, node)
+        links = [[node, other] for other in session.nodes if other != node]
+        pause = {"wait": rng.choice([0.5, 3, 12, 40])}
+        inputs = {
+            "fence": [{"at": peer, "run": f"stonith_admin --reboot {node}"}],
+            "reboot": [{"at": node, "run": "reboot"}, pause],
+            "split": [
+                *({"fault": "cut", "between": link} for link in links),
+                pause,
+                *({"fault": "heal", "between": link} for link in links),
+            ],
+            "cleanup": [{"at": peer, "run": "crm_resource --cleanup"}],
+            "power": [{"fault": "power-off", "node": node}, pause, {"fault": "power-on", "node": node}],
+        }[kind]
+        for data in (*inputs, {"settle": True}, {"at": node, "run": "systemctl start pacemaker; sleep 30"}):
+            session.input(data)
+    assert session.timeline().fail_counts
+    for position in range(len(session.history) + 1):
+        session.travel(position)
+        assert_plots_match(session)

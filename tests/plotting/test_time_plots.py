@@ -1,0 +1,99 @@
+"""The fail-count and history plots, and the figures that combine plots."""
+
+import io
+
+import pytest
+from matplotlib import pyplot as plt
+from matplotlib.axes import Axes
+
+from hasim import Session
+from hasim.pacemaker.faults import FAULTS
+from hasim.plotting.accessor import PLOT_KINDS
+from hasim.plotting.overview import plot_timelines
+from hasim.text import CATALOGUE
+from tests.plotting.inspection import find_defects, read_texts
+from tests.plotting.oracle import assert_plots_match, read_failcounts
+from tests.plotting.scenarios import story
+
+
+def read_extents(ax: Axes, gid: str) -> list[tuple[float, ...]]:
+    """Return (left, bottom, right, top) of each shape in the collections whose gid starts with `gid`."""
+    collections = [each for each in ax.collections if str(each.get_gid()).startswith(gid)]
+    return [tuple(path.get_extents().extents) for each in collections for path in each.get_paths()]
+
+
+def test_lines_and_bands_show_the_tables() -> None:
+    session = story("outage")
+    ax = session.plot.failcounts()
+    assert ax.lines[0].get_xydata()[1:-1].tolist() == session.failcounts()[["time", "fail_count"]].to_numpy().tolist()
+    assert ax.lines[0].get_drawstyle() == "steps-post"
+    bands = [[left, right] for left, _, right, _ in read_extents(ax, "outages")]
+    assert bands == session.downtime()[["start", "end"]].to_numpy().tolist()
+    assert {"Simulated time (s)", "Fail count", "migration-threshold=3", "cleanup"} <= set(read_texts(ax.figure))
+
+
+def test_bars_show_the_placement_table() -> None:
+    session = story("failover")
+    bars = read_extents(session.plot.history(), "placement")
+    expected = session.placement().query("resource == 'httpd'")[["start", "end"]].fillna(session.time)
+    assert [[max(0, left), right] for left, low, right, high in bars if low < 1 < high] == expected.to_numpy().tolist()
+
+
+def test_infinity_has_its_own_level_and_no_threshold_is_invented() -> None:
+    session = Session("tutorial")
+    session.run("node1", "crm resource meta httpd set migration-threshold INFINITY")
+    removed = session.time
+    session.run("node1", "echo Nonsense >> /etc/httpd/conf/httpd.conf")
+    session.kill("httpd")
+    ax = session.plot.failcounts()
+    assert read_failcounts(ax) == {"httpd@node1": "INFINITY"}
+    [(_, level, right, _)] = read_extents(ax, "threshold")
+    assert level == 3
+    assert right <= removed
+    assert read_extents(Session("two-servers").plot.failcounts(), "threshold") == []
+
+
+def test_a_copy_started_outside_the_cluster_is_plotted() -> None:
+    session = Session("tutorial")
+    session.run("node2", "systemctl start httpd")
+    assert session.running()["httpd"] == ["node1", "node2"]
+    assert_plots_match(session)
+
+
+def test_the_recent_view_keeps_earlier_fail_counts() -> None:
+    session = story("failover").fork()
+    for _ in range(13):
+        session.wait(20)
+        session.fault("plug", node="node1")
+    ax = plot_timelines(session, recent=True).axes[1]
+    assert ax.get_xlim()[0] > session.failcounts()["time"].max()
+    assert read_failcounts(ax) == {"httpd@node1": "3"}
+
+
+@pytest.mark.parametrize("lang", ["en", "ja"])
+@pytest.mark.parametrize("name", ["settled", "outage", "split", "sixteen"])
+def test_figures_have_no_layout_defects(name: str, lang: str) -> None:
+    assert find_defects(story(name).plot(lang=lang)) == []
+    assert find_defects(plot_timelines(story(name), lang=lang)) == []
+
+
+@pytest.mark.parametrize("kind", PLOT_KINDS)
+def test_plots_use_the_given_axes_and_style(kind: str) -> None:
+    with plt.rc_context({"text.color": "#123456"}):
+        figure, (empty, used) = plt.subplots(2)
+        assert getattr(Session("bare").plot, kind)(ax=empty) is empty
+        assert getattr(story("failover").plot, kind)(ax=used) is used
+    assert plt.get_fignums() == [figure.number]
+    figure.savefig(file := io.StringIO(), format="svg")
+    assert "#123456" in file.getvalue()
+
+
+@pytest.mark.filterwarnings("error::UserWarning")
+@pytest.mark.parametrize(("extension", "magic"), [("pdf", b"%PDF"), ("eps", b"%!PS"), ("jpg", b"\xff\xd8")])
+def test_japanese_figures_can_be_saved_in_any_format(extension: str, magic: bytes) -> None:
+    story("failover").plot(lang="ja").savefig(file := io.BytesIO(), format=extension)
+    assert file.getvalue().startswith(magic)
+
+
+def test_every_fault_has_a_label() -> None:
+    assert {f"plot.action.{fault}" for fault in FAULTS} <= CATALOGUE.keys()

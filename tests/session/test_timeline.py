@@ -1,0 +1,115 @@
+"""The placement, fail-count and downtime tables."""
+
+import pytest
+from pandas.testing import assert_frame_equal
+
+from hasim import Session
+from hasim.pacemaker.clients import outages
+from tests.pacemaker.random_inputs import begin
+
+NO_FENCING = "property stonith-enabled=false no-quorum-policy=ignore\n"
+
+
+@pytest.mark.parametrize("agent", ["ocf:heartbeat:nginx", "ocf:heartbeat:pgsql", "ocf:pacemaker:Dummy"])
+def test_any_service_is_down_while_all_nodes_are_off(agent: str) -> None:
+    session = Session.from_config(f"{NO_FENCING}primitive app {agent} op monitor interval=10s")
+    session.wait(20)
+    assert session.downtime().empty
+    for node in session.nodes:
+        session.power(node, on=False, settle=False)
+    session.wait(300)
+    assert session.downtime()["seconds"].tolist() == session.downtime("app")["seconds"].tolist() == [300]
+    assert session.downtime()["end"].isna().all()
+
+
+@pytest.mark.parametrize(
+    "command",
+    ["pkill -9 httpd", "kill -9 $(cat /etc/httpd/run/httpd.pid)", "crm node standby", "crm resource stop web"],
+)
+def test_downtime_agrees_with_a_client_that_polls_every_second(command: str) -> None:
+    session = Session("tutorial")
+    session.run("node1", command)
+    session.wait(60)
+    observed = sum((outage.end or session.time) - outage.start for outage in outages(session.records()))
+    assert session.downtime("web")["seconds"].sum() == pytest.approx(observed, abs=1)
+
+
+@pytest.mark.parametrize(
+    ("fault", "reason"),
+    [
+        ({"fault": "cut", "between": ["node1", "node2"]}, "multiple active"),
+        ({"fault": "unplug", "node": "node1"}, "unreachable"),
+        ({"fault": "power-off", "node": "node1"}, "not running"),
+    ],
+)
+def test_an_outage_has_a_reason(fault: dict[str, object], reason: str) -> None:
+    session = Session("tutorial")
+    session.input(fault)
+    session.settle()
+    assert session.downtime()["reason"].tolist() == [reason]
+
+
+def test_a_promotable_clone_is_down_without_a_promoted_instance() -> None:
+    session = begin("rich 2.1")
+    [node] = session.placement().query("role == 'Promoted'")["node"]
+    session.standby(node)
+    assert session.downtime("states")["reason"].tolist() == ["not promoted"]
+
+
+def test_a_resource_that_never_starts_is_down_unless_it_is_disabled() -> None:
+    configure = "primitive a ocf:pacemaker:Dummy\nprimitive b ocf:pacemaker:Dummy meta target-role=Stopped"
+    session = Session("two-servers", configure=f"{NO_FENCING}property symmetric-cluster=false\n{configure}")
+    session.wait(50)
+    assert session.downtime()[["resource", "seconds"]].to_numpy().tolist() == [["a", 50]]
+
+
+def test_downtime_of_an_unknown_resource_is_an_error() -> None:
+    with pytest.raises(ValueError, match="'web'"):
+        Session("tutorial").downtime("wbe")
+
+
+def test_fencing_resets_the_fail_count() -> None:
+    session = begin("fenced 2.1")
+    session.kill("two")
+    assert session.failcounts()[["fail_count", "cause"]].to_numpy().tolist() == [[1, "failure"], [0, "lost"]]
+    assert [action.name for action in session.timeline().actions] == ["kill", "fenced"]
+
+
+def test_history_within_a_step_equals_that_of_many_short_steps() -> None:
+    coarse, fine = begin("fenced 2.1"), begin("fenced 2.1")
+    for session in (coarse, fine):
+        session.kill("two", settle=False)
+    coarse.wait(40)
+    rows = coarse.timeline().placement
+    for _ in range(80):
+        fine.wait(0.5)
+        active = {row[:2] for row in rows if row.start <= fine.time and (row.end is None or row.end > fine.time)}
+        assert active == {(name, node) for name, nodes in fine.running().items() for node in nodes}
+    assert_frame_equal(coarse.downtime(), fine.downtime())
+    assert_frame_equal(coarse.failcounts(), fine.failcounts())
+
+
+def test_the_cached_timeline_follows_undo_and_forks() -> None:
+    session = Session("tutorial")
+    session.kill("httpd")
+    killed, fork = session.timeline(), session.fork()
+    session.reset()
+    assert session.failcounts().empty
+    session.standby("node1")
+    assert session.timeline() == Session.loads(session.dumps()).timeline()
+    assert fork.timeline() == killed
+
+
+def test_only_commands_that_change_the_cluster_are_marked() -> None:
+    session = Session("tutorial")
+    session.kill("vip", settle=False)
+    session.run("node1", "sleep 30; crm_mon -1; grep kill /var/log/messages")
+    session.cleanup("vip")
+    assert [action.name for action in session.timeline().actions] == ["kill", "cleanup"]
+
+
+@pytest.mark.parametrize("table", ["placement", "failcounts", "downtime"])
+def test_empty_tables_keep_their_dtypes(table: str) -> None:
+    session = Session("tutorial")
+    session.kill("httpd")
+    assert_frame_equal(getattr(Session("bare"), table)(), getattr(session, table)().iloc[:0])
