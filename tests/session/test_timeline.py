@@ -58,7 +58,7 @@ def test_a_promotable_clone_is_down_without_a_promoted_instance() -> None:
 
 def test_a_resource_that_never_starts_is_down_unless_it_is_disabled() -> None:
     configure = "primitive a ocf:pacemaker:Dummy\nprimitive b ocf:pacemaker:Dummy meta target-role=Stopped"
-    session = Session("two-servers", configure=f"{NO_FENCING}property symmetric-cluster=false\n{configure}")
+    session = Session("two-servers", configure=f"property stonith-enabled=false symmetric-cluster=false\n{configure}")
     session.wait(50)
     assert session.downtime()[["resource", "seconds"]].to_numpy().tolist() == [["a", 50]]
 
