@@ -33,7 +33,7 @@ from hasim.lab.verbs import Verbs
 from hasim.lab.weakness.finder import Finder
 from hasim.session import Session
 from hasim.text import say
-from hasim.views.selection import Pick
+from hasim.views.selection import Selection
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -218,7 +218,7 @@ class Board(Verbs):
 
     def pick(self, pick: str) -> None:
         """Select something in the pictures, such as "node:node1", and open the menu of actions for it."""
-        chosen = Pick.read(pick)
+        chosen = Selection.parse(pick)
         if self._hidden and self.session.world is not self._veiled:
             return  # the menu would reveal the outcome of the last step
         found = [(offer.key, offer.label) for offer in offers(self, chosen)]
@@ -226,7 +226,7 @@ class Board(Verbs):
 
     def take(self, pick: str, key: str) -> None:
         """Carry out the action `key` from the menu of the selection `pick`, if it is still possible."""
-        for offer in offers(self, Pick.read(pick)):
+        for offer in offers(self, Selection.parse(pick)):
             if offer.key == key:
                 self.click(offer.act)
 

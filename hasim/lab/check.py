@@ -16,8 +16,8 @@ from hasim.lab.teaching.ledger import NOWHERE
 from hasim.pacemaker.view import View
 from hasim.session import Session
 from hasim.text import join, say
-from hasim.views.alt_text import count_text
 from hasim.views.configuration import read_bans
+from hasim.views.formatting import format_fail_count
 from hasim.views.palette import LIGHT
 
 Answer = str | int | None | EllipsisType
@@ -64,7 +64,7 @@ def fail_count(resource: str, node: str, answer: Answer = ...) -> Verdict:
 
     def truth(session: Session) -> tuple[str, str]:
         number = _view(session).failcounts.get(resource, {}).get(node, 0)
-        text = count_text(number)
+        text = format_fail_count(number)
         return text, say("check.fact.fail_count", session.lang, resource=resource, node=node, count=text)
 
     return _judge(answer, truth, resource)

@@ -10,7 +10,7 @@ from hasim.lab.offers import killable, movable
 from hasim.linux.storage.disks import SHARED, disk_of
 from hasim.text import say
 from hasim.views.configuration import list_primitives
-from hasim.views.selection import Pick
+from hasim.views.selection import Selection
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board
@@ -25,14 +25,14 @@ class Offer:
     act: Callable[[], None]
 
 
-def offers(board: "Board", pick: Pick) -> list[Offer]:
+def offers(board: "Board", pick: Selection) -> list[Offer]:
     """The actions that are possible for a selection; none if it does not exist any more."""
     made: dict[str, Callable[..., Iterator[Offer]]]
     made = {"node": _node, "resource": _resource, "host": _host, "link": _link}
     return list(made[pick.kind](board, *pick.names))
 
 
-def title(board: "Board", pick: Pick) -> str:
+def title(board: "Board", pick: Selection) -> str:
     """The selection in words, as the title of its menu."""
     if pick.kind == "link":
         return say("pick.link", board.lang, one=pick.names[0], other=pick.names[1])

@@ -160,6 +160,7 @@ class PlacementLayout:
         column_width = max(self.column_width, 13 if len(self.cards) < 4 else 10)
         columns = self._count_columns(max(66, 4 * column_width), column_width)
         width = max(24, columns * column_width) + 0.1
+        columns = self._count_columns(width, self.column_width)
         aligned = columns == len(self.cards) and len(self.view.resources) <= 12
         return width, self._arrange(self.cards, width, columns, aligned=aligned, captions=True).height + 0.5
 

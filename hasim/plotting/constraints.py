@@ -14,9 +14,9 @@ from hasim.plotting._axes import create_axes, show_message
 from hasim.plotting._diagram import BoxLine, GraphDiagram, add_box, wrap_text
 from hasim.text import join, say
 from hasim.views.constraints import build_constraint_graph
-from hasim.views.formatting import some
-from hasim.views.scheduler_input import Decidable
-from hasim.views.source import language_of
+from hasim.views.formatting import abbreviate_list
+from hasim.views.scheduler_input import SchedulerSource
+from hasim.views.source import get_language
 
 MAX_CONSTRAINTS: Final = 36
 MAX_NAMES: Final = 6
@@ -46,7 +46,7 @@ class _Hyperedge(NamedTuple):
     data: dict[str, Any]
 
 
-def plot_constraints(source: Decidable, *, ax: Axes | None = None, lang: str | None = None) -> Axes:
+def plot_constraints(source: SchedulerSource, *, ax: Axes | None = None, lang: str | None = None) -> Axes:
     """Plot the location, colocation, order and ticket constraints.
 
     Each constraint is a labeled arrow. Members of groups and clones are listed in the box of their parent.
@@ -71,7 +71,7 @@ def plot_constraints(source: Decidable, *, ax: Axes | None = None, lang: str | N
     >>> plot_constraints(Session("tutorial")).get_title("left")
     'Constraints'
     """
-    lang = lang or language_of(source)
+    lang = lang or get_language(source)
     graph = build_constraint_graph(source)
     ax = ax or create_axes(suggest_size(source, lang=lang))
     title = say("constraints.title", lang)
@@ -81,12 +81,12 @@ def plot_constraints(source: Decidable, *, ax: Axes | None = None, lang: str | N
     return _diagram.draw_graph(ax, _fit(graph, _diagram.get_room(ax), lang), title, _describe(graph, lang))
 
 
-def suggest_size(source: Decidable, *, lang: str | None = None) -> tuple[float, float]:
+def suggest_size(source: SchedulerSource, *, lang: str | None = None) -> tuple[float, float]:
     """Return a suitable figure width and height in inches."""
     graph = build_constraint_graph(source)
     if not _list_top_level(graph):
         return _diagram.MESSAGE_SIZE
-    return _diagram.compute_figure_size(_fit(graph, _diagram.MAX_SIZE, lang or language_of(source)))
+    return _diagram.compute_figure_size(_fit(graph, _diagram.MAX_SIZE, lang or get_language(source)))
 
 
 def _list_top_level(graph: nx.MultiDiGraph[str]) -> list[str]:
@@ -128,7 +128,7 @@ def _fit(graph: nx.MultiDiGraph[str], room: tuple[float, float], lang: str) -> G
             notes.append(say("constraints.omitted", lang, count=len(hidden)))
         isolated = [] if compact or len(unconstrained) > MAX_NAMES else unconstrained
         if unconstrained and not isolated:
-            notes.append(say("constraints.unconstrained", lang, resources=some(unconstrained, 4, lang)))
+            notes.append(say("constraints.unconstrained", lang, resources=abbreviate_list(unconstrained, 4, lang)))
         return _diagram.arrange_graph(_build_boxes(graph, shown, isolated, lang, compact=compact), notes, room)
 
     limits = _diagram.generate_limits(min(len(edges), MAX_CONSTRAINTS))

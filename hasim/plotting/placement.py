@@ -9,6 +9,7 @@ from typing import Any, Final
 import networkx as nx
 from matplotlib.axes import Axes
 from matplotlib.patches import FancyBboxPatch, Patch
+from matplotlib.transforms import TransformedPatchPath
 
 from hasim.plotting._axes import (
     blend,
@@ -38,9 +39,10 @@ from hasim.text import say
 from hasim.views.alt_text import describe_placement
 from hasim.views.cluster import ABSENT_STATES, NodeView
 from hasim.views.collect import ViewSource, build_cluster_view
+from hasim.views.palette import DARK
 from hasim.views.placement import build_placement_graph
-from hasim.views.selection import Pick
-from hasim.views.source import language_of
+from hasim.views.selection import Selection
+from hasim.views.source import get_language
 
 _MARGIN, _TITLE_HEIGHT, _MAX_HEIGHT = 0.5, 2.4, 140
 """In multiples of the font size."""
@@ -59,7 +61,7 @@ _DASHED: Final = (0, (3, 2))
 
 def suggest_size(source: ViewSource, *, lang: str | None = None) -> tuple[float, float]:
     """Return a figure size in inches at which the plot and its title fit at the current font size."""
-    width, height = PlacementLayout(build_cluster_view(source), lang or language_of(source)).suggest_size()
+    width, height = PlacementLayout(build_cluster_view(source), lang or get_language(source)).suggest_size()
     em = get_font_size() / 72
     return (width + 2 * _MARGIN) * em, (min(height, _MAX_HEIGHT) + _MARGIN + _TITLE_HEIGHT) * em
 
@@ -100,8 +102,8 @@ def plot_placement(
     >>> "running:httpd@node1" in [patch.get_gid() for patch in ax.patches]
     True
     """
-    view, lang = build_cluster_view(source), lang or language_of(source)
-    selections = {Pick.read(item) for item in highlight}
+    view, lang = build_cluster_view(source), lang or get_language(source)
+    selections = {Selection.parse(item) for item in highlight}
     if ax is None:
         # The layout depends on the size of the Axes, so a layout engine must not change it afterwards.
         size = suggest_size(view, lang=lang)
@@ -119,9 +121,15 @@ def plot_placement(
 class _PlacementPainter:
     """Draws a layout. One data unit is the font size, and y increases downward."""
 
-    def __init__(self, ax: Axes, layout: PlacementLayout, highlight: Collection[Pick]) -> None:
+    def __init__(self, ax: Axes, layout: PlacementLayout, highlight: Collection[Selection]) -> None:
         self.ax, self.layout, self.highlight = ax, layout, highlight
         self.palette = get_palette(ax)
+        # Otherwise matplotlib computes a clip box for every artist, although nothing is clipped.
+        self.common: dict[str, Any] = {
+            "clip_path": TransformedPatchPath(ax.patch),
+            "clip_on": False,
+            "in_layout": False,
+        }
         self.graph = build_placement_graph(layout.view)
         self.grid, self.size = layout.fit(*get_size(ax), get_font_size())
         # A clone is drawn once per node, so each edge of the placement graph is routed through points of its own.
@@ -141,13 +149,13 @@ class _PlacementPainter:
         for line in grid.footer:
             self._add_text(GAP / 3, y + LINE / 2, line, width - GAP)
             y += LINE
-        if any(Pick("resource", (name,)) in self.highlight for name in self.layout.stopped):
+        if any(Selection("resource", (name,)) in self.highlight for name in self.layout.stopped):
             self._outline(GAP / 3, y - LINE * len(grid.footer), width - GAP, LINE, "stopped")
+        self.ax.set(xlim=(0, width), ylim=(height, 0))
         positions = {point: point for point in self.routes}
         nx.draw_networkx_edges(
             self.routes, positions, ax=self.ax, edge_color=self.palette.ok, width=self.size / 8, hide_ticks=False
         )
-        self.ax.set(xlim=(0, width), ylim=(height, 0))
         if self.layout.legend:
             self._draw_legend(y + 0.15)
 
@@ -185,7 +193,11 @@ class _PlacementPainter:
             rows = [(entry, y + offsets[entry.resource.id]) for entry in members]
             if parents:
                 top = rows[0][1] - LINE * self.grid.captions
-                style = {"fc": blend(self.ax, self.palette.border, 0.18), "ec": "none", "zorder": 0.7}
+                style = {
+                    "fc": blend(self.ax, self.palette.muted, 0.2 if self.palette is DARK else 0.1),
+                    "ec": "none",
+                    "zorder": 0.7,
+                }
                 self._add_box(x + LEFT - 0.25, top - 0.03, width + 0.5, rows[-1][1] + ROW - top + 0.1, **style)
                 if self.grid.captions:
                     caption = " / ".join(parents)
@@ -210,7 +222,7 @@ class _PlacementPainter:
             self._add_text(x + width - 0.4, middle, entry.badge, limit, ha="right", color=color)
             room -= min(limit, measure_text(entry.badge, SMALL)) + 0.25
         self._add_text(x + 0.4, middle, name, room, 1, color=color)
-        if Pick("resource", (name, node)) in self.highlight or Pick("resource", (name,)) in self.highlight:
+        if Selection("resource", (name, node)) in self.highlight or Selection("resource", (name,)) in self.highlight:
             self._outline(*box, f"{name}@{node}")
 
     def _get_style(self, state: str) -> dict[str, Any]:
@@ -245,7 +257,7 @@ class _PlacementPainter:
         self._add_box(x - 0.15, y - 0.15, width + 0.3, height + 0.3, gid=f"highlight:{name}", **style)
 
     def _add_box(self, x: float, y: float, width: float, height: float, **style: Any) -> None:
-        style = {"lw": self.size / 10, "clip_on": False, "in_layout": False} | style
+        style = {"lw": self.size / 10} | self.common | style
         # Unlike add_patch, add_artist skips the costly update of the data limits.
         self.ax.add_artist(FancyBboxPatch((x, y), width, height, "round,pad=0,rounding_size=0.45", **style))
 
@@ -254,4 +266,4 @@ class _PlacementPainter:
     ) -> None:
         text = shorten_text(text, width, scale, bold=bold)
         weight = "bold" if bold else "normal"
-        self.ax.text(x, y + 0.33 * scale, text, size=scale * self.size, weight=weight, in_layout=False, **style)
+        self.ax.text(x, y + 0.33 * scale, text, size=scale * self.size, weight=weight, **self.common, **style)

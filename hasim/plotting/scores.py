@@ -15,9 +15,9 @@ from hasim.plotting import _diagram
 from hasim.plotting._axes import blend, create_axes, get_palette, measure_text, shorten_text, show_message
 from hasim.plotting._diagram import LABEL_WIDTH, SMALL, BoxLine, Diagram, draw_text
 from hasim.text import join, say
-from hasim.views.scheduler_input import Decidable
+from hasim.views.scheduler_input import SchedulerSource
 from hasim.views.scores import ScoreMatrix, build_score_matrix
-from hasim.views.source import language_of
+from hasim.views.source import get_language
 
 MAX_RESOURCES: Final = 30
 MAX_NODES: Final = 16
@@ -32,7 +32,7 @@ class _ScoreGrid(Diagram):
     cell_width: float
 
 
-def plot_scores(source: Decidable, *, ax: Axes | None = None, lang: str | None = None) -> Axes:
+def plot_scores(source: SchedulerSource, *, ax: Axes | None = None, lang: str | None = None) -> Axes:
     """Plot the final allocation score of each resource on each node, and the node that it is assigned to.
 
     Parameters
@@ -55,7 +55,7 @@ def plot_scores(source: Decidable, *, ax: Axes | None = None, lang: str | None =
     >>> "httpd is assigned to node1" in plot_scores(Session("tutorial")).get_label()
     True
     """
-    lang = lang or language_of(source)
+    lang = lang or get_language(source)
     matrix = build_score_matrix(source)
     ax = ax or create_axes(suggest_size(source, lang=lang))
     title = say("scores.title", lang)
@@ -68,12 +68,12 @@ def plot_scores(source: Decidable, *, ax: Axes | None = None, lang: str | None =
     return _diagram.finish_diagram(ax, grid, title, _describe(matrix, lang))
 
 
-def suggest_size(source: Decidable, *, lang: str | None = None) -> tuple[float, float]:
+def suggest_size(source: SchedulerSource, *, lang: str | None = None) -> tuple[float, float]:
     """Return a suitable figure width and height in inches."""
     matrix = build_score_matrix(source)
     if matrix is None or not matrix.scores:
         return _diagram.MESSAGE_SIZE
-    return _diagram.compute_figure_size(_fit(matrix, _diagram.MAX_SIZE, lang or language_of(source)))
+    return _diagram.compute_figure_size(_fit(matrix, _diagram.MAX_SIZE, lang or get_language(source)))
 
 
 def _measure_column(labels: list[str]) -> float:

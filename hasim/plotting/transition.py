@@ -12,9 +12,9 @@ from hasim.plotting import _diagram
 from hasim.plotting._axes import create_axes, show_message
 from hasim.plotting._diagram import BoxLine, GraphDiagram, add_box, wrap_text
 from hasim.text import join, say
-from hasim.views.formatting import some
-from hasim.views.scheduler_input import Decidable
-from hasim.views.source import language_of
+from hasim.views.formatting import abbreviate_list
+from hasim.views.scheduler_input import SchedulerSource
+from hasim.views.source import get_language
 from hasim.views.transition import build_transition_graph, bypass_action, simplify_transition
 
 MAX_BOXES: Final = 48
@@ -31,7 +31,7 @@ STATE_STYLES: Final = {"completed": ("✓ ", "ok"), "failed": ("✗ ", "error"),
 
 
 def plot_transition(
-    source: Decidable, number: int | None = None, *, ax: Axes | None = None, lang: str | None = None
+    source: SchedulerSource, number: int | None = None, *, ax: Axes | None = None, lang: str | None = None
 ) -> Axes:
     """Plot the actions of a transition in one lane per node, with their order and results.
 
@@ -65,7 +65,7 @@ def plot_transition(
     >>> "start httpd on node2" in plot_transition(session).get_label()
     True
     """
-    lang = lang or language_of(source)
+    lang = lang or get_language(source)
     graph = simplify_transition(build_transition_graph(source, number))
     ax = ax or create_axes(_compute_size(graph, lang))
     title = say(f"transition.title.{graph.graph['status']}", lang, **graph.graph)
@@ -74,9 +74,9 @@ def plot_transition(
     return _diagram.draw_graph(ax, _fit(graph, _diagram.get_room(ax), lang), title, _describe(graph, title, lang))
 
 
-def suggest_size(source: Decidable, number: int | None = None, *, lang: str | None = None) -> tuple[float, float]:
+def suggest_size(source: SchedulerSource, number: int | None = None, *, lang: str | None = None) -> tuple[float, float]:
     """Return a suitable figure width and height in inches."""
-    return _compute_size(simplify_transition(build_transition_graph(source, number)), lang or language_of(source))
+    return _compute_size(simplify_transition(build_transition_graph(source, number)), lang or get_language(source))
 
 
 def _compute_size(graph: nx.DiGraph[int], lang: str) -> tuple[float, float]:
@@ -127,7 +127,7 @@ def _add_action(boxes: nx.DiGraph[int], action: int, data: dict[str, Any], lang:
     symbol, state_color = STATE_STYLES.get(state, ("", "muted"))
     color = "error" if state == "failed" else OPERATION_COLORS.get(data["operation"], "muted")
     lines = [BoxLine((symbol if compact else "") + _format_operation(data), color, heading=True)]
-    resources = some(data["resources"], 1 if compact else 4, lang)
+    resources = abbreviate_list(data["resources"], 1 if compact else 4, lang)
     lines += map(BoxLine, wrap_text(resources, max_lines=5))
     if data["monitors"]:
         lines.append(BoxLine("+ monitor", "muted"))
@@ -163,10 +163,10 @@ def _list_notes(graph: nx.DiGraph[int], hidden: list[dict[str, Any]], lang: str,
         notes.append(" ".join(say(f"transition.legend.{k}", lang, **graph.graph) for k, v in applicable.items() if v))
     if hidden := [data for data in hidden if not data["junction"]]:
         count = sum(len(data["actions"]) + len(data["monitors"]) for data in hidden)
-        operations = some(list(dict.fromkeys(map(_format_operation, hidden))), 3, lang)
+        operations = abbreviate_list(list(dict.fromkeys(map(_format_operation, hidden))), 3, lang)
         notes.append(say("transition.omitted", lang, count=count, operations=operations))
     if blocked := [_format_action(data, lang) for data in graph.graph["blocked"]]:
-        notes.append(say("transition.blocked", lang, actions=some(blocked, 1 if compact else 4, lang)))
+        notes.append(say("transition.blocked", lang, actions=abbreviate_list(blocked, 1 if compact else 4, lang)))
     return notes
 
 
@@ -177,7 +177,7 @@ def _describe(graph: nx.DiGraph[int], title: str, lang: str) -> str:
     labels = {action: _format_action(graph.nodes[action], lang) for action in _sort_actions(graph)}
     sentences = [f"{title}:"]
     for action, label in labels.items():
-        inputs = some([labels[first] for first in graph.pred[action]], 3, lang)
+        inputs = abbreviate_list([labels[first] for first in graph.pred[action]], 3, lang)
         state = say(f"transition.state.{graph.nodes[action]['state']}", lang)
         key = "transition.alt.after" if inputs else "transition.alt"
         sentences.append(say(key, lang, action=label, inputs=inputs, state=state))

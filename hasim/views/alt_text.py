@@ -5,6 +5,7 @@ from collections.abc import Iterable, Iterator
 from hasim.cib import INFINITY
 from hasim.text import join, say
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
+from hasim.views.formatting import format_fail_count
 
 
 def describe_placement(view: ClusterView, lang: str) -> str:
@@ -86,27 +87,22 @@ def _describe_client(view: ClusterView, lang: str) -> Iterator[str]:
     client = view.client
     if client is not None:
         key = "placement.sentence.client" if client.servers else "placement.sentence.client.nobody"
-        servers, seen = join(list(client.servers), lang), seen_words(client.result, lang)
+        servers, seen = join(list(client.servers), lang), describe_client_result(client.result, lang)
         yield say(key, lang, address=client.address, seen=seen, servers=servers)
 
 
-def seen_words(seen: str, lang: str) -> str:
-    """What the client saw, in words; an outage may have several, joined by commas."""
-    return join([say(f"client.{word}", lang) for word in seen.split(", ")], lang)
+def describe_client_result(result: str, lang: str) -> str:
+    """Translate the result of a request, or the comma-separated results of an outage."""
+    return join([say(f"client.{word}", lang) for word in result.split(", ")], lang)
 
 
 def timeline_sentence(lines: Iterable[tuple[str, str, list[int]]], thresholds: Iterable[int], lang: str) -> str:
     """The fail-count timeline in words: for each (resource, node, counts in order) one sentence."""
     sentences = [
-        say("timeline.sentence", lang, resource=resource, node=node, counts=" → ".join(map(count_text, counts)))
+        say("timeline.sentence", lang, resource=resource, node=node, counts=" → ".join(map(format_fail_count, counts)))
         for resource, node, counts in lines
     ]
     if not sentences:
         return say("timeline.none", lang) + say("sentence.end", lang)
     sentences += [say("timeline.sentence.threshold", lang, threshold=threshold) for threshold in thresholds]
     return ("" if lang == "ja" else " ").join(sentences)
-
-
-def count_text(count: int) -> str:
-    """A fail count as Pacemaker's tools print it."""
-    return "INFINITY" if count >= INFINITY else str(count)

@@ -22,12 +22,12 @@ from hasim.views.cluster import (
     NodeView,
     ResourceView,
 )
-from hasim.views.conditions import Condition, Conditions, conditions
+from hasim.views.conditions import ClusterConditions, ResourceConditions, read_conditions
 from hasim.views.configuration import list_primitives, read_bans
-from hasim.views.scheduler_input import Moment, moment
-from hasim.views.source import Source
+from hasim.views.scheduler_input import SchedulerInput, find_scheduler_input
+from hasim.views.source import SessionLike, get_world
 
-ViewSource: TypeAlias = Source | World | Cib | ClusterView
+ViewSource: TypeAlias = SessionLike | World | Cib | ClusterView
 _T = TypeVar("_T")
 
 _HOST_NAME: Final = re.compile(r"[\w.:-]+")
@@ -61,7 +61,7 @@ def build_cluster_view(source: ViewSource) -> ClusterView:
         return source
     if isinstance(source, Cib):
         return _collect_cib(source)
-    world = source if isinstance(source, World) else source.world
+    world = get_world(source)
     for cached, result in tuple(_RECENT):
         if cached is world:
             return result
@@ -71,8 +71,8 @@ def build_cluster_view(source: ViewSource) -> ClusterView:
 
 
 def _collect_cib(cib: Cib) -> ClusterView:
-    current = Moment(cib, moment_of(cib))
-    report, status = view_of(cib, current.now, current.timezone), conditions(current)
+    current = SchedulerInput(cib, moment_of(cib))
+    report, status = view_of(cib, current.now, current.timezone), read_conditions(current)
     nodes = tuple(
         NodeView(name, state, report.dc == name, report.quorate if report.dc == name else None, status.kinds[name])
         for name, state in report.nodes.items()
@@ -83,8 +83,8 @@ def _collect_cib(cib: Cib) -> ClusterView:
 
 def _collect_world(world: World) -> ClusterView:
     reports = {name: report for name in world.nodes if (report := view(world, name)) is not None}
-    current, cib = moment(world), configuration(world)
-    kinds = conditions(current).kinds if current else {}
+    current, cib = find_scheduler_input(world), configuration(world)
+    kinds = read_conditions(current).kinds if current else {}
     partitions, targets = _number_partitions(world), _find_fencing_targets(world)
     nodes = [
         replace(
@@ -190,18 +190,18 @@ def _collect_hosts(world: World, cib: Cib | None) -> Iterator[HostView]:
 
 def _collect_resources(
     cib: Cib,
-    current: Moment | None,
+    current: SchedulerInput | None,
     reports: Mapping[str, View],
     actual: Mapping[str, Sequence[str]],
     operations: Mapping[str, Mapping[str, str]],
 ) -> Iterator[ResourceView]:
     """Yield the configured primitives, followed by orphans and the implicit members of bundles."""
-    status = conditions(current) if current else Conditions()
+    status = read_conditions(current) if current else ClusterConditions()
     thresholds = read_thresholds(current.cib, current.now, current.timezone) if current else {}
     bans = read_bans(cib) if current else {}
     primitives = {primitive.id: primitive for primitive in list_primitives(cib)}
     for name in dict.fromkeys((*primitives, *status.resources)):
-        primitive, flags = primitives.get(name), status.resources.get(name, Condition())
+        primitive, flags = primitives.get(name), status.resources.get(name, ResourceConditions())
         parents = [parent.id for parent in primitive.parents] if primitive else [flags.bundle] if flags.bundle else []
         roles = _merge_reports({node: report.resources.get(name, {}) for node, report in reports.items()})
         pending = {**flags.pending, **operations.get(name, {})}

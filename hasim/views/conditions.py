@@ -1,4 +1,4 @@
-"""The conditions of resources and nodes (failed, blocked, unmanaged, ...), as the scheduler reads them from a CIB."""
+"""Read the scheduler's flags for resources and nodes (failed, blocked, unmanaged and so on) from a CIB."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -9,18 +9,14 @@ from hasim.pacemaker.scheduler.node import NodeKind
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.view import unpacked
-from hasim.views.scheduler_input import Moment
+from hasim.views.scheduler_input import SchedulerInput
 
-KINDS = {NodeKind.CLUSTER: "", NodeKind.REMOTE: "remote", NodeKind.GUEST: "guest"}
+_NODE_KINDS = {NodeKind.CLUSTER: "", NodeKind.REMOTE: "remote", NodeKind.GUEST: "guest"}
 
 
 @dataclass(slots=True)
-class Condition:
-    """The condition of a primitive (of all instances of a clone together).
-
-    `blocked` and `failed` are the nodes where it is so, `pending` maps nodes to the operation under way there. `bundle`
-    is the bundle that the primitive was created for. `orphan` says that it is active but not configured.
-    """
+class ResourceConditions:
+    """The flags of all instances of a primitive (see `ResourceView`) and the bundle that contains it."""
 
     blocked: set[str] = field(default_factory=set)
     failed: set[str] = field(default_factory=set)
@@ -31,36 +27,36 @@ class Condition:
 
 
 @dataclass(frozen=True, slots=True)
-class Conditions:
-    """The conditions of all primitives that are configured or active, and the kinds of nodes ("" for ordinary ones).
+class ClusterConditions:
+    """The flags of each configured or active primitive, and the kind of each node (see `NodeView`).
 
-    `expiries` maps primitives and nodes to when (epoch seconds) their failures there may be forgotten.
+    `expiries` maps primitives and nodes to the time in epoch seconds at which the failures expire.
     """
 
-    resources: Mapping[str, Condition] = field(default_factory=dict)
+    resources: Mapping[str, ResourceConditions] = field(default_factory=dict)
     kinds: Mapping[str, str] = field(default_factory=dict)
     expiries: Mapping[tuple[str, str], int] = field(default_factory=dict)
 
 
 @lru_cache(maxsize=16)
-def conditions(which: Moment) -> Conditions:
-    """The conditions in a CIB at a time."""
-    cluster = unpacked(which.cib, which.now, which.timezone)
-    found: dict[str, Condition] = {}
+def read_conditions(source: SchedulerInput) -> ClusterConditions:
+    """Unpack the CIB without scheduling. The result is cached and must not be modified."""
+    cluster = unpacked(source.cib, source.now, source.timezone)
+    resources: dict[str, ResourceConditions] = {}
     for leaf in cluster.leaves():
         if leaf.implied or (leaf.removed and not leaf.active_on):
             continue
-        _note(found.setdefault(leaf.configured_id, Condition()), leaf)
+        _add_instance(resources.setdefault(leaf.configured_id, ResourceConditions()), leaf)
     expiries = {}
     for leaf in cluster.leaves():
         for node in cluster.nodes if leaf.failure_timeout > 0 else ():
             failures = fail_count(leaf, node, effective=False)
             if failures.count > 0 and failures.last > 0 and leaf.failure_timeout > 0:
                 expiries[leaf.configured_id, node.name] = failures.last + leaf.failure_timeout
-    return Conditions(found, {node.name: KINDS[node.kind] for node in cluster.nodes}, expiries)
+    return ClusterConditions(resources, {node.name: _NODE_KINDS[node.kind] for node in cluster.nodes}, expiries)
 
 
-def _note(condition: Condition, leaf: Primitive) -> None:
+def _add_instance(condition: ResourceConditions, leaf: Primitive) -> None:
     active = {node.name for node in leaf.active_on if leaf.role > Role.STOPPED}
     condition.blocked |= active if leaf.blocked else set()
     condition.failed |= active if leaf.failed else set()

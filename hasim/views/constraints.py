@@ -17,7 +17,7 @@ from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import CauseKind
 from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.tools.crmsh.writing.phrases import Setting, rule
-from hasim.views.scheduler_input import Decidable, moment
+from hasim.views.scheduler_input import SchedulerSource, find_scheduler_input
 
 if TYPE_CHECKING:
     import networkx as nx
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 _Edges = Iterator[tuple[str, str | None, dict[str, Any]]]
 
 
-def build_constraint_graph(source: Decidable) -> nx.MultiDiGraph[str]:
+def build_constraint_graph(source: SchedulerSource) -> nx.MultiDiGraph[str]:
     """Build the constraint graph of a session, world or CIB.
 
     Returns
@@ -56,7 +56,7 @@ def build_constraint_graph(source: Decidable) -> nx.MultiDiGraph[str]:
     """
     import networkx as nx
 
-    current = moment(source)
+    current = find_scheduler_input(source)
     graph: nx.MultiDiGraph[str] = nx.MultiDiGraph(available=current is not None)
     if current is None:
         return graph

@@ -1,11 +1,17 @@
-"""Shortens long lists in texts."""
+"""Format values for labels and alternative text."""
 
+from hasim.cib import INFINITY
 from hasim.text import join, say
 
 
-def some(items: list[str], most: int, lang: str) -> str:
-    """The first `most` items, and how many more there are."""
-    if len(items) <= most:
+def abbreviate_list(items: list[str], limit: int, lang: str) -> str:
+    """Join the first `limit` items and state how many are omitted."""
+    if len(items) <= limit:
         return join(items, lang)
     comma = "、" if lang == "ja" else ", "
-    return say("picture.items", lang, items=comma.join(items[:most]), count=len(items) - most)
+    return say("picture.items", lang, items=comma.join(items[:limit]), count=len(items) - limit)
+
+
+def format_fail_count(count: int) -> str:
+    """Format a fail count as the Pacemaker tools do."""
+    return "INFINITY" if count >= INFINITY else str(count)

@@ -1,4 +1,4 @@
-"""Finds the CIB that a figure is about, and the scheduler's decision on it, which is cached."""
+"""Select the CIB that a view describes, and cache the scheduler's decision for it."""
 
 from dataclasses import dataclass
 from functools import lru_cache
@@ -9,17 +9,18 @@ from hasim.cib.moment import moment_of
 from hasim.linux.clock import zone
 from hasim.pacemaker import World
 from hasim.pacemaker.scheduler import Decision, schedule
-from hasim.views.source import Glance, Source
+from hasim.pacemaker.view import cib, view
+from hasim.views.source import SessionLike, get_world
 
-Decidable: TypeAlias = Source | World | Cib
-"""A session, a world, or a bare configuration with its status."""
+SchedulerSource: TypeAlias = SessionLike | World | Cib
+"""A session, a world, or a CIB."""
 
 
 @dataclass(frozen=True, eq=False)
-class Moment:
-    """A CIB at a time (epoch seconds), as `node` has it ("" for a bare CIB).
+class SchedulerInput:
+    """A CIB, the time in epoch seconds at which it is evaluated, and the node that holds it, if any.
 
-    Equal for the same CIB object, time and time zone.
+    CIBs are compared by identity, which makes instances cheap cache keys.
     """
 
     cib: Cib
@@ -31,28 +32,27 @@ class Moment:
         return hash((id(self.cib), self.now))
 
     def __eq__(self, other: object) -> bool:
-        if not isinstance(other, Moment):
+        if not isinstance(other, SchedulerInput):
             return False
         return self.cib is other.cib and (self.now, self.timezone) == (other.now, other.timezone)
 
     @property
     def decision(self) -> Decision:
         """The scheduler's decision. Raises Unsupported if the CIB contains something that it does not model."""
-        return _decision(self)
+        return _schedule(self)
 
 
-def moment(source: Decidable) -> Moment | None:
-    """The CIB and time to draw: those of the DC, preferably of one with quorum; None if no cluster is running."""
+def find_scheduler_input(source: SchedulerSource) -> SchedulerInput | None:
+    """Return the input of the DC, preferring a partition with quorum, or None if no cluster is running."""
     if isinstance(source, Cib):
-        return Moment(source, moment_of(source))
-    session = Glance(source) if isinstance(source, World) else source
-    world = session.world
-    seen = {name: found for name in world.nodes if (found := session.view(name)) is not None}
-    ranked = sorted(seen, key=lambda name: (seen[name].dc != name, not seen[name].quorate))
-    cib = session.cib(ranked[0]) if ranked else None
-    return Moment(cib, int(world.now), ranked[0], world.timezone) if cib is not None else None
+        return SchedulerInput(source, moment_of(source))
+    world = get_world(source)
+    reports = {name: report for name in world.nodes if (report := view(world, name)) is not None}
+    node = min(reports, key=lambda name: (reports[name].dc != name, not reports[name].quorate), default="")
+    copy = cib(world, node)
+    return SchedulerInput(copy, int(world.now), node, world.timezone) if copy is not None else None
 
 
 @lru_cache(maxsize=4)
-def _decision(which: Moment) -> Decision:
-    return schedule(which.cib, which.now, zone=zone(which.timezone))
+def _schedule(source: SchedulerInput) -> Decision:
+    return schedule(source.cib, source.now, zone=zone(source.timezone))

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from hasim.views.scheduler_input import Decidable, moment
+from hasim.views.scheduler_input import SchedulerSource, find_scheduler_input
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,9 +28,9 @@ class ScoreMatrix:
     dc: str
 
 
-def build_score_matrix(source: Decidable) -> ScoreMatrix | None:
+def build_score_matrix(source: SchedulerSource) -> ScoreMatrix | None:
     """Return the current scores of a session, world or CIB, or None if no cluster is running."""
-    current = moment(source)
+    current = find_scheduler_input(source)
     if current is None:
         return None
     cluster = current.decision.cluster

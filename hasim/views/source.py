@@ -1,50 +1,23 @@
-"""What a figure is drawn from: a session, or a world that is given the same methods."""
+"""The part of a session that views depend on."""
 
-from dataclasses import dataclass
 from typing import Protocol
 
-from hasim.cib import Cib
 from hasim.pacemaker import World
-from hasim.pacemaker.view import View, cib, running, view, views
 
 
-class Source(Protocol):
-    """What figures need of a session."""
+class SessionLike(Protocol):
+    """An object that has a current world, such as a session or one of its steps."""
 
     @property
     def world(self) -> World:
-        """The present world."""
-
-    def view(self, node: str | None = None) -> View | None:
-        """The cluster as a node sees it."""
-
-    def cib(self, node: str | None = None) -> Cib | None:
-        """The configuration and status as a node holds them."""
-
-    def running(self) -> dict[str, list[str]]:
-        """The nodes on which each primitive really runs."""
+        """The current state of the simulation."""
 
 
-@dataclass(frozen=True, slots=True)
-class Glance:
-    """Gives a world the methods of a session."""
-
-    world: World
-
-    def view(self, node: str | None = None) -> View | None:
-        """The cluster as a node sees it; without a node, as the first one that has a view."""
-        return view(self.world, node) if node else next(iter(views(self.world).values()), None)
-
-    def cib(self, node: str | None = None) -> Cib | None:
-        """The CIB of a node; without a node, of the first one that has a view of the cluster."""
-        name = node or next(iter(views(self.world)), "")
-        return cib(self.world, name) if name else None
-
-    def running(self) -> dict[str, list[str]]:
-        """The nodes on which each primitive really runs."""
-        return running(self.world)
+def get_world(source: SessionLike | World) -> World:
+    """Return the current world of a session, or the given world."""
+    return source if isinstance(source, World) else source.world
 
 
-def language_of(source: object) -> str:
-    """The language of a session; "en" for sources without one."""
+def get_language(source: object) -> str:
+    """Return the language of a session, or "en" for a source that has none."""
     return str(getattr(source, "lang", "en"))

@@ -13,9 +13,9 @@ from hasim.pacemaker.scheduler import Decision, Transition
 from hasim.pacemaker.scheduler.transition import GraphAction
 from hasim.session import Session
 from hasim.text import say
-from hasim.views.formatting import some
-from hasim.views.scheduler_input import Decidable, Moment, moment
-from hasim.views.source import language_of
+from hasim.views.formatting import abbreviate_list
+from hasim.views.scheduler_input import SchedulerInput, SchedulerSource, find_scheduler_input
+from hasim.views.source import get_language
 
 if TYPE_CHECKING:
     import networkx as nx
@@ -24,7 +24,7 @@ MAX_REDUCED_ACTIONS: Final = 400
 """Larger graphs keep their redundant edges, because transitive reduction takes quadratic time."""
 
 
-def build_transition_graph(source: Decidable, number: int | None = None) -> nx.DiGraph[int]:
+def build_transition_graph(source: SchedulerSource, number: int | None = None) -> nx.DiGraph[int]:
     """Build the graph of a transition of a session, world or CIB.
 
     Parameters
@@ -60,7 +60,7 @@ def build_transition_graph(source: Decidable, number: int | None = None) -> nx.D
     >>> [(a["key"], a["state"]) for a in build_transition_graph(session).nodes.values() if not a["pseudo"]]
     [('httpd_stop_0', 'completed')]
     """
-    current = moment(source)
+    current = find_scheduler_input(source)
     world = None if isinstance(source, Cib) else source if isinstance(source, World) else source.world
     records = source.records() if isinstance(source, Session) else world.records if world else ()
     starts = [index for index, record in enumerate(records) if record.kind == "transition"]
@@ -72,10 +72,10 @@ def build_transition_graph(source: Decidable, number: int | None = None) -> nx.D
         past = (_read_past(world, records[index:]) for index in reversed(matches))
         graph = next((candidate for candidate in past if candidate or number is not None), None)
     if graph is None and number is not None:
-        lang = language_of(source)
+        lang = get_language(source)
         known = list(dict.fromkeys(str(records[index].details["number"]) for index in reversed(starts)))
         key = "transition.unknown" if known else "transition.no_history"
-        raise ValueError(say(key, lang, number=repr(number), known=some(known, 10, lang)))
+        raise ValueError(say(key, lang, number=repr(number), known=abbreviate_list(known, 10, lang)))
     if graph is None:
         graph = _convert(current.decision.graph if current else Transition())
         graph.graph.update(status="planned" if current else "unavailable", dc=current.node or None if current else None)
@@ -132,7 +132,9 @@ def _read_past(world: World, records: Sequence[Record]) -> nx.DiGraph[int]:
 
     start = records[0]
     time = start.time / 1000
-    transition = Moment(start.details["cib"], int(world.start + time), start.node, world.timezone).decision.graph
+    transition = SchedulerInput(
+        start.details["cib"], int(world.start + time), start.node, world.timezone
+    ).decision.graph
     graph = _convert(transition, "unconfirmed", status="past", number=start.details["number"], dc=start.node, time=time)
     # Another partition may run its own transitions at the same time.
     end = next((r for r in records[1:] if r.node == start.node and r.kind in ("transition", "transition-end")), None)

@@ -6,12 +6,12 @@ from hasim.lab import Board
 from hasim.lab.menus import offers
 from hasim.session import Session
 from hasim.text import LANGUAGES
-from hasim.views.selection import Pick
+from hasim.views.selection import Selection
 from tests.lab.seen import picks
 
 
 def keys(board: Board, pick: str) -> list[str]:
-    return [offer.key for offer in offers(board, Pick.read(pick))]
+    return [offer.key for offer in offers(board, Selection.parse(pick))]
 
 
 def test_a_machine_offers_what_fits_its_state(board: Board) -> None:
@@ -60,7 +60,7 @@ def test_paths_and_hosts_are_broken_and_mended(board: Board) -> None:
 def test_everything_in_the_picture_offers_something_that_works(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang)
     found = picks(board)
-    assert {Pick.read(pick).kind for pick in found} == {"node", "resource", "host"}
+    assert {Selection.parse(pick).kind for pick in found} == {"node", "resource", "host"}
     for pick in (*found, "link:node1|node2"):
         for key in keys(board, pick):
             board.take(pick, key)
@@ -87,4 +87,4 @@ def test_nonsense_from_the_page_is_shown_as_an_error(board: Board) -> None:
 
 def test_a_pick_reads_as_it_is_written() -> None:
     for text in ("node:node1", "resource:httpd@node1", "resource:httpd", "host:10.0.0.1", "link:a|b"):
-        assert str(Pick.read(text)) == text
+        assert str(Selection.parse(text)) == text

@@ -65,10 +65,10 @@ def recorded(name: str) -> Cib:
 
 def decidable(cib: Cib) -> bool:
     """Whether hasim decides on it at all."""
-    from hasim.views.scheduler_input import moment
+    from hasim.views.scheduler_input import find_scheduler_input
 
     try:
-        found = moment(cib)
+        found = find_scheduler_input(cib)
         assert found is not None
         assert found.decision is not None
     except Unsupported:

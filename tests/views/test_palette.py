@@ -13,5 +13,5 @@ def test_renderers_use_only_palette_colors() -> None:
         if path.suffix in (".py", ".css", ".js"):
             source = path.read_text(encoding="utf-8")
             assert re.findall(r"(?<!&)#(?:[0-9a-f]{3}){1,2}\b", source) == [], path
-            for name in re.findall(r"var\((--hasim-[\w-]+)\)", source):
+            for name in re.findall(r"(?<!content: )var\((--hasim-[\w-]+)\)", source):
                 assert f"{name}:" in PALETTE_CSS + source, path

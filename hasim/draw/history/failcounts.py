@@ -13,9 +13,9 @@ from hasim.pacemaker.view import View
 from hasim.text import say
 from hasim.views.alt_text import timeline_sentence
 from hasim.views.collect import build_cluster_view
-from hasim.views.conditions import conditions
-from hasim.views.scheduler_input import moment
-from hasim.views.source import language_of
+from hasim.views.conditions import read_conditions
+from hasim.views.scheduler_input import find_scheduler_input
+from hasim.views.source import get_language
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,8 +93,8 @@ def read_timeline(session: Recorded) -> Timeline:
         else set()
     )
     bans = [(each.time / 1000, each.details["resource"], each.node) for each in session.records() if each.kind == "ban"]
-    decided = moment(session)
-    found = conditions(decided).expiries if decided is not None else {}
+    decided = find_scheduler_input(session)
+    found = read_conditions(decided).expiries if decided is not None else {}
     expiries = sorted((float(at - session.world.start), *place) for place, at in found.items())
     limited = tuple(sorted(limit for limit in limits if limit))
     return Timeline(lines, limited, float(session.time), tuple(bans), tuple(expiries))
@@ -104,7 +104,7 @@ def failcount_sentence(source: Recorded | Timeline, lang: str | None = None) -> 
     """The fail counts in words."""
     timeline = source if isinstance(source, Timeline) else read_timeline(source)
     rows = [(line.resource, line.node, line.counts) for line in timeline.lines]
-    language = lang or language_of(source)
+    language = lang or get_language(source)
     told = [timeline_sentence(rows, timeline.thresholds if rows else (), language)]
     told += [
         say("timeline.sentence.ban", language, resource=resource, node=node, time=clock(time))

@@ -12,8 +12,8 @@ from hasim.draw.drawing.frame import FOOT, HEAD, MARGIN, empty, folded, heading,
 from hasim.draw.drawing.measure import squeeze, strong, width
 from hasim.draw.history.past import STARTED, Mark, Past, Played, Row, Span, read_past, rows
 from hasim.text import join, say
-from hasim.views.alt_text import seen_words
-from hasim.views.source import language_of
+from hasim.views.alt_text import describe_client_result
+from hasim.views.source import get_language
 
 WIDE: Final = 10.0
 ROW: Final = 0.24
@@ -33,7 +33,7 @@ def lanes(source: Played | Past, lang: str | None = None, *, by: str = "resource
     """Where each resource ran over time: one lane for each resource or, if `by` is "node", for each node."""
     if by not in ("resource", "node"):
         raise ValueError(f"lanes are by resource or by node, not by {by!r}")
-    language = lang or language_of(source)
+    language = lang or get_language(source)
     past = source if isinstance(source, Past) else read_past(source)
     with look():
         return _draw(past, by, language) if past.resources else empty(say("lanes.none", language))
@@ -41,7 +41,7 @@ def lanes(source: Played | Past, lang: str | None = None, *, by: str = "resource
 
 def lanes_sentence(source: Played | Past, lang: str | None = None) -> str:
     """Where each resource ran over time, in words."""
-    language = lang or language_of(source)
+    language = lang or get_language(source)
     past = source if isinstance(source, Past) else read_past(source)
     told = []
     for resource in past.resources:
@@ -66,7 +66,7 @@ def _span_words(span: Span, lang: str) -> str:
 
 def _outage_words(past: Past, lang: str) -> list[str]:
     return [
-        say("lanes.sentence.outage", lang, start=clock(each.start), seen=seen_words(each.seen, lang),
+        say("lanes.sentence.outage", lang, start=clock(each.start), seen=describe_client_result(each.seen, lang),
             seconds=f"{(past.now if each.end is None else each.end) - each.start:.0f}")
         for each in past.outages
     ]  # fmt: skip
@@ -229,7 +229,7 @@ class _Page:
             }
             self.plane.rectangle((x, y + 0.03), max(right - x, 0.03), ROW - 0.06, zorder=2, **fill)
             seconds = f"{end - each.start:.0f}"
-            text = say("lanes.outage", lang, seconds=seconds, seen=seen_words(each.seen, lang))
+            text = say("lanes.outage", lang, seconds=seconds, seen=describe_client_result(each.seen, lang))
             for words in (text, say("lanes.seconds", lang, seconds=seconds)):
                 middle = min(max((x + right) / 2, self.left + width(words, 8) / 2), WIDE - 0.05 - width(words, 8) / 2)
                 if middle - width(words, 8) / 2 > free:

@@ -6,11 +6,33 @@ from dataclasses import dataclass, field
 from typing import Any, Final, Protocol
 from weakref import WeakKeyDictionary
 
+from hasim.cib import Cib
 from hasim.linux.world import Record
 from hasim.pacemaker import World
 from hasim.pacemaker.clients import Outage, outages
+from hasim.pacemaker.view import View, cib, running, view, views
 from hasim.session.steps import Step
-from hasim.views.source import Glance
+
+
+@dataclass(frozen=True, slots=True)
+class Glance:
+    """Gives a world the methods of a session."""
+
+    world: World
+
+    def view(self, node: str | None = None) -> View | None:
+        """The cluster as a node sees it; without a node, as the first one that has a view."""
+        return view(self.world, node) if node else next(iter(views(self.world).values()), None)
+
+    def cib(self, node: str | None = None) -> Cib | None:
+        """The CIB of a node; without a node, of the first one that has a view of the cluster."""
+        name = node or next(iter(views(self.world)), "")
+        return cib(self.world, name) if name else None
+
+    def running(self) -> dict[str, list[str]]:
+        """The nodes on which each primitive really runs."""
+        return running(self.world)
+
 
 Place = tuple[str, str]
 """A primitive and a node."""

@@ -10,7 +10,7 @@ from hasim.draw.drawing.canvas import Plane, look
 from hasim.draw.drawing.measure import fit
 from hasim.draw.history.failcounts import Line, Recorded, Timeline, expiry_text, read_timeline
 from hasim.text import say
-from hasim.views.source import language_of
+from hasim.views.source import get_language
 
 LEAD: Final = 30.0
 """Seconds shown before the first failure."""
@@ -19,7 +19,7 @@ LEAD: Final = 30.0
 def failcount_timeline(source: Recorded | Timeline, lang: str | None = None) -> Figure:
     """The fail-count timeline of a session (or of a `Timeline`); `lang` is "en" or "ja", by default the session's."""
     timeline = source if isinstance(source, Timeline) else read_timeline(source)
-    return _draw(timeline, lang or language_of(source))
+    return _draw(timeline, lang or get_language(source))
 
 
 def _draw(timeline: Timeline, lang: str) -> Figure:

@@ -17,8 +17,8 @@ from hasim.lab.teaching.ledger import NOWHERE, SEVERAL, Judged, Ledger, Predicti
 from hasim.linux.clock import zone
 from hasim.session import Session
 from hasim.text import join, say
-from hasim.views.alt_text import count_text
 from hasim.views.configuration import list_primitives
+from hasim.views.formatting import format_fail_count
 from hasim.views.palette import LIGHT
 
 if TYPE_CHECKING:
@@ -177,7 +177,9 @@ def because(session: Session, judged: Judged, lang: str) -> str:
     said_of = judged.prediction
     if said_of.kind == "fail_count":
         changes = [each for each in session.timeline().fail_counts if each[1:3] == (said_of.node, said_of.resource)]
-        told = [(time, count_text(count), say(f"fail-count.{cause}", lang)) for time, _, _, count, cause in changes]
+        told = [
+            (time, format_fail_count(count), say(f"fail-count.{cause}", lang)) for time, _, _, count, cause in changes
+        ]
         rows = [f"{time:.1f} s: {count} ({cause})" for time, count, cause in told]
         return f'<ul style="margin:2px 0">{"".join(f"<li>{escape(row)}</li>" for row in rows)}</ul>'
     cib, now, where = session.cib(), int(session.clock()), zone(session.world.timezone)

@@ -9,10 +9,10 @@ from hasim.session import Session
 from hasim.text import say
 from hasim.tools.crmsh.schema import Schema
 from hasim.tools.crmsh.writing.show import Presenter, shown_order
-from hasim.views.alt_text import count_text
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
 from hasim.views.collect import build_cluster_view
-from hasim.views.selection import Pick
+from hasim.views.formatting import format_fail_count
+from hasim.views.selection import Selection
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,7 +40,7 @@ def differences(here: Session, there: Session, lang: str) -> list[Difference]:
 
 def _nodes(one: ClusterView, other: ClusterView, lang: str) -> Iterator[Difference]:
     for name, here, there in _pairs({n.name: n for n in one.nodes}, {n.name: n for n in other.nodes}):
-        pick = str(Pick("node", (name,)))
+        pick = str(Selection("node", (name,)))
         yield from _unlike("node", name, _node(here, lang), _node(there, lang), (pick,))
 
 
@@ -57,7 +57,9 @@ def _resources(one: ClusterView, other: ClusterView, lang: str) -> Iterator[Diff
     pairs = list(_pairs({r.id: r for r in one.resources}, {r.id: r for r in other.resources}))
     for name, here, there in pairs:
         places = _changed(here.roles if here else {}, there.roles if there else {})
-        picks = tuple(str(Pick("resource", (name, node))) for node in places) or (str(Pick("resource", (name,))),)
+        picks = tuple(str(Selection("resource", (name, node))) for node in places) or (
+            str(Selection("resource", (name,))),
+        )
         yield from _unlike("placement", name, _roles(here, lang), _roles(there, lang), picks)
     for name, here, there in pairs:
         bans, other_bans = here.banned if here else {}, there.banned if there else {}
@@ -68,8 +70,8 @@ def _resources(one: ClusterView, other: ClusterView, lang: str) -> Iterator[Diff
         counts, others = here.fail_counts if here else {}, there.fail_counts if there else {}
         for node in _changed(counts, others):
             where = say("pick.resource", lang, resource=name, node=node)
-            pick = str(Pick("resource", (name, node)))
-            texts = [count_text(each.get(node, 0)) for each in (counts, others)]
+            pick = str(Selection("resource", (name, node)))
+            texts = [format_fail_count(each.get(node, 0)) for each in (counts, others)]
             yield Difference("fail-count", where, texts[0], texts[1], (pick,))
 
 
@@ -87,7 +89,7 @@ def _network(one: ClusterView, other: ClusterView, lang: str) -> Iterator[Differ
     for ends in sorted(broken[0] ^ broken[1]):
         what = say("pick.link", lang, one=ends[0], other=ends[-1])
         yield Difference(
-            "network", what, words[ends in broken[0]], words[ends in broken[1]], (str(Pick("link", ends)),)
+            "network", what, words[ends in broken[0]], words[ends in broken[1]], (str(Selection("link", ends)),)
         )
 
 

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from hasim.session import Session
 from hasim.session.frames import build_frame
-from hasim.views.alt_text import count_text
+from hasim.views.formatting import format_fail_count
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -50,7 +50,7 @@ class Prediction:
             return ""
         if self.kind == "online":
             return ",".join(sorted(node for node, state in view.nodes.items() if state == "online")) or NOWHERE
-        return count_text(view.failcounts.get(self.resource, {}).get(self.node, 0))
+        return format_fail_count(view.failcounts.get(self.resource, {}).get(self.node, 0))
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,7 +7,7 @@ from hasim.views.animation.hearing import broken, group_connected_nodes
 from hasim.views.animation.outage import explain_inactive
 from hasim.views.cluster import ClientView, ClusterView, HostView, InstanceView, NodeView, ResourceView
 from hasim.views.labels import label_client, label_instance, label_node, label_role, list_node_labels, list_restrictions
-from hasim.views.selection import Pick
+from hasim.views.selection import Selection
 
 _CSS_CLASSES: Final = {
     "running": "",
@@ -54,10 +54,10 @@ def _serialize_node(view: ClusterView, node: NodeView, stopped: Sequence[Instanc
         "dc": node.dc,
         "quorate": node.quorate,
         "side": node.partition,
-        "pick": str(Pick("node", (node.name,))),
+        "pick": str(Selection("node", (node.name,))),
         "items": items,
         "barred": [
-            {"id": name, "note": note, "pick": str(Pick("resource", (name, node.name)))}
+            {"id": name, "note": note, "pick": str(Selection("resource", (name, node.name)))}
             for name, note in list_restrictions(view, node.name, lang)
         ],
     }
@@ -72,7 +72,7 @@ def _serialize_instance(instance: InstanceView, lang: str) -> dict[str, Any]:
         "look": _CSS_CLASSES[instance.state],
         "stray": instance.state == "untracked",
         "note": label_instance(instance, lang),
-        "pick": str(Pick("resource", (instance.resource.id, instance.node.name))),
+        "pick": str(Selection("resource", (instance.resource.id, instance.node.name))),
     }
 
 
@@ -81,7 +81,7 @@ def _serialize_inactive(view: ClusterView, resource: ResourceView, lang: str) ->
         "id": resource.id,
         "kind": resource.kind,
         "why": explain_inactive(view, resource, lang),
-        "pick": str(Pick("resource", (resource.id,))),
+        "pick": str(Selection("resource", (resource.id,))),
     }
 
 
@@ -91,7 +91,7 @@ def _serialize_host(host: HostView) -> dict[str, Any]:
         "gateway": host.gateway,
         "down": host.down,
         "lost": list(host.unreachable_from),
-        "pick": str(Pick("host", (host.name,))),
+        "pick": str(Selection("host", (host.name,))),
     }
 
 
