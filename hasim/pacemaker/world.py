@@ -49,13 +49,15 @@ class World(world.World):
 
     ``stand_ins`` names the agents (``ocf:heartbeat:galera``) that a stand-in replaces, because hasim does not model
     them or what they need on their servers. ``brought`` is for clusters that were started from a recorded status.
-    ``disks`` are the disks that all machines share for SBD, by their paths.
+    ``disks`` are the disks that all machines share for SBD, by their paths. ``setup_transitions`` records the
+    transitions that started the scenario's resources before time 0.
     """
 
     stacks: Mapping[str, NodeStack] = field(default_factory=dict)
     stand_ins: frozenset[str] = frozenset()
     brought: Brought = Brought()
     disks: Mapping[str, Disk] = field(default_factory=dict)
+    setup_transitions: tuple[world.Record, ...] = ()
 
 
 class Stage(stage.Stage):

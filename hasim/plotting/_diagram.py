@@ -56,7 +56,7 @@ class Diagram:
 
     def wrap_notes(self, room: Point) -> list[str]:
         """Wrap the notes to the width of the diagram."""
-        return [line for note in self.notes for line in wrap_text(note, 0.95 * self._get_width(room), 4)]
+        return [line for note in self.notes for line in wrap_text(note, 0.95 * self._get_width(room), 8)]
 
     def measure(self, room: Point) -> Point:
         """Return the size, including notes."""
@@ -226,7 +226,7 @@ def _draw_lanes(ax: Axes, diagram: GraphDiagram) -> None:
         else:
             band = Rectangle((start, low + 0.1), diagram.body[0], high - low - 0.2)
             draw_text(ax, start + 0.6, (low + high) / 2, label, "left")
-        band.set(facecolor=blend(ax, get_palette(ax).muted, 0.1), linewidth=0, zorder=0, in_layout=False)
+        band.set(facecolor=blend(ax, get_palette(ax).muted, 0.14), linewidth=0, zorder=0, in_layout=False)
         ax.add_artist(band)
 
 

@@ -155,6 +155,13 @@ def _route(chain: list[_Vertex], spans: dict[int, Point]) -> list[Point]:
     """Run straight through the layers and bend only between them, so that no box is crossed."""
     source, target = chain[0], chain[-1]
     points = [(x, vertex.y) for vertex in chain for x in spans[vertex.layer]]
-    points[0] = (fmean(spans[source.layer]) + source.width / 2, source.y)
-    points[-1] = (fmean(spans[target.layer]) - target.width / 2, target.y)
+    start, end = _locate_port(source, source.successors, chain[1]), _locate_port(target, target.predecessors, chain[-2])
+    points[:2] = [(fmean(spans[source.layer]) + source.width / 2, start), (points[1][0], start)]
+    points[-2:] = [(points[-2][0], end), (fmean(spans[target.layer]) - target.width / 2, end)]
     return points
+
+
+def _locate_port(vertex: _Vertex, neighbors: list[_Vertex], neighbor: _Vertex) -> float:
+    """Spread the edges along the side of a box, so that each arrowhead belongs to one edge."""
+    index = sum(other.y < neighbor.y for other in neighbors)
+    return vertex.y + 0.8 * vertex.height * ((index + 0.5) / len(neighbors) - 0.5)

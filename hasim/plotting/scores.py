@@ -87,9 +87,9 @@ def _fit(matrix: ScoreMatrix, room: tuple[float, float], lang: str) -> _ScoreGri
         left, cell = _measure_column(resources), _measure_column([*matrix.nodes, *values, "00000"])
         right = _measure_column([*matrix.nodes, say("scores.assigned", lang), say("scores.unassigned", lang)])
         columns = max(1, min(MAX_NODES, int((room[0] / _diagram.get_min_scale() - left - right - 0.4) / cell)))
-        assigned = {matrix.assignments[name] for name in resources}
-        ordered = sorted(matrix.nodes, key=natural_key)
-        nodes = sorted(sorted(ordered, key=lambda node: node not in assigned)[:columns], key=natural_key)
+        assigned = [node for name in resources if (node := matrix.assignments[name])]
+        by_priority = list(dict.fromkeys([*assigned, *sorted(matrix.nodes, key=natural_key)]))
+        nodes = sorted(by_priority[:columns], key=natural_key)
         cell = max(cell, min(8, (min(room[0] - 1, 42) - left - right) / max(1, len(nodes))))
         notes = [say("scores.legend", lang)]
         if matrix.dc:
@@ -97,7 +97,7 @@ def _fit(matrix: ScoreMatrix, room: tuple[float, float], lang: str) -> _ScoreGri
         omitted = {"resources": len(matrix.scores) - limit, "nodes": len(matrix.nodes) - len(nodes)}
         notes += [say(f"scores.omitted.{kind}", lang, count=count) for kind, count in omitted.items() if count]
         body = (left + cell * len(nodes) + right, ROW_HEIGHT * (limit + 1))
-        return _ScoreGrid(body, notes, resources, nodes, left, cell)
+        return _ScoreGrid(body, [" ".join(notes)], resources, nodes, left, cell)
 
     return _diagram.select_diagram(map(arrange, range(min(len(matrix.scores), MAX_RESOURCES), 0, -1)), room)
 
@@ -124,7 +124,7 @@ def _draw_cells(ax: Axes, matrix: ScoreMatrix, grid: _ScoreGrid) -> None:
     for row, resource in enumerate(grid.resources, 1):
         for column, node in enumerate(grid.nodes):
             score = matrix.scores[resource].get(node)
-            color, opacity = palette.muted, 0.03 if score is None else 0.1
+            color, opacity = palette.muted, 0.03 if score is None else 0.14
             if score:
                 color = palette.accent if score > 0 else palette.error
                 opacity = 0.34 if abs(score) >= INFINITY else 0.1 + 0.14 * abs(score) / largest

@@ -31,6 +31,7 @@ MESSAGES: dict[str, Message] = {
     "transition.title.past": Message(
         en="Transition {number} at {time:.0f} s", ja="状態遷移 {number}（{time:.0f} 秒時点）"
     ),
+    "transition.title.startup": Message(en="Transition {number} (startup)", ja="状態遷移 {number}（起動時）"),
     "transition.title.unavailable": Message(en="Transition", ja="状態遷移"),
     "transition.empty": Message(en="No actions are scheduled.", ja="実行予定のアクションはありません。"),
     "transition.unknown": Message(

@@ -44,8 +44,9 @@ def build_transition_graph(source: SchedulerSource, number: int | None = None) -
         unconfirmed if no result was recorded).
 
         Graph attributes are ``status`` (planned, running, past or unavailable), ``number``, ``dc``, ``time``
-        (session time of a past transition in seconds) and ``blocked``. Unless `number` is given, ``blocked`` lists
-        the ``operation``, ``resource``, ``node`` and ``reason`` of required actions that currently cannot run.
+        (session time of a past transition in seconds, negative during startup) and ``blocked``. Unless `number` is
+        given, ``blocked`` lists the ``operation``, ``resource``, ``node`` and ``reason`` of required actions that
+        currently cannot run.
         Attributes that do not apply are None.
 
     Raises
@@ -62,7 +63,9 @@ def build_transition_graph(source: SchedulerSource, number: int | None = None) -
     """
     current = find_scheduler_input(source)
     world = None if isinstance(source, Cib) else source if isinstance(source, World) else source.world
-    records = source.records() if isinstance(source, Session) else world.records if world else ()
+    records: Sequence[Record] = world.records if world else ()
+    if isinstance(source, Session):
+        records = [*source.scene.setup_transitions, *source.records()]
     starts = [index for index, record in enumerate(records) if record.kind == "transition"]
     matches = [index for index in starts if number in (None, records[index].details["number"])]
 

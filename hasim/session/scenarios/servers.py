@@ -126,8 +126,9 @@ def configured(world: World, plan: Plan, default: str) -> World:
         store(stage, _edited(stage, text))
     settle(stage)
     stage.run_until(0)
+    transitions = tuple(record for record in stage.records if record.kind in ("transition", "transition-end"))
     stage.records.clear()
-    return stage.freeze()
+    return stage.freeze(setup_transitions=transitions)
 
 
 def first_up(stage: Stage) -> str:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import sys
+
 import pytest
 
 from hasim import Session
@@ -90,3 +92,11 @@ def test_clones_that_wait_for_each_other_are_named() -> None:
     (cause,) = session.why("a").causes
     assert cause.elements == ("one", "other")
     assert "b" in cause.fields["chain"]
+
+
+def test_only_a_real_cycle_needs_networkx(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setitem(sys.modules, "networkx", None)
+    acyclic = standby(CIRCLE.replace("order first-a Optional: a:start b:stop symmetrical=false\n", ""))
+    assert "apart" in str(acyclic.why("b"))
+    with pytest.raises(ImportError, match="networkx"):
+        standby(CIRCLE.replace("first-a", "uncached")).why("a")

@@ -1,0 +1,29 @@
+"""The downtime chart and its command-line option."""
+
+from pathlib import Path
+
+import pytest
+
+from hasim import Session
+from hasim.check.years import availability
+from hasim.cli import main
+from hasim.plotting.availability import plot_availability
+from tests.plotting.inspection import find_defects
+
+CONFIGURATION = (
+    "node 1: node1\nnode 2: node2\nprimitive app Dummy op monitor interval=10s\nproperty stonith-enabled=false\n"
+)
+
+
+def test_bars_show_mean_downtime() -> None:
+    estimate = availability(Session("tutorial"), years=2, seed=1)
+    ax = plot_availability([("a", estimate), ("b", estimate)], lang="ja")
+    assert [bar.get_width() for bar in ax.patches] == pytest.approx([estimate.services[0].down.mean] * 2)
+    assert find_defects(ax.figure) == []
+
+
+def test_command_saves_chart_with_alt_text(tmp_path: Path) -> None:
+    source, target = tmp_path / "cluster.crm", tmp_path / "chart.svg"
+    source.write_text(CONFIGURATION, encoding="utf-8")
+    assert main(["availability", str(source), "--years", "2", "-o", str(target)]) == 0
+    assert "<title>app is down for" in target.read_text(encoding="utf-8")
