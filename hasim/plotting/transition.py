@@ -68,8 +68,9 @@ def plot_transition(
     lang = lang or get_language(source)
     graph = simplify_transition(build_transition_graph(source, number))
     ax = ax or create_axes(_compute_size(graph, lang))
-    status = "startup" if (graph.graph["time"] or 0) < 0 else graph.graph["status"]
-    title = say(f"transition.title.{status}", lang, **graph.graph)
+    time = graph.graph["time"] or 0
+    status = "startup" if time < 0 else graph.graph["status"]
+    title = say(f"transition.title.{status}", lang, number=graph.graph["number"], time=round(time))
     if status == "unavailable":
         return show_message(ax, title, say("picture.no_cluster", lang))
     return _diagram.draw_graph(ax, _fit(graph, _diagram.get_room(ax), lang), title, _describe(graph, title, lang))

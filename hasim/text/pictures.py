@@ -7,8 +7,6 @@ MESSAGES: dict[str, Message] = {
         en="No cluster is running, so there is nothing to show.",
         ja="クラスタが動いていないので、示すものがありません。",
     ),
-    "picture.seen_by": Message(en="as {node} sees it", ja="{node} から見た状態"),
-    "picture.titled": Message(en="{title} ({note})", ja="{title}、{note}"),
     "picture.more": Message(en="and {count} more", ja="ほか {count} 件"),
     "picture.items": Message(en="{items} and {count} more", ja="{items}、ほか {count} 件"),
     # the panel
@@ -28,9 +26,7 @@ MESSAGES: dict[str, Message] = {
     # the transition
     "transition.title.planned": Message(en="Next transition", ja="次の状態遷移"),
     "transition.title.running": Message(en="Transition {number} (in progress)", ja="状態遷移 {number}（実行中）"),
-    "transition.title.past": Message(
-        en="Transition {number} at {time:.0f} s", ja="状態遷移 {number}（{time:.0f} 秒時点）"
-    ),
+    "transition.title.past": Message(en="Transition {number} at {time} s", ja="状態遷移 {number}（{time} 秒時点）"),
     "transition.title.startup": Message(en="Transition {number} (startup)", ja="状態遷移 {number}（起動時）"),
     "transition.title.unavailable": Message(en="Transition", ja="状態遷移"),
     "transition.empty": Message(en="No actions are scheduled.", ja="実行予定のアクションはありません。"),

@@ -46,7 +46,7 @@ def test_settled_session_defaults_to_last_transition_with_actions() -> None:
 
 def test_new_session_defaults_to_startup_transition() -> None:
     assert read_states(Session("tutorial").transition_graph())["httpd_start_0"] == "completed"
-    imported = Session("own", configure="primitive a Dummy\nproperty stonith-enabled=false")
+    imported = Session.from_config("primitive a Dummy\nproperty stonith-enabled=false")
     assert read_states(imported.transition_graph())["a_start_0"] == "completed"
 
 

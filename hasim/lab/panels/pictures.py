@@ -114,7 +114,7 @@ def transitions(session: Session, lang: str) -> tuple[tuple[str, int | None], ..
         number = record.details.get("number") if record.kind == "transition" else None
         if number is not None and number not in numbers:
             numbers.add(number)
-            words = say("transition.title.past", lang, number=number, time=record.time / 1000)
+            words = say("transition.title.past", lang, number=number, time=round(record.time / 1000))
             found.append((words, number))
     return tuple(found)
 
