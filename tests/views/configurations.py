@@ -4,7 +4,7 @@ import pytest
 
 from hasim.cib import Cib
 from hasim.pacemaker.scheduler import Decision
-from hasim.views.scheduler_input import moment
+from hasim.views.scheduler_input import find_scheduler_input
 from tests.plotting.scenarios import decidable, recorded
 
 ALL_CONSTRAINT_KINDS = """<cib validate-with="pacemaker-3.9"><configuration><crm_config/>
@@ -37,6 +37,6 @@ def load_case(name: str) -> tuple[Cib, Decision]:
     cib = recorded(name)
     if not decidable(cib):
         pytest.skip("unsupported configuration")
-    current = moment(cib)
+    current = find_scheduler_input(cib)
     assert current is not None
     return cib, current.decision
