@@ -419,6 +419,53 @@ class Session(VerbMixin):
         """
         return running(self.world)
 
+    def constraint_graph(self) -> nx.MultiDiGraph[str]:
+        """Return the constraints as a graph, with resource sets, tags and patterns expanded.
+
+        Returns
+        -------
+        networkx.MultiDiGraph
+            Resources, nodes and tickets by id, with an edge per constraint and pair.
+            `hasim.views.constraints.build_constraint_graph` lists the attributes.
+
+        Examples
+        --------
+        >>> Session("tutorial").constraint_graph().nodes["web"]["children"]
+        ['vip', 'httpd']
+        """
+        from hasim.views.constraints import build_constraint_graph
+
+        return build_constraint_graph(self)
+
+    def transition_graph(self, number: int | None = None) -> nx.DiGraph[int]:
+        """Return the actions of a transition, with an edge from each action to those that wait for it.
+
+        Parameters
+        ----------
+        number : int, optional
+            The transition number in the log. Defaults to the current transition or, on a settled cluster, to the
+            most recent one that had actions.
+
+        Returns
+        -------
+        networkx.DiGraph
+            Actions by id. `hasim.views.transition.build_transition_graph` lists the attributes.
+
+        Raises
+        ------
+        ValueError
+            If no transition with this number was recorded.
+
+        Examples
+        --------
+        >>> graph = Session("tutorial").transition_graph()
+        >>> "httpd_start_0" in dict(graph.nodes(data="key")).values()
+        True
+        """
+        from hasim.views.transition import build_transition_graph
+
+        return build_transition_graph(self, number)
+
     def placement_graph(self) -> nx.DiGraph[str]:
         """Return a graph with an edge from each primitive to each node on which it really runs.
 
