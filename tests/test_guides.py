@@ -14,6 +14,7 @@ from textwrap import dedent
 import pytest
 
 from hasim import Session
+from hasim.session.verbs import read_resources
 from tests.support import ROOT
 
 GUIDES = sorted((ROOT / "tests" / "data" / "guides").glob("*.txt"))
@@ -83,3 +84,17 @@ class Reader:
 @pytest.mark.parametrize("path", GUIDES, ids=lambda path: path.stem)
 def test_a_guide_can_be_followed(path: Path) -> None:
     Reader(path).play()
+
+
+@pytest.mark.parametrize("path", [path for path in GUIDES if "nfs" in path.stem], ids=lambda path: path.stem)
+def test_kill_stops_storage_resources(path: Path) -> None:
+    reader = Reader(path)
+    reader.play()
+    resources = read_resources(reader.session.world)
+    running = [name for name, nodes in reader.session.running().items() if nodes]
+    names = [name for name in running if not next(resources[name].leaves()).is_fence_device]
+    assert len(names) >= 5
+    for name in names:
+        trial = reader.session.fork()
+        trial.kill(name, settle=False)
+        assert trial.running()[name] == [], name

@@ -189,12 +189,12 @@ def test_a_kill_of_what_is_not_there_is_told_when_it_may_be_seen(board: Board) -
 def test_hidden_buttons_do_not_tell_where_something_runs(board: Board) -> None:
     board.rest.open()
     row = board.controls._rows["node2"]
-    assert row._kill.disabled
+    assert row._victim.options == ("ping",)
     board.hidden = True
     board.standby("node1")
-    assert row._kill.disabled
+    assert row._victim.options == ("ping",)
     board.hidden = False
-    assert not row._kill.disabled
+    assert "httpd" in row._victim.options
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)

@@ -156,9 +156,9 @@ def test_the_score_is_just_enough(states: dict[str, Session]) -> None:
 
 
 def test_unknown_names(start: Session) -> None:
-    with pytest.raises(KeyError, match="Unknown resource"):
+    with pytest.raises(KeyError, match="no such resource"):
         asked(start, "nothing", "node1")
-    with pytest.raises(KeyError, match="Unknown node"):
+    with pytest.raises(KeyError, match="no such node"):
         asked(start, "vip", "nowhere")
 
 

@@ -82,4 +82,4 @@ def test_without_a_cluster_the_nodes_can_still_be_operated(board: Board) -> None
     panel = opened(board)
     assert choose(panel, "node", "node1", "standby") != []
     panel._do.click()
-    assert "standby" in board.outcome.error
+    assert "not running on any node" in board.outcome.error
