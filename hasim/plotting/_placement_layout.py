@@ -99,6 +99,8 @@ class PlacementLayout:
         active = {name for name, _ in states}
         self.stopped = [resource.id for resource in view.resources if resource.id not in active]
         entries = [entry for card in self.cards for entry in card.entries]
+        shown = {entry.resource.id for entry in entries}
+        self.resources = [resource for resource in view.resources if resource.id in shown]
         used = {entry.state for entry in entries}
         if any("✖" in entry.badge and entry.state != "threshold" for entry in entries):
             used.add("failures")
@@ -161,7 +163,7 @@ class PlacementLayout:
         columns = self._count_columns(max(66, 4 * column_width), column_width)
         width = max(24, columns * column_width) + 0.1
         columns = self._count_columns(width, self.column_width)
-        aligned = columns == len(self.cards) and len(self.view.resources) <= 12
+        aligned = columns == len(self.cards) and len(self.resources) <= 12
         return width, self._arrange(self.cards, width, columns, aligned=aligned, captions=True).height + 0.5
 
     def fit(self, width: float, height: float, font_size: float) -> tuple[CardGrid, float]:
@@ -172,7 +174,7 @@ class PlacementLayout:
         for aligned, captions, candidates in ((True, True, sizes[:6]), (False, True, sizes[:8]), (False, False, sizes)):
             for size in candidates:
                 columns = self._count_columns(width / size, self.column_width)
-                if aligned and (columns < len(self.cards) or len(self.view.resources) > 12):
+                if aligned and (columns < len(self.cards) or len(self.resources) > 12):
                     continue
                 grid = self._arrange(self.cards, width / size, columns, aligned=aligned, captions=captions)
                 if grid.height * size <= height:
@@ -201,16 +203,14 @@ class PlacementLayout:
         rows = []
         for start in range(0, len(cards), columns):
             row = [replace(c, notes=_wrap(c.notes, card_width - 0.6)) for c in cards[start : start + columns]]
-            offsets = [
-                _stack(self.view.resources if aligned else [e.resource for e in c.entries], captions) for c in row
-            ]
+            offsets = [_stack(self.resources if aligned else [e.resource for e in c.entries], captions) for c in row]
             header = TITLE + LINE * max(len(card.notes) for card in row) + 0.45
             body = max(
-                max(tops.values(), default=-ROW) + ROW + LINE * bool(card.omitted)
+                max(tops.values(), default=0) + ROW + LINE * bool(card.omitted)
                 for card, tops in zip(row, offsets, strict=True)
             )
             rows.append(CardRow(row, offsets, header, header + body + PADDING))
-        footer = [self._describe_stopped(0.9 * width)] if self.stopped else []
+        footer = self._list_stopped(0.9 * width, 4 if captions else 1) if self.stopped else []
         if not self.view.resources:
             footer.append(say("placement.empty", self.lang))
         if len(cards) < len(self.cards):
@@ -219,14 +219,13 @@ class PlacementLayout:
         across = max((n for n in range(1, len(labels) + 1) if sum(labels[:n]) <= width), default=1)
         return CardGrid(rows, card_width, captions, footer, across, 1.2 * ceil(len(labels) / across))
 
-    def _describe_stopped(self, width: float) -> str:
-        for count in range(min(len(self.stopped), 20), 0, -1):
-            text = say("placement.stopped", self.lang, resources=", ".join(self.stopped[:count]))
-            if count < len(self.stopped):
-                text += " " + say("placement.more", self.lang, count=len(self.stopped) - count)
-            if measure_text(text, SMALL) <= width:
+    def _list_stopped(self, width: float, max_lines: int) -> list[str]:
+        words = [say("placement.stopped", self.lang, resources=self.stopped[0]), *self.stopped[1:]]
+        for count in range(min(len(words), 6 * max_lines), 0, -1):
+            more = [say("placement.more", self.lang, count=len(words) - count)] if words[count:] else []
+            if len(lines := _wrap(words[:count] + more, width)) <= max_lines:
                 break
-        return text
+        return lines
 
 
 def _limit_entries(card: NodeCard, limit: int) -> NodeCard:

@@ -41,7 +41,7 @@ MESSAGES: dict[str, Message] = {
         ja="ブランチが 1 つしかありません。「タイムトラベル」で分岐し、別の操作をしてから比べてください。",
     ),
     "compare.same": Message(en="Nothing is different.", ja="違いはありません。"),
-    "compare.count": Message(en="{count} differences (≠)", ja="違いは {count} 件（≠）"),
+    "compare.count": Message(en="{count} differences (outlined in blue)", ja="違いは {count} 件（青い枠）"),
     "compare.kind": Message(en="kind", ja="種類"),
     "compare.what": Message(en="what", ja="対象"),
     "compare.node": Message(en="node", ja="ノード"),
