@@ -68,7 +68,7 @@ def test_while_visitors_miss_the_page_the_headline_says_so_after_a_look_and_afte
     for node in ("node1", "node2"):
         for _ in range(3):
             board.kill("httpd", node)
-    said = outage(board.picture.shown["frames"][-1], lang)
+    said = outage(board.picture.film.frames[-1].view, lang)
     board.act(lambda: board.session.run("node1", "crm_mon -1"))
     shown = board.picture.shown
     assert (shown["sentence"], shown["frames"][-1]["text"], shown["words"]["hint"]) == ("", "", said)

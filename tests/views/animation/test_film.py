@@ -101,12 +101,12 @@ def test_what_runs_on_both_sides_of_a_cut_is_marked_with_a_word(lang: str, mark:
     cut = {"fault": "cut", "between": ["node1", "node2"]}
     found = made(session, cut, {"settle": True}, lang=lang)
     looks = [
-        {i["id"]: (i["look"], i["note"]) for i in node["items"]} for node in found.frames[-1].to_json("en")["nodes"]
+        {i["id"]: (i["look"], i["note"]) for i in node["items"]} for node in found.frames[-1].to_json(lang)["nodes"]
     ]
     assert looks == [{"vip": ("twice", mark), "httpd": ("twice", mark), "ping": ("", "")}] * 2
     assert found.sentence.count(word) == 1
     found = made(session, cut | {"fault": "heal"}, {"settle": True}, lang=lang)
-    assert not [i for node in found.frames[-1].to_json("en")["nodes"] for i in node["items"] if i["look"]]
+    assert not [i for node in found.frames[-1].to_json(lang)["nodes"] for i in node["items"] if i["look"]]
 
 
 def test_a_cluster_that_splits_says_who_is_on_which_side() -> None:
