@@ -24,9 +24,9 @@ from ipywidgets.widgets import widget
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from hasim import Session
-from hasim.draw import failcount_timeline, placement, svg
-from hasim.lab import Board, current
-from hasim.lab.stills import html
+from hasim.lab import Board
+from hasim.lab.cell_output import render_overview
+from hasim.plotting.rendering import render_plot
 
 CLICKS = 20
 WARM_UP = 4
@@ -66,7 +66,7 @@ def main() -> None:
             told = f"{len(sent)} messages of {sum(sent) / 1024:.1f} KiB"
             board.undo()
             print(f"{name}: {taken:.1f} ms ({taken / peer:.2f} of the peer), undo {back:.1f} ms; {told}")
-        still(board, clicks)
+        measure_cell_figure(board, clicks)
     fresh()
 
 
@@ -104,19 +104,15 @@ def once(act: Callable[[], Any]) -> float:
 
 def peers(session: Session) -> None:
     """Draw two figures with matplotlib, as the task for comparison."""
-    for figure in (placement(session), failcount_timeline(session)):
-        svg(figure)
+    for kind in ("placement", "failcounts"):
+        render_plot(kind, session, lang="en", file_format="svg")
 
 
-def still(board: Board, times: int) -> None:
-    """Measure the still, the picture that a cell leaves below it, after a cell that kills the web server."""
-    current.CURRENT.in_cell = True
+def measure_cell_figure(board: Board, times: int) -> None:
+    """Measure the figure of a cell that kills the web server."""
     board.kill("httpd", "node1")
-    told = board.reel.end()
-    current.CURRENT.in_cell = False
-    assert told is not None
-    taken = middle(lambda: html(told, board.session, "en"), times)
-    print(f"still: {taken:.1f} ms, {len(html(told, board.session, 'en')) / 1024:.1f} KiB")
+    taken = middle(lambda: render_overview(board.session, "en"), times)
+    print(f"cell figure: {taken:.1f} ms, {len(render_overview(board.session, 'en').data) / 1024:.1f} KiB")
 
 
 def fresh() -> None:

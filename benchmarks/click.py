@@ -77,6 +77,7 @@ def main() -> None:
             memory, widgets, _ = kernel(page)
             print(f"kernel of a fresh lesson: {memory:.0f} MiB (its share of what is shared), {widgets} widgets")
             time_clicks(page, clicks)
+            time_plots(page, min(clicks, 10))
             grow(page, more)
 
 
@@ -89,6 +90,16 @@ def time_clicks(page: Any, clicks: int) -> None:
         taken = found[first::2]
         report(title, [each["ms"] for each in taken], sum(each["blank"] for each in taken))
         parts(taken, steps[first::2])
+
+
+def time_plots(page: Any, clicks: int) -> None:
+    """Print the time from a click to the updated plot, with animations turned off."""
+    times = []
+    for button in [".hasim-act-kill", ".hasim-act-undo"] * clicks:
+        start = browser.click(page, button)["at"]
+        end = page.wait_for_function("(plot) => document.querySelector(plot) && Date.now()", arg=browser.PLOT)
+        times.append(end.json_value() - start)
+    print(f"click to plot: median {statistics.median(times):.0f} ms of {len(times)} clicks")
 
 
 def parts(taken: list[dict[str, float]], steps: list[list[float]]) -> None:

@@ -109,7 +109,7 @@ class Lesson:
                 yield "\n".join(f"> {line}" for line in data["text/markdown"].splitlines())
             elif "hasim-check" in data.get("text/html", ""):
                 continue
-            elif "<table" in data.get("text/html", "") or "hasim-still" in data.get("text/html", ""):
+            elif "<table" in data.get("text/html", "") or "hasim-result" in data.get("text/html", ""):
                 yield _raw(data["text/html"])
             elif "text/plain" in data:
                 yield _fenced(data["text/plain"], "text")

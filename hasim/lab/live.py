@@ -12,20 +12,24 @@ from typing import Any
 import anywidget
 import traitlets
 
-from hasim.draw.history.failcounts import Timeline, failcount_sentence, read_timeline
 from hasim.lab import current
+from hasim.lab.libraries import call_when_loaded, get_plot_status
 from hasim.lab.styles import load_css
 from hasim.linux.clock import local
 from hasim.pacemaker import World
+from hasim.plotting.rendering import CSS_DPI, RENDER_LOCK, encode_figure, open_figure
 from hasim.session import Session
 from hasim.session.steps import Step
+from hasim.session.timeline import Timeline
 from hasim.text import say
 from hasim.views.animation import Film, Frame, film, still
 from hasim.views.animation.outage import outage
 from hasim.views.cluster import ClusterView
 from hasim.views.collect import build_cluster_view
+from hasim.views.palette import DARK, LIGHT
 
 STATIC = Path(__file__).with_name("static")
+SCRIPT = "".join((STATIC / name).read_text(encoding="utf-8") for name in ("timeline.js", "live.js"))
 WORDS = ("region", "visitor", "gateway", "network", "nowhere", "again", "keep", "hint")
 """The texts that the picture needs: keys of `hasim.text.lab.live`."""
 
@@ -41,9 +45,12 @@ class Live(anywidget.AnyWidget):
     frames will follow. `veil` is a text in place of the picture. `question` is for a class: what happened after the
     last frame is hidden. `moved` names what runs on another node than before the film, and that earlier node; `also` is
     the sentence in another language, or "".
+
+    `plot` is the revision of `timeline`. The page requests the image for its own size and theme once the frames are
+    displayed, so rendering never delays them and is skipped for views that nobody sees.
     """
 
-    _esm = STATIC.joinpath("live.js").read_text(encoding="utf-8")
+    _esm = SCRIPT
     _css = load_css("live", "large")
     board = traitlets.Unicode().tag(sync=True)
     shown = traitlets.Dict().tag(sync=True)
@@ -52,9 +59,45 @@ class Live(anywidget.AnyWidget):
         super().__init__(board=board)
         self.film = Film(())
         """The film that is shown, to be saved when the page asks for it."""
-        self.on_msg(self._asked)
+        self.timeline: Timeline | None = None
+        """The history up to the last frame. It excludes steps whose outcome is hidden."""
+        self.on_msg(self._handle_message)
 
-    def _asked(self, *_: object) -> None:
+    def _handle_message(self, _widget: object, content: dict[str, Any], _buffers: object) -> None:
+        if "plot" in content:
+            self._send_plot(content["plot"])
+        else:
+            self._send_animation()
+
+    def _send_plot(self, request: dict[str, Any]) -> None:
+        """Reply with the image, the reason why there is none, or a request to ask again."""
+        reply: dict[str, object]
+        with RENDER_LOCK:
+            if current.CURRENT.in_cell or request["revision"] != self.shown["plot"]:
+                reply = {"retry": True}
+            elif (status := get_plot_status(self.shown["lang"])) or self.timeline is None:
+                call_when_loaded(self._invalidate_plot)
+                reply = {"status": status}
+            else:
+                reply = self._render_plot(self.timeline, request)
+        self.send({"plot": request, **reply})
+
+    def _render_plot(self, timeline: Timeline, request: dict[str, Any]) -> dict[str, object]:
+        from hasim.plotting.overview import plot_timelines
+
+        size, lang = (request["width"] / CSS_DPI, request["height"] / CSS_DPI), self.shown["lang"]
+        try:
+            with open_figure(size, DARK if request["dark"] else LIGHT) as figure:
+                plot_timelines(timeline, figure=figure, lang=lang, recent=True)
+                plot = encode_figure(figure, pixel_ratio=request["ratio"])
+        except Exception as error:  # Otherwise the previous image would pass for the current one.
+            return {"status": say("report.failed", lang, error=f"{type(error).__name__}: {error}")}
+        return {"src": plot.to_uri(), "alt": plot.alt_text}
+
+    def _invalidate_plot(self) -> None:
+        self.send({"invalidate": True})
+
+    def _send_animation(self) -> None:
         """Send the film to the page as one animated SVG, to be saved as a file."""
         from hasim.export.animated_svg import animated
 
@@ -183,9 +226,11 @@ class Reel:
             "question": "",
             "moved": moved or {},
             "also": also,
-            "counts": {} if veil else counts(session, self.lang),
+            "plot": self._live.shown.get("plot", 0) + 1,
             "words": words(self.lang) | ({"hint": missed} if missed else {}),
         }
+        if not more:
+            self._live.timeline = None if veil else session.timeline()
 
 
 def moves(before: ClusterView, now: ClusterView) -> dict[str, str]:
@@ -206,24 +251,3 @@ def _places(seen: ClusterView) -> dict[str, list[str]]:
 def words(lang: str) -> dict[str, str]:
     """What the picture says of itself."""
     return {key: say(f"live.{key}", lang) for key in WORDS}
-
-
-def counts(session: Session, lang: str) -> Mapping[str, Any]:
-    """The fail counts so far, as the page draws them."""
-    return counts_of(read_timeline(session), lang)
-
-
-def counts_of(told: Timeline, lang: str) -> Mapping[str, Any]:
-    """Fail counts over time: for each resource and node the points (seconds since the start, count)."""
-    return {
-        "title": say("timeline.title", lang),
-        "sentence": failcount_sentence(told, lang),
-        "limit": max(told.thresholds, default=0),
-        "lines": [
-            {
-                "label": say("timeline.line", lang, resource=line.resource, node=line.node),
-                "points": [[at, number] for at, number, _ in line.changes],
-            }
-            for line in told.lines
-        ],
-    }

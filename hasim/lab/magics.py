@@ -5,11 +5,12 @@ from typing import Any
 from IPython.core.error import UsageError
 from IPython.core.getipython import get_ipython
 
-from hasim.lab import current, stills
+from hasim.lab import cell_output, current
 from hasim.lab.typing import tab
 from hasim.lab.typing.deeds import Outcome, prompt
 from hasim.lab.typing.lines import commands
 from hasim.linux.programs.registry import lookup
+from hasim.plotting.rendering import RENDER_LOCK
 from hasim.session import Session
 from hasim.text import say
 
@@ -39,14 +40,15 @@ def predict(line: str, cell: str) -> None:
 
 def begin(_: object = None) -> None:
     """Called before each cell, so that everything that the cell does is one film."""
-    current.CURRENT.in_cell = True
+    with RENDER_LOCK:  # Wait until the side panel has restored rcParams.
+        current.CURRENT.in_cell = True
 
 
 def follow(result: Any = None) -> None:
-    """Called after each cell: refresh the Boards whose session it changed, and leave a still picture of the change."""
+    """Called after each cell: refresh the Boards whose session it changed, and display the result."""
     try:
         current.catch_up()
-        stills.keep()
+        cell_output.display_results()
         if result is not None and result.error_before_exec is not None:
             _tell_where_to_type(result.info.raw_cell)
     finally:

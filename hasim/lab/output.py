@@ -10,9 +10,9 @@ from IPython.core.getipython import get_ipython
 _ipython: Any = _display  # it has no types
 
 
-def show(thing: ipywidgets.Widget | Mapping[str, Any]) -> None:
+def show(thing: ipywidgets.Widget | Mapping[str, Any], **options: Any) -> None:
     """Display a widget, or data in several media types, of which the front end uses one that it knows."""
-    _ipython.display(thing, raw=isinstance(thing, Mapping))
+    _ipython.display(thing, raw=isinstance(thing, Mapping), **options)
 
 
 def asking() -> Mapping[str, Any]:

@@ -6,7 +6,7 @@ import sys
 from functools import cache, lru_cache
 from importlib.util import find_spec
 from pathlib import Path
-from typing import Any, cast
+from typing import Any, ClassVar, cast
 from unicodedata import east_asian_width
 
 import matplotlib as mpl
@@ -24,10 +24,17 @@ from hasim.views.palette import DARK, LIGHT, Palette
 class DescribedFigure(Figure):
     """A figure that a notebook displays exactly once, with alternative text."""
 
+    overview_of: object = None
+    """The state that the figure shows, if it is an overview."""
+    last_overview: ClassVar[object] = None
+    """The state in the overview that was displayed last, which the end of the cell need not repeat."""
+
     def _repr_mimebundle_(self, **_: object) -> tuple[dict[str, str], dict[str, Any]]:
         pyplot = sys.modules.get("matplotlib.pyplot")
         if pyplot is not None and "inline" in mpl.get_backend():
             pyplot.close(self)  # Otherwise the backend displays it again when the cell ends.
+        if self.overview_of is not None:
+            DescribedFigure.last_overview = self.overview_of
         alt = get_alt_text(self)
         return {"text/plain": alt}, {"image/png": {"alt": alt}}
 

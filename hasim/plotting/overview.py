@@ -11,7 +11,7 @@ from matplotlib.figure import Figure
 
 from hasim.cib import INFINITY
 from hasim.plotting import placement
-from hasim.plotting._axes import create_figure, finish_axes, get_font_size, measure_text
+from hasim.plotting._axes import DescribedFigure, create_figure, finish_axes, get_font_size, measure_text
 from hasim.plotting._time_axis import get_action_height, resolve_source
 from hasim.plotting.failcounts import plot_failcounts
 from hasim.plotting.history import MAX_LABEL_WIDTH, plot_history
@@ -65,6 +65,8 @@ def plot_overview(
         width, height = max(width, _WIDTH), height + split
         boxes = (_PAD, split, width - _PAD, height - title), (left, bottom, width - 2 * _PAD, split - title)
     figure = figure or create_figure((width / 72, height / 72))
+    if isinstance(figure, DescribedFigure):
+        figure.overview_of = session.world
     figure.set_size_inches(width / 72, height / 72)
     placement.plot_placement(session, ax=_add_axes(figure, *boxes[0]), lang=lang)
     plot_failcounts(timeline, ax=_add_axes(figure, *boxes[1]), lang=lang)

@@ -13,6 +13,7 @@ MESSAGES: dict[str, Message] = {
         ja="判断をクリックするか、矢印キーで順に見られます。図はクラスタが把握していた状態です。",
     ),
     "incident.begins": Message(en="Here the record begins.", ja="ここから記録が始まります。"),
+    "incident.time_axis": Message(en="Time since the first decision (s)", ja="最初の判断からの経過時間（秒）"),
     "incident.play": Message(en="Play", ja="再生"),
     "incident.by": Message(en="decided by {node}", ja="判断したノード: {node}"),
     "incident.nothing": Message(en="Nothing had to be done.", ja="することはありませんでした。"),

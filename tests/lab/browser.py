@@ -66,6 +66,8 @@ CLICK = """(button) => new Promise((resolve, reject) => {
   requestAnimationFrame(tick);
 })"""
 
+PLOT = ".hs-plot[aria-busy=false] img"
+"""Matches the plot in the side panel once it is up to date."""
 
 BOARD = """\
 from hasim import Session

@@ -5,21 +5,16 @@ from dataclasses import dataclass
 from typing import Final
 
 import hasim
-from hasim.draw import (
-    failcount_sentence,
-    failcount_timeline,
-    lanes,
-    lanes_sentence,
-)
 from hasim.explain.why import troubles
 from hasim.export.report.look import STYLE
-from hasim.export.report.pieces import events, picture, printed, table, text, title
+from hasim.export.report.pieces import events, printed, render_figure, table, text, title
 from hasim.linux.clock import local
 from hasim.session import Session, Step
 from hasim.text import say
 from hasim.views.alt_text import describe_placement
 from hasim.views.cluster import ClusterView
 from hasim.views.collect import build_cluster_view
+from hasim.views.history import describe_failcounts, describe_history
 
 Progress = Callable[[int, int], None]
 SECTIONS: Final = ("summary", "over", "end", "steps", "predictions", "file")
@@ -92,29 +87,26 @@ class _Report:
         yield "<dl>" + "".join(f"<dt>{self.say(k)}</dt><dd>{text(v)}</dd>" for k, v in facts.items()) + "</dl>"
 
     def _over(self) -> Iterator[str]:
-        session, lang = self.session, self.lang
+        timeline, lang = self.session.timeline(), self.lang
         yield f"<h3>{self.say('lanes')}</h3>"
-        yield picture(lambda: lanes(session, lang), lambda: lanes_sentence(session, lang), "lanes", lang)
+        yield render_figure("history", timeline, describe_history(timeline, lang), lang)
         yield f"<h3>{self.say('counts')}</h3>"
-        yield picture(
-            lambda: failcount_timeline(session, lang), lambda: failcount_sentence(session, lang), "counts", lang
-        )
+        yield render_figure("failcounts", timeline, describe_failcounts(timeline, lang), lang)
 
     def _end(self) -> Iterator[str]:
-        yield self._placement(build_cluster_view(self.session.world), "end")
+        yield self._placement(build_cluster_view(self.session.world))
 
-    def _placement(self, snapshot: ClusterView, name: str) -> str:
-        lang = self.lang
-        return f'<p id="placement-{name}">{text(describe_placement(snapshot, lang))}</p>'
+    def _placement(self, view: ClusterView) -> str:
+        return render_figure("placement", view, describe_placement(view, self.lang), self.lang)
 
     def _steps(self) -> Iterator[str]:
         steps = self.session.history
         before = self.session.origin
         shown = build_cluster_view(before)
-        yield f"<h3>{self.say('start')}</h3>" + self._placement(shown, "start")
+        yield f"<h3>{self.say('start')}</h3>" + self._placement(shown)
         for number, step in enumerate(steps, 1):
             snapshot = build_cluster_view(step.world)
-            drawn = self._placement(snapshot, str(number)) + self._why(step, number) if snapshot != shown else ""
+            drawn = self._placement(snapshot) + self._why(step, number) if snapshot != shown else ""
             yield self._step(number, step, title(step.input.action, before, self.lang), drawn)
             before, shown = step.world, snapshot
             self.progress(number, len(steps))

@@ -1,13 +1,12 @@
 """Parts of the report: pictures with their sentences, inputs with their output, tables."""
 
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from html import escape
 
-from hasim.draw import svg
-from hasim.draw.drawing.artists import Figure
 from hasim.pacemaker import World
 from hasim.pacemaker.telling import told
+from hasim.plotting.rendering import render_plot
 from hasim.session.inputs import Action, Fault, Run, Settle, Wait, Write
 from hasim.session.steps import Step
 from hasim.text import say
@@ -22,14 +21,13 @@ def text(raw: str) -> str:
     return escape(_CONTROL.sub("\ufffd", raw.replace("\r\n", "\n").replace("\x1b", "^[")))
 
 
-def picture(draw: Callable[[], Figure], sentence: Callable[[], str], name: str, lang: str) -> str:
-    """A figure with its sentence as caption and alternative text; if drawing fails, the error message instead."""
+def render_figure(kind: str, source: object, caption: str, lang: str) -> str:
+    """Return a plot with its caption. If it cannot be drawn, the reason replaces the image."""
     try:
-        said = sentence()
-        drawn = svg(draw(), said, name)
+        image = render_plot(kind, source, lang=lang, pixel_ratio=1.5).to_html()
     except Exception as error:  # the rest of the report is still useful
-        return f'<p class="alert">{text(say("report.failed", lang, error=f"{type(error).__name__}: {error}"))}</p>'
-    return f"<figure>{drawn}<figcaption>{text(said)}</figcaption></figure>"
+        image = f'<p class="alert">{text(say("report.failed", lang, error=f"{type(error).__name__}: {error}"))}</p>'
+    return f"<figure>{image}<figcaption>{text(caption)}</figcaption></figure>"
 
 
 def title(action: Action, before: World, lang: str) -> str:

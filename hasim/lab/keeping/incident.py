@@ -8,10 +8,12 @@ from datetime import UTC, datetime, tzinfo
 from html import escape
 from typing import Any
 
-from hasim.draw.history.failcounts import Timeline, changes_to_lines
 from hasim.intake.incident import Incident
-from hasim.lab.live import STATIC, counts_of, words
+from hasim.lab.libraries import get_plot_status
+from hasim.lab.live import SCRIPT, STATIC, words
 from hasim.lab.styles import load_css
+from hasim.plotting.rendering import encode_figure, open_figure
+from hasim.session.timeline import FailCountChange, ThresholdInterval, Timeline, find_intervals
 from hasim.text import say
 from hasim.text.typed import typed
 from hasim.views.animation import Frame
@@ -42,39 +44,59 @@ def _parts(incident: Incident, told: Sequence[Chapter], lang: str, zone: tzinfo)
         yield _decision(each, first, lang, new="" if each.decided.node == leader else each.decided.node)
         first, leader = first + len(each.frames), each.decided.node
     yield from _rest(incident, [each for each in told if not each.frames], lang, zone)
-    yield "</div></main>"
+    yield f'</div></main><div id="plot">{_render_plot(incident, lang)}</div>'
     frames = [frame for each in busy for frame in each.frames]
-    film = json.dumps(_film(incident, frames, lang), ensure_ascii=False).replace("<", "\\u003c")
+    film = json.dumps(_film(frames, lang), ensure_ascii=False).replace("<", "\\u003c")
     yield f'<script type="application/json" id="film">{film}</script>'
-    script = STATIC.joinpath("live.js").read_text(encoding="utf-8").replace("export default { render };", "")
+    script = SCRIPT.replace("export default { render };", "")
     yield f'<script type="module">{script}{STATIC.joinpath("incident.js").read_text(encoding="utf-8")}</script>'
     yield "</body></html>\n"
 
 
-def _film(incident: Incident, frames: Sequence[Frame], lang: str) -> dict[str, Any]:
+def _film(frames: Sequence[Frame], lang: str) -> dict[str, Any]:
     """What live.js plays; see `hasim.lab.live.Live`."""
     told = {"number": 1, "film": "", "session": "incident", "lang": lang, "sentence": "", "also": ""}
     state = {"still": True, "open": False, "veil": "", "question": "", "moved": {}}
-    counts = counts_of(_failures(incident), lang)
     said = words(lang) | {"again": say("incident.play", lang)}
-    return {**told, **state, "frames": [each.to_json(lang) for each in frames], "counts": counts, "words": said}
+    return {**told, **state, "frames": [each.to_json(lang) for each in frames], "words": said}
 
 
-def _failures(incident: Incident) -> Timeline:
-    """The fail counts over time, as the decisions knew them."""
-    begin, last = incident.decisions[0].now, incident.decisions[-1].now
-    seen: dict[tuple[str, str], int] = {}
+def _render_plot(incident: Incident, lang: str) -> str:
+    if status := get_plot_status(lang):
+        return escape(status)
+    from hasim.plotting.failcounts import plot_failcounts
+
+    with open_figure((6.8, 2.3)) as figure:
+        figure.set_layout_engine("constrained")
+        ax = plot_failcounts(build_timeline(incident), ax=figure.add_subplot(), lang=lang)
+        ax.xaxis.label.set_text(say("incident.time_axis", lang))
+        return encode_figure(figure).to_html()
+
+
+def build_timeline(incident: Incident) -> Timeline:
+    """Return the fail counts and thresholds in the scheduler inputs, in seconds since the first one."""
+    begin = incident.decisions[0].now
+    views = [(float(each.now - begin), build_cluster_view(each.cib)) for each in incident.decisions]
+    previous: dict[tuple[str, str], int] = {}
     changes = []
-    limits: set[int] = set()
-    for each in incident.decisions:
-        shots = build_cluster_view(each.cib).resources
-        limits |= {shot.threshold for shot in shots if shot.threshold and shot.fail_counts}
-        found = {(shot.id, node): count for shot in shots for node, count in shot.fail_counts.items()}
-        for place in dict.fromkeys((*seen, *found)):
-            if found.get(place, 0) != seen.get(place, 0):
-                changes.append((float(each.now - begin), place[1], place[0], found.get(place, 0), ""))
-        seen = found
-    return Timeline(changes_to_lines(changes), tuple(sorted(limits)), float(last - begin))
+    for time, view in views:
+        counts = {(node, each.id): count for each in view.resources for node, count in each.fail_counts.items()}
+        for key in previous | counts:
+            if counts.get(key, 0) != previous.get(key, 0):
+                # A CIB does not record why a count changed.
+                changes.append(FailCountChange(time, *key, counts.get(key, 0), "synchronized" if time else "initial"))
+        previous = counts
+    thresholds = find_intervals(
+        (time, {each.id: each.threshold for each in view.resources if each.threshold}) for time, view in views
+    )
+    return Timeline(
+        start=0,
+        end=views[-1][0],
+        nodes=tuple(dict.fromkeys(node.name for _, view in views for node in view.nodes)),
+        primitives=tuple(dict.fromkeys(each.id for _, view in views for each in view.resources)),
+        fail_counts=tuple(changes),
+        thresholds=tuple(ThresholdInterval(*row) for row in thresholds),
+    )
 
 
 def _decision(each: Chapter, first: int, lang: str, new: str) -> str:

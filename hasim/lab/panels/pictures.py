@@ -3,26 +3,23 @@
 import base64
 from functools import partial
 from html import escape
-from itertools import count
 from typing import Final
 
 import ipywidgets as widgets
 
-from hasim.draw import PICTURES, png, svg
-from hasim.draw.drawing.artists import HAS_MATPLOTLIB, Figure
-from hasim.draw.pictures import wrap_plot
 from hasim.lab.controls import button, change
+from hasim.lab.libraries import call_when_loaded, get_plot_status
 from hasim.lab.panels.base import SHEET, Asked, choose, label
 from hasim.pacemaker import World
+from hasim.plotting.accessor import PLOT_KINDS
+from hasim.plotting.rendering import RenderedPlot, render_plot
 from hasim.session import Session
 from hasim.text import say
 
 MOST: Final = 24
 """The greatest number of pictures that are cached, for going back and forth in time."""
 LARGE: Final = 1.6
-KINDS: Final = {**({"png": "image/png"} if HAS_MATPLOTLIB else {}), "svg": "image/svg+xml"}
-
-_numbers = count(1)
+KINDS: Final = ("png", "svg")
 
 
 class PicturesPanel:
@@ -30,10 +27,11 @@ class PicturesPanel:
 
     def __init__(self, board: Asked, lang: str) -> None:
         self._board, self._lang = board, lang
-        self._name = f"picture{next(_numbers)}"
         self._drawn: dict[tuple[int, str, int | None, bool], tuple[World, str]] = {}
-        names = tuple((say(f"picture.name.{name}", lang), name) for name in PICTURES)
-        self._picker = widgets.Dropdown(options=names, value="lanes", layout=widgets.Layout(width="17em", margin="2px"))
+        names = tuple((say(f"picture.name.{name}", lang), name) for name in PLOT_KINDS)
+        self._picker = widgets.Dropdown(
+            options=names, value="history", layout=widgets.Layout(width="17em", margin="2px")
+        )
         self._number = widgets.Dropdown(options=[], layout=widgets.Layout(width="14em", margin="2px", display="none"))
         self._large = widgets.Checkbox(description=say("panel.pictures.large", lang), indent=False)
         self._large.layout = widgets.Layout(width="auto", margin="2px 8px")
@@ -41,7 +39,7 @@ class PicturesPanel:
         for each, kind in ((self._picker, "choice"), (self._number, "transition"), (self._large, "large")):
             each.add_class(f"hasim-picture-{kind}")
             each.observe(lambda _: self._show(), "value")
-        saves = [button(say(f"panel.pictures.{kind}", lang), partial(self._keep, kind)) for kind in KINDS]
+        self._saves = saves = [button(say(f"panel.pictures.{kind}", lang), partial(self._keep, kind)) for kind in KINDS]
         for each, kind in zip(saves, KINDS, strict=True):
             each.add_class(f"hasim-picture-{kind}")
         self._changing = False
@@ -52,7 +50,7 @@ class PicturesPanel:
 
     def choose(self, name: str) -> None:
         """Show the picture of that name. Raises KeyError for an unknown one."""
-        if name not in PICTURES:
+        if name not in PLOT_KINDS:
             raise KeyError(name)
         self._picker.value = name
 
@@ -70,21 +68,24 @@ class PicturesPanel:
             return
         change(self._number.layout, display=None if self._picker.value == "transition" else "none")
         change(self._link, value="")
+        status = get_plot_status(self._lang)
+        call_when_loaded(self._show)
+        for save in self._saves:
+            change(save, disabled=bool(status))
         style = f'class="hasim-picture" lang="{self._lang}" style="{SHEET};overflow-x:auto"'
-        change(self._picture, value=f"<div {style}>{self._svg()}</div>")
+        change(self._picture, value=f"<div {style}>{escape(status) or self._get_html()}</div>")
 
     def _asked(self) -> tuple[str, int | None]:
         """The name of the selected picture, and the number of the transition that it shows, if any."""
         name = str(self._picker.value)
         return name, self._number.value if name == "transition" else None
 
-    def _svg(self) -> str:
+    def _get_html(self) -> str:
         name, number = self._asked()
         session, large = self._board.session, bool(self._large.value)
         key = (id(session.world), name, number, large)
         if key not in self._drawn:
-            figure, sentence = made(session, name, number, self._lang)
-            text = svg(figure, sentence, f"{self._name}-{name}", LARGE if large else 1.0)
+            text = self._render("png").to_html(LARGE if large else 1)
             self._drawn[key] = (session.world, text)
             while len(self._drawn) > MOST:
                 del self._drawn[next(iter(self._drawn))]
@@ -92,18 +93,16 @@ class PicturesPanel:
 
     def _keep(self, kind: str) -> None:
         """Offer the picture as a file."""
-        name, number = self._asked()
-        session = self._board.session
-        figure, sentence = made(session, name, number, self._lang)
-        large = LARGE if self._large.value else 1.0
-        data = png(figure, round(150 * large)) if kind == "png" else svg(figure, sentence, name, large).encode()
-        self._link.value = download(data, f"hasim-{name}-{session.time:.0f}s.{kind}", KINDS[kind])
+        plot, name = self._render(kind), f"hasim-{self._picker.value}-{self._board.session.time:.0f}s.{kind}"
+        self._link.value = download(plot.data, name, plot.mime_type)
 
-
-def made(session: Session, name: str, number: int | None, lang: str) -> tuple[Figure, str]:
-    """A picture of the session and its sentence; `number` selects a transition."""
-    picture = PICTURES[name] if number is None else wrap_plot(name, number)
-    return picture.draw(session, lang), picture.sentence(session, lang)
+    def _render(self, file_format: str) -> RenderedPlot:
+        kind, number = self._asked()
+        args = () if number is None else (number,)
+        ratio = 2 * LARGE if self._large.value else 2
+        return render_plot(
+            kind, self._board.session, *args, lang=self._lang, file_format=file_format, pixel_ratio=ratio
+        )
 
 
 def transitions(session: Session, lang: str) -> tuple[tuple[str, int | None], ...]:

@@ -5,6 +5,7 @@ const shown = JSON.parse(document.getElementById("film").textContent);
 const stage = document.getElementById("stage");
 const model = { get: (name) => (name === "shown" ? shown : "incident"), on() {}, off() {}, send() {} };
 render({ model, el: stage });
+stage.querySelector(".hs-plot").replaceWith(document.getElementById("plot"));
 
 const moments = [...stage.querySelectorAll("[data-frame]")];
 const decisions = [...document.querySelectorAll("[data-first]")];

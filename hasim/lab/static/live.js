@@ -1,5 +1,5 @@
-// The live picture of the cluster: machines, what runs on them, a visitor who requests the web page, the gateway, and
-// the fail counts over time. It is drawn from plain values; what happened since the last picture is played as a film.
+// The live picture of the cluster: machines, what runs on them, a visitor who requests the web page, and the gateway.
+// It is drawn from plain values; what happened since the last picture is played as a film.
 // Elements that can be selected have the attribute `data-hasim-pick`; touch.js handles clicks and keys on them. Where an
 // element has `data-hasim-around`, a click on what has no action of its own in it selects that.
 
@@ -15,6 +15,8 @@ const ICONS = {
 };
 const LARGEST = 18; // in large mode, the largest type is the window's height divided by this
 const SMALLEST = 12; // px; type never gets smaller than this, even if a picture is cut off
+const MIN_ZOOM = 0.6; // a diagram that is still too tall for the side panel scrolls
+const VIEW_HEIGHT = 270; // px reserved for the diagram, so that the plot stays in place when a row is added
 const ROWS = 3; // many machines do not keep room for more things than that
 const still = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
@@ -79,7 +81,7 @@ function wires(board, scene) {
   board.querySelector(".hs-wires")?.remove();
   const whole = board.getBoundingClientRect();
   if (!whole.width) return;
-  const layer = shape("svg", { class: "hs-wires", "aria-hidden": "true", width: whole.width, height: whole.height });
+  const layer = shape("svg", { class: "hs-wires", "aria-hidden": "true", viewBox: `0 0 ${whole.width} ${whole.height}` });
   const place = (element, edge) => {
     const box = element?.getBoundingClientRect();
     return box && [box.left + box.width / 2 - whole.left, (edge === "top" ? box.top : box.bottom) - whole.top];
@@ -91,7 +93,7 @@ function wires(board, scene) {
   };
   const node = (name) => board.querySelector(`[data-node="${CSS.escape(name)}"]`);
   const visitor = place(board.querySelector(".hs-visitor"), "bottom"), rows = board.querySelector(".hs-nodes");
-  const top = place(rows.firstChild, "top"), gap = parseFloat(getComputedStyle(rows).columnGap) / 2;
+  const top = place(rows.firstChild, "top"), gap = parseFloat(getComputedStyle(rows).columnGap) * (board.style.zoom || 1) / 2;
   for (const name of scene.client?.servers || []) {
     const to = place(node(name), "top"), look = scene.client.served ? "served" : "refused";
     if (to && gap && to[1] > top[1] + 1) { // in a later row: the line runs between the machines above it
@@ -188,50 +190,21 @@ function picture(scene, words) {
   return board;
 }
 
-/** A step chart of the fail counts over time; empty if nothing has failed. */
-function counts(told, now) {
-  const made = make("figure", "hs-counts");
-  if (!told.lines.length) return made;
-  const wide = 520, high = 76, left = 22, bottom = 14;
-  const begin = Math.max(0, Math.min(...told.lines.map((each) => each.points[0][0])) - 15);
-  const end = Math.max(now / 1000, begin + 60);
-  const values = told.lines.flatMap((each) => each.points.map((point) => point[1]));
-  const finite = values.filter((value) => value < 1000000);
-  const top = Math.max(3, told.limit || 0, ...finite) + (finite.length < values.length ? 1 : 0);
-  const x = (time) => left + ((time - begin) / (end - begin)) * (wide - left - 6);
-  const y = (count) => 6 + (1 - Math.min(count, top) / top) * (high - bottom - 6);
-  const drawn = shape("svg", { viewBox: `0 0 ${wide} ${high}`, role: "img", "aria-label": told.sentence });
-  for (const count of new Set([0, told.limit || top])) {
-    shape("line", { x1: left, x2: wide - 6, y1: y(count), y2: y(count), class: count ? "hs-limit" : "hs-axis" }, drawn);
-    shape("text", { x: left - 5, y: y(count) + 4, "text-anchor": "end" }, drawn).textContent = count;
-  }
-  told.lines.forEach((line, index) => {
-    const seen = line.points.filter((point) => point[0] <= now / 1000);
-    if (!seen.length) return;
-    let path = `M${x(seen[0][0])} ${y(0)}`;
-    for (const [time, count] of seen) path += `H${x(time)}V${y(count)}`;
-    shape("path", { d: `${path}H${x(now / 1000)}`, class: `hs-line l${index % 4}` }, drawn);
-  });
-  const key = make("figcaption", "");
-  key.append(make("b", "", told.title));
-  told.lines.forEach((line, index) => key.append(make("span", `l${index % 4}`, line.label)));
-  made.append(key, drawn);
-  return made;
-}
-
 function render({ model, el }) {
   const root = make("section", "hasim-board hasim-stage");
   root.dataset.hasimBoard = model.get("board");
   root.tabIndex = 0;
   root.setAttribute("role", "region");
   const caption = make("div", "hs-caption"), view = make("div", "hs-view"), film = make("div", "hs-film");
-  const spoken = make("div", "hs-spoken"), chart = make("div", "");
+  const spoken = make("div", "hs-spoken"), chart = make("div", "hs-plot");
   spoken.setAttribute("role", "status");
-  root.append(caption, view, film, chart, spoken);
+  root.append(caption, view, chart, film, spoken);
   el.append(root);
   const hiding = document.head.appendChild(document.createElement("style"));
   let shown = model.get("shown"), at = -1, timer = 0, skipped = false;
   let reached = 0; // the last frame that has been played; the list says nothing of those after it
+  let zoom = 1, reserved = 0; // the diagram's scale, and the height of caption and diagram together
+  const plot = connectPlot(model, chart, () => playing());
 
   const places = () =>
     new Map([...view.querySelectorAll("[data-key]")].map((each) => [each.dataset.key, each.getBoundingClientRect()]));
@@ -247,8 +220,8 @@ function render({ model, el }) {
     const made = shown.veil ? make("div", "hs-veil", shown.veil) : picture(frame, shown.words);
     made.style.setProperty("--rows", rows());
     view.replaceChildren(made);
+    fitPanel();
     if (!shown.veil) wires(made, frame);
-    chart.replaceChildren(shown.veil ? "" : counts(shown.counts, frame.time));
     mark();
     if (before && !still()) move(before);
   }
@@ -266,6 +239,32 @@ function render({ model, el }) {
   }
 
   const large = () => root.closest(".hasim-large") !== null;
+
+  /** In the side panel: shrink the diagram until the plot below it is visible without scrolling. */
+  function fitPanel() {
+    const dock = root.closest(".hasim-dock:not(.hasim-above)"), diagram = view.firstChild;
+    if (!dock || large() || !root.offsetParent) {
+      view.style.height = diagram.style.zoom = "";
+      zoom = 1;
+      return;
+    }
+    const cards = [...dock.querySelectorAll(".hasim-answer, .hasim-weak")]; // temporary, so they may push the plot down
+    const top = view.getBoundingClientRect().top - dock.getBoundingClientRect().top + dock.scrollTop;
+    const covered = cards.reduce((sum, card) => sum + card.offsetHeight, 0);
+    const room = Math.max(120, dock.clientHeight - top + covered - chart.offsetHeight - 4);
+    const measure = () => {
+      diagram.style.zoom = zoom;
+      return diagram.getBoundingClientRect().height + 8; // with the padding of the view
+    };
+    while (measure() > room && zoom > MIN_ZOOM) zoom -= 0.04;
+    reserved = Math.max(reserved || caption.offsetHeight + VIEW_HEIGHT, caption.offsetHeight + measure());
+    view.style.height = `${Math.min(room, reserved - caption.offsetHeight)}px`;
+  }
+
+  function layOut() {
+    fitPanel();
+    if (!shown.veil && shown.frames[at]) wires(view.firstChild, shown.frames[at]);
+  }
 
   /** In large mode: set the largest type size with which every frame of the film fits into the window. */
   function fit() {
@@ -302,7 +301,7 @@ function render({ model, el }) {
     for (const each of view.querySelectorAll("[data-key]")) {
       const from = before.get(each.dataset.key), to = each.getBoundingClientRect();
       if (!from || (Math.abs(from.x - to.x) < 2 && Math.abs(from.y - to.y) < 2)) continue;
-      const start = `translate(${from.x - to.x}px,${from.y - to.y}px)`;
+      const start = `translate(${(from.x - to.x) / zoom}px,${(from.y - to.y) / zoom}px)`;
       each.animate([{ transform: start, zIndex: 5 }, { transform: "none", zIndex: 5 }],
         { duration: 600, easing: "ease-in-out" });
     }
@@ -314,6 +313,7 @@ function render({ model, el }) {
     reached = shown.frames.length - 1;
     root.dataset.hasimPlaying = String(shown.open);
     hiding.textContent = "";
+    plot.reveal();
   }
 
   function next() {
@@ -332,7 +332,7 @@ function render({ model, el }) {
   function begin() {
     root.dataset.hasimPlaying = "true";
     if (shown.film) { // hide the verdict and its explanation until the film has ended
-      const verdict = `.hasim-still[data-hasim-film="${shown.film}"]`;
+      const verdict = `.hasim-result[data-hasim-film="${shown.film}"]`;
       hiding.textContent = `${verdict},.jp-Cell:has(${verdict})+.jp-MarkdownCell .jp-MarkdownOutput{visibility:hidden}`;
     }
   }
@@ -349,6 +349,7 @@ function render({ model, el }) {
     rest();
     draw(shown.frames.length - 1);
     rested();
+    layOut();
   }
 
   /** Buttons for the frames of the film, to play it again, and to save it. */
@@ -378,7 +379,8 @@ function render({ model, el }) {
   function changed(first) {
     const same = !first && shown.number === model.get("shown").number;
     shown = model.get("shown");
-    if (!same) reached = 0;
+    if (!same) [reached, zoom] = [0, 1];
+    plot.update();
     root.dataset.hasimStage = shown.session;
     root.dataset.hasimFilm = shown.film;
     root.lang = shown.lang;
@@ -412,9 +414,16 @@ function render({ model, el }) {
     skipped = true;
     present();
   }
+  let resizing = 0, observed = null;
   const sizes = new ResizeObserver(() => {
-    if (!shown.veil) wires(view.firstChild, shown.frames[at]);
-    fit();
+    const panel = root.closest(".hasim-dock");
+    if (panel && panel !== observed) for (const each of [observed = panel, panel.firstChild, el.parentElement]) sizes.observe(each);
+    if (large()) {
+      layOut();
+      return fit();
+    }
+    cancelAnimationFrame(resizing); // resizing an observed element in this callback would be reported as a loop
+    resizing = requestAnimationFrame(() => { zoom = 1; fit(); layOut(); });
   });
   sizes.observe(root);
   window.addEventListener("keydown", skip, { capture: true });
@@ -427,6 +436,8 @@ function render({ model, el }) {
     rest();
     hiding.remove();
     sizes.disconnect();
+    cancelAnimationFrame(resizing);
+    plot.disconnect();
     window.removeEventListener("keydown", skip, { capture: true });
     model.off("change:shown", follow);
     model.off("msg:custom", save);

@@ -12,6 +12,7 @@ import os
 from html import escape
 from pathlib import Path
 from typing import Any
+from uuid import uuid4
 
 import anywidget
 import ipywidgets as widgets
@@ -20,6 +21,7 @@ from IPython.core.getipython import get_ipython
 
 from hasim.course.facts import as_good
 from hasim.lab import current
+from hasim.lab.cell_output import mirror_results
 from hasim.lab.controls import button, change
 from hasim.lab.output import cell_id, show
 from hasim.lab.panels.predict import places
@@ -72,6 +74,7 @@ def predict(line: str, cell: str) -> None:
         return
     _waiting.append(Question(kind, resource, node, cell))
     show(_waiting[-1].widget)
+    show({"text/plain": ""}, display_id=_waiting[-1].result_id)
 
 
 _waiting: list[Question] = []
@@ -135,6 +138,7 @@ class Question:
         self._board, self._lang = board, board.lang
         text = say(f"predict.{kind}", self._lang, resource=resource, node=node)
         choices = options(kind, board.session.nodes, self._lang, several=self._is_clone())
+        self.result_id = uuid4().hex
         self.place = cell_id()
         """The id of the notebook's cell that asks, "" where that is not known."""
         self._buttons = {answer: self._choice(label, answer) for answer, label in choices.items()}
@@ -170,7 +174,7 @@ class Question:
         if answer:
             change(self._buttons[answer], button_style="primary")
             ledger.note(asked)
-        with self._out:
+        with self._out, mirror_results(self.result_id):
             _run(self._cell)
         truth = asked.truth(board.session)
         if answer:
@@ -188,5 +192,5 @@ class Question:
             key, edge = "predict.wrong", WRONG
         text = say(key, self._lang, fact=told(asked, truth, self._lang), node=asked.answer)
         style = f"border-left:4px solid {edge};padding:4px 10px"
-        film = f'class="hasim-still" data-hasim-film="{self._board.picture.shown.get("film", "")}"'
+        film = f'class="hasim-result" data-hasim-film="{self._board.picture.shown.get("film", "")}"'
         return f'<div {film} role="status" style="{style}">{escape(text)}</div>'

@@ -47,7 +47,7 @@ def notebook() -> nbformat.NotebookNode:
 
 def stills(cell: nbformat.NotebookNode) -> list[str]:
     found = [output.get("data", {}).get("text/html", "") for output in cell.outputs]
-    return [each for each in found if "hasim-still" in each]
+    return [each for each in found if "hasim-result" in each]
 
 
 @pytest.mark.slow
@@ -67,4 +67,4 @@ def test_a_cell_leaves_one_still_where_it_changed_something(notebook: nbformat.N
 @pytest.mark.slow
 def test_an_exported_notebook_has_them_all(notebook: nbformat.NotebookNode) -> None:
     page, _ = HTMLExporter().from_notebook_node(notebook)
-    assert page.count('class="hasim-still"') == len(LEAVING)
+    assert page.count('class="hasim-result"') == len(LEAVING)

@@ -1,0 +1,59 @@
+// The matplotlib figure below the cluster diagram. This file is prepended to live.js.
+
+const PLOT_DELAY = 200; // ms without a change before the kernel is asked to render
+const MIN_PLOT_WIDTH = 400; // px; a narrower panel scales the image down
+
+/** Keep `element` up to date. A new image replaces the old one once it is decoded and the animation has ended. */
+function connectPlot(model, element, isPlaying) {
+  let wanted = "", ready = null, timer = 0;
+
+  function update() {
+    const { plot: revision, open } = model.get("shown");
+    const request = {
+      revision, width: Math.max(element.clientWidth, MIN_PLOT_WIDTH), height: element.clientHeight,
+      ratio: Math.max(2, devicePixelRatio), dark: document.body.dataset.jpThemeLight === "false",
+    };
+    const key = open || !request.height ? "" : getKey(request);
+    if (key === wanted) return;
+    wanted = key;
+    ready = null;
+    clearTimeout(timer);
+    element.setAttribute("aria-busy", "true");
+    if (key) timer = setTimeout(() => element.closest(".hasim-gone") || model.send({ plot: request }), PLOT_DELAY);
+  }
+
+  const getKey = ({ revision, width, height, ratio, dark }) => [revision, width, height, ratio, dark].join();
+
+  async function receive({ plot, invalidate, retry, status, src, alt }) {
+    if (!invalidate && (!plot || getKey(plot) !== wanted)) return;
+    if (invalidate || retry) {
+      wanted = "";
+      return update();
+    }
+    const content = src ? Object.assign(new Image(), { src, alt }) : new Text(status);
+    if (src) await content.decode().catch(() => {});
+    if (getKey(plot) !== wanted) return;
+    ready = content;
+    reveal();
+  }
+
+  function reveal() {
+    if (!ready || isPlaying()) return;
+    element.replaceChildren(ready);
+    element.setAttribute("aria-busy", "false");
+    ready = null;
+  }
+
+  const size = new ResizeObserver(update), theme = new MutationObserver(update);
+  size.observe(element);
+  theme.observe(document.body, { attributeFilter: ["data-jp-theme-light"] });
+  model.on("msg:custom", receive);
+  function disconnect() {
+    clearTimeout(timer);
+    size.disconnect();
+    theme.disconnect();
+    model.off("msg:custom", receive);
+  }
+  return { update, reveal, disconnect };
+}
+

@@ -1,0 +1,87 @@
+"""Render plots to PNG and SVG for widgets, cell outputs and HTML pages, without pyplot.
+
+matplotlib is imported on first use, so this module can be imported where it is missing.
+"""
+
+from __future__ import annotations
+
+import io
+from base64 import b64encode
+from collections.abc import Iterator
+from contextlib import contextmanager
+from html import escape
+from importlib import import_module
+from threading import RLock
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+from hasim.views.palette import LIGHT, Palette
+
+if TYPE_CHECKING:
+    from matplotlib.figure import Figure
+
+CSS_DPI: Final = 96
+RENDER_LOCK: Final = RLock()
+"""Held while ``rcParams`` are overridden, because a kernel may handle widget messages in a second thread."""
+_MAX_PIXELS: Final = 4000
+
+
+class RenderedPlot(NamedTuple):
+    """An encoded image with its alternative text and its size in CSS pixels."""
+
+    data: bytes
+    mime_type: str
+    alt_text: str
+    width: int
+    height: int
+
+    def to_base64(self) -> str:
+        """Return the image data as Base64."""
+        return b64encode(self.data).decode()
+
+    def to_uri(self) -> str:
+        """Return the image as a data URI."""
+        return f"data:{self.mime_type};base64,{self.to_base64()}"
+
+    def to_html(self, zoom: float = 1) -> str:
+        """Return an ``img`` element that shrinks to fit its container."""
+        size = f'width="{self.width * zoom:.0f}" height="{self.height * zoom:.0f}" style="max-width:100%;height:auto"'
+        return f'<img class="hasim-figure" alt="{escape(self.alt_text)}" {size} src="{self.to_uri()}"/>'
+
+
+@contextmanager
+def open_figure(size: tuple[float, float] | None = None, palette: Palette = LIGHT) -> Iterator[Figure]:
+    """Yield a figure of `size` inches, with the page's style in effect instead of the user's ``rcParams``."""
+    with RENDER_LOCK:
+        from matplotlib import style
+        from matplotlib.figure import Figure
+
+        settings: dict[str, Any] = {"font.size": 9, "axes.titlesize": 10, "svg.hashsalt": "hasim"}
+        settings |= dict.fromkeys(("figure.facecolor", "axes.facecolor"), palette.background)
+        settings |= dict.fromkeys(("text.color", "axes.labelcolor", "xtick.color", "ytick.color"), palette.text)
+        with style.context(["default", settings | {"axes.edgecolor": palette.border}]):
+            yield Figure(figsize=size)
+
+
+def encode_figure(figure: Figure, file_format: str = "png", pixel_ratio: float = 2) -> RenderedPlot:
+    """Encode a figure as "png" or "svg". `pixel_ratio` is the number of image pixels per CSS pixel."""
+    from hasim.plotting._axes import get_alt_text
+
+    width, height = (round(CSS_DPI * inches) for inches in figure.get_size_inches())
+    alt_text, file = get_alt_text(figure), io.BytesIO()
+    if file_format == "svg":
+        figure.savefig(file, format="svg", metadata={"Date": None, "Title": alt_text})
+        return RenderedPlot(file.getvalue(), "image/svg+xml", alt_text, width, height)
+    dpi = CSS_DPI * min(pixel_ratio, _MAX_PIXELS / max(width, height))
+    figure.savefig(file, format="png", dpi=dpi, metadata={"Software": None})
+    return RenderedPlot(file.getvalue(), "image/png", alt_text, width, height)
+
+
+def render_plot(kind: str, *args: object, lang: str, file_format: str = "png", pixel_ratio: float = 2) -> RenderedPlot:
+    """Render one of ``PLOT_KINDS`` at its suggested size. `args` are passed to the plot function."""
+    with open_figure() as figure:
+        module = import_module(f"hasim.plotting.{kind}")
+        options = {} if kind in ("history", "failcounts") else {"lang": lang}  # Their size does not depend on text.
+        figure.set_size_inches(module.suggest_size(*args, **options))
+        figure.set_layout_engine("constrained")
+        getattr(module, f"plot_{kind}")(*args, ax=figure.add_subplot(), lang=lang)
+        return encode_figure(figure, file_format, pixel_ratio)
