@@ -1,6 +1,6 @@
 """The lessons as pages to read: each notebook is run, and the output of its cells is kept.
 
-Below each cell that changed the cluster is its still, the picture that it left behind. Buttons and questions need a
+Below each cell that changed the cluster are its caption and its figure. Buttons and questions need a
 kernel: the text of a question is kept, and the top of the page says how to open the lesson live.
 """
 

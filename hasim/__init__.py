@@ -1,7 +1,7 @@
 """hasim: learn how Pacemaker and Corosync clusters behave by breaking and repairing a simulated one.
 
 The public API is :class:`hasim.session.Session`, also available as ``hasim.Session``. Everything that needs
-matplotlib, pandas or ipywidgets lives in ``hasim.draw`` and ``hasim.lab`` and is imported only when asked for.
+matplotlib, pandas or ipywidgets lives in ``hasim.plotting`` and ``hasim.lab`` and is imported on first use.
 """
 
 from __future__ import annotations

@@ -81,7 +81,7 @@ def test_the_site_is_built_with_a_lesson_in_each_language(tmp_path: Path) -> Non
         text = (site / "lessons" / lang / "06-together.html").read_text(encoding="utf-8")
         shown = re.findall(r'<figure class="hasim-result".*?</figure>', text)
         assert len(shown) > 4
-        assert {ET.fromstring(each)[1].tag for each in shown} == {"{http://www.w3.org/2000/svg}svg"}
+        assert {ET.fromstring(each)[1].tag for each in shown} == {"img"}
         assert "[root@node1 ~]# " in text
 
 

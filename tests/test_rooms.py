@@ -17,7 +17,7 @@ ROOMS = (
     ("cli",),
     ("lab",),
     ("course",),
-    ("export", "plotting", "views", "draw"),
+    ("export", "plotting", "views"),
     ("check",),
     ("intake",),
     ("session",),

@@ -4,12 +4,6 @@ from hasim.text.message import Message
 
 MESSAGES: dict[str, Message] = {
     # before and after
-    "still.before": Message(en="Before: {places}.", ja="前: {places}。"),
-    "still.after": Message(en="After: {places}.", ja="後: {places}。"),
-    "still.more": Message(
-        en="Not shown: {resources} more resources, {nodes} more machines.",
-        ja="省略: リソースほか {resources} 件、マシンほか {nodes} 台。",
-    ),
     # states of a node
     "node.online": Message(en="online", ja="オンライン"),
     "node.offline": Message(en="offline", ja="オフライン"),
@@ -112,30 +106,6 @@ MESSAGES: dict[str, Message] = {
     ),
     "placement.sentence.no_quorum": Message(en="there is no quorum on {nodes}", ja="{nodes} はクォーラムを失っている"),
     # the fail-count timeline
-    "timeline.title": Message(en="Fail counts over time", ja="フェイルカウントの推移"),
-    "timeline.line": Message(en="{resource} on {node}", ja="{resource}（{node}）"),
-    "timeline.threshold": Message(en="migration-threshold = {threshold}", ja="migration-threshold = {threshold}"),
-    "timeline.cleanup": Message(en="cleaned", ja="クリア"),
-    "timeline.axis": Message(en="simulated time", ja="シミュレーション時刻"),
-    "timeline.none": Message(en="No failure so far", ja="故障はまだありません"),
-    "timeline.sentence": Message(
-        en="{resource} on {node}: fail count {counts}.", ja="{node} の {resource}: フェイルカウント {counts}。"
-    ),
-    "timeline.sentence.threshold": Message(
-        en="At {threshold} a node is given up.", ja="{threshold} に達したノードでは動かせなくなる。"
-    ),
-    "timeline.sentence.ban": Message(
-        en="{resource} may not run on {node} any more from {time} on.",
-        ja="{time} 以降、{resource} は {node} で動かせない。",
-    ),
-    "timeline.expiry": Message(
-        en="{resource} on {node}: forgotten at {time}, in {left} s.",
-        ja="{node} の {resource}: {left} 秒後（{time}）に忘れられる。",
-    ),
-    "timeline.expiry.due": Message(
-        en="{resource} on {node}: to be forgotten since {time} ({left} s).",
-        ja="{node} の {resource}: {time} から忘れられるのを待っている（{left} 秒）。",
-    ),
     "sentence.join": Message(en="; ", ja="。"),
     "sentence.end": Message(en=".", ja="。"),
 }

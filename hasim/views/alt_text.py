@@ -1,11 +1,10 @@
 """Alternative text for the placement plot."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 
 from hasim.cib import INFINITY
 from hasim.text import join, say
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
-from hasim.views.formatting import format_fail_count
 
 
 def describe_placement(view: ClusterView, lang: str) -> str:
@@ -94,15 +93,3 @@ def _describe_client(view: ClusterView, lang: str) -> Iterator[str]:
 def describe_client_result(result: str, lang: str) -> str:
     """Translate the result of a request, or the comma-separated results of an outage."""
     return join([say(f"client.{word}", lang) for word in result.split(", ")], lang)
-
-
-def timeline_sentence(lines: Iterable[tuple[str, str, list[int]]], thresholds: Iterable[int], lang: str) -> str:
-    """The fail-count timeline in words: for each (resource, node, counts in order) one sentence."""
-    sentences = [
-        say("timeline.sentence", lang, resource=resource, node=node, counts=" → ".join(map(format_fail_count, counts)))
-        for resource, node, counts in lines
-    ]
-    if not sentences:
-        return say("timeline.none", lang) + say("sentence.end", lang)
-    sentences += [say("timeline.sentence.threshold", lang, threshold=threshold) for threshold in thresholds]
-    return ("" if lang == "ja" else " ").join(sentences)

@@ -39,14 +39,14 @@ class Outline(HTMLParser):
         self.links += [
             values[name] or "" for name in ("href", "src") if tag in ("a", "img", "script") and name in values
         ]
-        if tag == "svg":
-            assert values["role"] == "img"
-            self.pictures.append(values["aria-label"] or "")
         if tag not in VOID:
             self.open.append(tag)
 
     def handle_startendtag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         self.tags.append(tag)
+        if tag == "img":
+            assert str(dict(attrs)["src"]).startswith("data:image/png;")
+            self.pictures.append(dict(attrs)["alt"] or "")
 
     def handle_endtag(self, tag: str) -> None:
         assert self.open.pop() == tag
@@ -98,6 +98,7 @@ def test_it_needs_nothing_from_outside(session: Session) -> None:
 def test_identifiers_are_unique_and_pictures_have_words(session: Session) -> None:
     outline = Outline(report(session))
     assert len(outline.ids) == len(set(outline.ids))
+    assert outline.pictures
     assert all(outline.pictures)
 
 
@@ -105,7 +106,7 @@ def test_there_is_a_picture_wherever_it_changed_and_nowhere_else(session: Sessio
     page = report(session)
     articles = re.findall(r'<article id="step-(\d+)"( class="changed")?>(.*?)</article>', page, re.DOTALL)
     changed = [int(number) for number, mark, _ in articles if mark]
-    assert all(("<svg" in body) == bool(mark) for _, mark, body in articles)
+    assert all(("<img" in body) == bool(mark) for _, mark, body in articles)
     assert {2, 4, 6, 10} <= set(changed)  # settled after each kill, and the cut
     assert not {7, 8, 9, 12} & set(changed)  # echo, a file, crm_mon, false
 

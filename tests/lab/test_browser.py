@@ -56,7 +56,7 @@ def test_three_kills_fail_over_and_undo_brings_it_back(lang: str, size: tuple[in
         assert journey.click(".hasim-act-kill")["blank"] == 0
         assert places(journey) == before
     journey.runs("httpd", "node2")
-    journey.shows(".hs-counts", "httpd")
+    journey.page.wait_for_selector(".hs-plot img[alt*='0 → 1']")
     assert "kill -9" in journey.page.inner_text(".hasim-log")
     journey.more()
     journey.shows(".hasim-screen", "Started node2")

@@ -1,4 +1,4 @@
-"""Each cell that changed the cluster leaves one still, whatever it did, and nothing else does."""
+"""Each cell that changed the cluster ends with one caption and one figure."""
 
 from __future__ import annotations
 
@@ -22,6 +22,7 @@ CELLS = {
     "shown again": "board.hidden = False",
     "a question": "%%predict where httpd\n%%on node2\ncrm node online node1",
     "who goes on without an answer": "session.fault('power-on', node='node2')\nsession.settle();",
+    "own plot": "session.kill('httpd')\nsession.plot()",
     "another session": "other = Session('tutorial', lang='ja')\nuse(other)",
     "without a Board": "%%on node1\ncrm node standby node1",
 }
@@ -31,9 +32,10 @@ LEAVING = {
     "the session alone": "node2 lost power",
     "shown again": "node1 went on standby",
     "who goes on without an answer": "Power came back to node2",
+    "own plot": "died",
     "without a Board": "スタンバイ",
 }
-"""The cells that leave a still, and what it tells."""
+"""The cells that display a result, and part of its caption."""
 
 
 @pytest.fixture(scope="module")
@@ -45,21 +47,24 @@ def notebook() -> nbformat.NotebookNode:
     return made
 
 
-def stills(cell: nbformat.NotebookNode) -> list[str]:
+def find_results(cell: nbformat.NotebookNode) -> list[str]:
     found = [output.get("data", {}).get("text/html", "") for output in cell.outputs]
     return [each for each in found if "hasim-result" in each]
 
 
 @pytest.mark.slow
-def test_a_cell_leaves_one_still_where_it_changed_something(notebook: nbformat.NotebookNode) -> None:
-    left = {name: stills(cell) for name, cell in zip(CELLS, notebook.cells[1:], strict=True)}
+def test_only_changing_cells_display_a_result(notebook: nbformat.NotebookNode) -> None:
+    left = {name: find_results(cell) for name, cell in zip(CELLS, notebook.cells[1:], strict=True)}
     assert {name: len(found) for name, found in left.items()} == {name: int(name in LEAVING) for name in CELLS}
     films = []
     for name, words in LEAVING.items():
         root = ElementTree.fromstring(left[name][0])
         films.append(root.get("data-hasim-film"))
         assert words in "".join(root[0].itertext())
-        assert root[1].get("aria-label")
+        assert name == "own plot" or root[1].get("alt")
+        outputs = notebook.cells[1 + list(CELLS).index(name)].outputs
+        (image,) = (output for output in outputs if "image/png" in output.get("data", {}))
+        assert "httpd" in image.metadata["image/png"]["alt"]
     assert len(set(films)) == len(films)
     assert all(re.fullmatch(r"board-\w+-\d+", str(film)) for film in films[:3])
 
@@ -68,3 +73,4 @@ def test_a_cell_leaves_one_still_where_it_changed_something(notebook: nbformat.N
 def test_an_exported_notebook_has_them_all(notebook: nbformat.NotebookNode) -> None:
     page, _ = HTMLExporter().from_notebook_node(notebook)
     assert page.count('class="hasim-result"') == len(LEAVING)
+    assert len(re.findall(r'<img alt="[^"]*httpd', page)) == len(LEAVING) - 1  # All but the cell's own plot.

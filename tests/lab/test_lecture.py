@@ -140,7 +140,7 @@ def test_what_is_hidden_is_told_nowhere_and_shown_as_a_film_later(board: Board) 
     assert board.hidden
     assert board.picture.shown["question"] == say("teach.veil", board.lang)
     kept = board.picture.shown
-    assert (kept["frames"], kept["counts"]) == (seen["frames"][-1:], seen["counts"])
+    assert (kept["frames"], kept["plot"]) == (seen["frames"][-1:], seen["plot"])
     assert (kept["sentence"], kept["also"], kept["moved"]) == ("", "", {})
     board.drawer.open("events")
     assert board.drawer._place.layout.display == "none"

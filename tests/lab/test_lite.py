@@ -42,7 +42,7 @@ RUN_HALF = """async (end) => {
 SAVE = "() => window.jupyterapp.commands.execute('docmanager:save')"
 STATUS = "from hasim.lab import libraries; libraries.get_plot_status('en')"
 MINUTES = 60_000
-FAILED = "httpd on node1"
+FAILED = "[data-node=node1] [data-key=httpd] .hs-note:has-text('1')"
 
 
 @pytest.fixture(scope="module")
@@ -187,7 +187,7 @@ def test_the_cluster_comes_back_after_a_restart_and_a_reload(site: lite.Site, tm
         page.wait_for_selector(".hs-picture", timeout=4 * MINUTES)  # the lesson has begun by itself
         page.wait_for_function(browser.READY)
         browser.click(page, ".hasim-act-kill")
-        assert FAILED in page.inner_text(".hs-counts figcaption")
+        page.wait_for_selector(FAILED)
         for end in (RESTART, SAVE):
             page.evaluate(end)
             if end is SAVE:
@@ -195,8 +195,7 @@ def test_the_cluster_comes_back_after_a_restart_and_a_reload(site: lite.Site, tm
             page.click(BACK, timeout=4 * MINUTES)
             page.wait_for_selector(BACK, state="detached", timeout=4 * MINUTES)
             page.wait_for_function(browser.READY, timeout=4 * MINUTES)
-            page.wait_for_selector(".hs-counts figcaption:has-text('httpd')")
-            assert FAILED in page.inner_text(".hs-counts figcaption")
+            page.wait_for_selector(FAILED)
 
 
 def test_a_request_to_elsewhere_would_be_seen(site: lite.Site, tmp_path: Path) -> None:

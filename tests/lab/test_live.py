@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
+from unittest.mock import patch
+
 import pytest
 
 from hasim.lab import Board, live
@@ -19,7 +23,7 @@ def test_a_step_is_a_film_and_going_back_a_still(board: Board) -> None:
     assert not shown["open"]
     assert shown["frames"][0]["nodes"] != shown["frames"][-1]["nodes"]
     assert "on node1 died" in shown["sentence"]
-    assert shown["counts"]["lines"]
+    assert board.picture.timeline == board.session.timeline()
     board.undo()
     assert board.picture.shown["still"]
     assert len(board.picture.shown["frames"]) == 1
@@ -75,3 +79,50 @@ def test_while_visitors_miss_the_page_the_headline_says_so_after_a_look_and_afte
     board.cleanup("httpd")
     board.undo()
     assert (board.picture.shown["sentence"], board.picture.shown["words"]["hint"]) == ("", said)
+
+
+def request_plot(board: Board) -> dict[str, str]:
+    request = {"revision": board.picture.shown["plot"], "width": 550, "height": 200, "ratio": 1, "dark": False}
+    with patch.object(board.picture, "send") as send:
+        board.picture._handle_custom_msg({"plot": request}, [])
+    return dict(send.call_args.args[0])
+
+
+def test_plot_does_not_reveal_hidden_steps(board: Board) -> None:
+    before = request_plot(board)
+    board.hidden = True
+    board.standby("node1")
+    assert request_plot(board) == before
+    board.hidden = False
+    assert "httpd: node1 → stopped → node2" in request_plot(board)["alt"]
+
+
+WITHOUT_LIBRARIES = """
+import sys
+from IPython.core.interactiveshell import InteractiveShell
+from IPython.utils.capture import capture_output
+from hasim.export.report import report
+from hasim.lab.libraries import LIBRARIES, get_plot_status
+from hasim.lab.panels.table import PANELS
+from tests.lab.test_live import Board, Session, request_plot
+
+shell = InteractiveShell.instance()
+board = shell.user_ns["board"] = Board(Session("tutorial"), autosave=False)
+assert not sys.modules.keys() & LIBRARIES
+sys.modules.update(dict.fromkeys(LIBRARIES))
+status = get_plot_status("en")
+with capture_output() as captured:
+    shell.run_cell("board.kill('httpd', 'node1')")
+(output,) = captured.outputs
+assert "died" in output.data["text/html"] and status in output.data["text/html"]
+assert request_plot(board)["status"] == status
+for name in PANELS:
+    board.drawer.open(name)
+    board.drawer.panel(name).refresh()
+assert status in board.drawer.panel("pictures")._picture.value
+assert "httpd on node1: 0" in report(board.session)
+"""
+
+
+def test_board_works_without_plotting_libraries() -> None:
+    subprocess.run([sys.executable, "-c", WITHOUT_LIBRARIES], check=True)

@@ -10,7 +10,7 @@ from pathlib import Path
 PACKAGE = Path(__file__).resolve().parents[2] / "hasim"
 ABOVE = {"host.py", "__main__.py", "grader.py", "submissions.py"}
 """Modules that may touch the host, and the rooms above the session."""
-ROOMS_ABOVE = {"cli", "lab", "draw"}
+ROOMS_ABOVE = {"cli", "lab", "plotting", "views"}
 FORBIDDEN_MODULES = frozenset(
     {
         *("_posixsubprocess", "_socket", "_thread", "aiohttp", "asyncio", "concurrent", "ctypes", "fcntl", "ftplib"),

@@ -16,7 +16,7 @@ h3 { margin: 0; font-size: 1rem } a { color: var(--hasim-accent) }
   padding: .5rem }
 dl { display: grid; grid-template-columns: max-content 1fr; gap: .15rem 1.25rem }
 dt { font-weight: 600 } dd { margin: 0 }
-figure { margin: .75rem 0 } figcaption { font-size: .92rem; color: var(--hasim-text) } svg { height: auto }
+figure { margin: .75rem 0 } figcaption { font-size: .92rem; color: var(--hasim-text) }
 article { border-left: 4px solid var(--hasim-divider); margin: 1.25rem 0; padding: .1rem 0 .1rem 1rem }
 article.changed { border-color: var(--hasim-accent) } .time { font-weight: 400; color: var(--hasim-muted) }
 code, pre { font: 13px/1.4 'DejaVu Sans Mono', 'Noto Sans Mono CJK JP', ui-monospace, monospace }

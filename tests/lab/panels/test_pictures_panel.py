@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import base64
 import re
+from html import unescape
 from typing import Any
 
 import pytest
+from matplotlib.figure import Figure
 
-from hasim.draw import PICTURES
 from hasim.lab import Board
 from hasim.lab.panels.pictures import MOST, PicturesPanel, download
+from hasim.plotting.accessor import PLOT_KINDS
 from hasim.session import Session
 from hasim.text import LANGUAGES
 
@@ -28,16 +30,16 @@ def panel(board: Board) -> PicturesPanel:
 
 
 def alt(board: Board) -> str:
-    found = re.search(r'aria-label="([^"]*)"', panel(board)._picture.value)
+    found = re.search(r'alt="([^"]*)"', panel(board)._picture.value)
     assert found is not None
     return found[1]
 
 
-@pytest.mark.parametrize("name", PICTURES)
+@pytest.mark.parametrize("name", PLOT_KINDS)
 def test_each_picture_can_be_chosen_and_has_its_sentence(board: Board, name: str) -> None:
     panel(board).choose(name)
-    assert alt(board) == PICTURES[name].sentence(board.session, board.lang)
-    assert 'role="img"' in panel(board)._picture.value
+    ax = getattr(board.session.plot, name)(Figure().add_subplot(), lang=board.lang)
+    assert unescape(alt(board)) == ax.get_label()
 
 
 def test_an_unknown_picture_is_an_error(board: Board) -> None:
@@ -56,7 +58,7 @@ def test_the_picture_follows_each_step_and_each_step_back(board: Board) -> None:
 
 def test_nothing_is_drawn_while_another_panel_is_open(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
     board.drawer.open("events")
-    monkeypatch.setattr(PicturesPanel, "_svg", lambda self: pytest.fail("drawn"))
+    monkeypatch.setattr(PicturesPanel, "_render", lambda self: pytest.fail("drawn"))
     board.standby("node1")
 
 
@@ -80,16 +82,16 @@ def test_a_picture_can_be_kept(board: Board, kind: str) -> None:
     panel(board)._keep(kind)
     link = re.search(r'download="([^"]+)" href="data:([^;]+);base64,([^"]+)"', panel(board)._link.value)
     assert link is not None
-    assert link[1] == f"hasim-lanes-0s.{kind}"
+    assert link[1] == f"hasim-history-0s.{kind}"
     data = base64.b64decode(link[3])
-    assert data.startswith(b"\x89PNG" if kind == "png" else b"<svg")
+    assert data.startswith(b"\x89PNG" if kind == "png" else b"<?xml")
     board.standby("node1")
     assert panel(board)._link.value == ""  # it is no longer what is seen
 
 
 def test_a_large_picture_is_the_same_picture_larger(board: Board) -> None:
     def width() -> float:
-        found = re.search(r"max-width:(\d+)px", panel(board)._picture.value)
+        found = re.search(r'width="(\d+)"', panel(board)._picture.value)
         assert found is not None
         return float(found[1])
 
@@ -123,24 +125,20 @@ def test_a_teacher_shows_every_picture_and_keeps_one(journey: Any, lang: str, wh
     for _ in range(3):
         journey.click(".hasim-act-kill")
     journey.open("pictures")
-    page.wait_for_selector(".hasim-picture svg")
+    page.wait_for_selector(".hasim-picture img")
     seen = set()
-    for index, name in enumerate(PICTURES):
-        before = page.get_attribute(".hasim-picture svg", "aria-label")
+    for index, name in enumerate(PLOT_KINDS):
+        before = page.get_attribute(".hasim-picture img", "alt")
         page.select_option(".hasim-picture-choice select", index=index)
-        if name not in ("lanes", "node_lanes"):
-            page.wait_for_function(
-                "(b) => document.querySelector('.hasim-picture svg').getAttribute('aria-label') !== b", arg=before
-            )
-        page.wait_for_timeout(150)
-        seen.add(page.get_attribute(".hasim-picture svg", "aria-label"))
+        page.wait_for_function("(b) => document.querySelector('.hasim-picture img').alt !== b", arg=before)
+        seen.add(page.get_attribute(".hasim-picture img", "alt"))
         if where == "lab":
             page.eval_on_selector(".hasim-picture", "e => e.scrollIntoView()")
             journey.photograph(f"picture-{name}")
-    assert len(seen) == len(PICTURES) - 1  # both kinds of lanes say the same
+    assert len(seen) == len(PLOT_KINDS)
     for kind in ("png", "svg"):
         page.click(f"button.hasim-picture-{kind}")
         with page.expect_download() as kept:
             page.click(f".hasim-download[download$='.{kind}']")
         data = kept.value.path().read_bytes()
-        assert data.startswith(b"\x89PNG" if kind == "png" else b"<svg")
+        assert data.startswith(b"\x89PNG" if kind == "png" else b"<?xml")

@@ -1,1 +1,0 @@
-"""The drawing tools of all figures: artists, axes, layouts, widths of texts."""

@@ -1,1 +1,0 @@
-"""What happened over time: where resources ran, what failed."""
