@@ -45,7 +45,7 @@ class RenderedPlot(NamedTuple):
     def to_html(self, zoom: float = 1) -> str:
         """Return an ``img`` element that shrinks to fit its container."""
         size = f'width="{self.width * zoom:.0f}" height="{self.height * zoom:.0f}" style="max-width:100%;height:auto"'
-        return f'<img class="hasim-figure" alt="{escape(self.alt_text)}" {size} src="{self.to_uri()}"/>'
+        return f'<img alt="{escape(self.alt_text)}" class="hasim-figure" {size} src="{self.to_uri()}"/>'
 
 
 @contextmanager

@@ -3,7 +3,6 @@
 from hasim.text.message import Message
 
 MESSAGES: dict[str, Message] = {
-    # before and after
     # states of a node
     "node.online": Message(en="online", ja="オンライン"),
     "node.offline": Message(en="offline", ja="オフライン"),
@@ -105,7 +104,6 @@ MESSAGES: dict[str, Message] = {
         en="the link between {one} and {other} is cut", ja="{one} と {other} の間の通信は切れている"
     ),
     "placement.sentence.no_quorum": Message(en="there is no quorum on {nodes}", ja="{nodes} はクォーラムを失っている"),
-    # the fail-count timeline
     "sentence.join": Message(en="; ", ja="。"),
     "sentence.end": Message(en=".", ja="。"),
 }

@@ -128,7 +128,6 @@ MESSAGES: dict[str, Message] = {
     "constraints.ticket.granted": Message(en="granted", ja="付与済み"),
     "constraints.ticket.standby": Message(en="standby", ja="スタンバイ"),
     "constraints.ticket.revoked": Message(en="revoked", ja="未付与"),
-    # the lanes
     # the answers that the client gets
     "client.ok": Message(en="the page", ja="ページを表示"),
     "client.connection refused": Message(en="connection refused", ja="接続拒否"),

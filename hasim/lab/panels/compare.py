@@ -1,9 +1,7 @@
 """Two branches side by side on the Board: a picture of each, what differs marked, and the differences as a table."""
 
-from base64 import b64encode
 from collections.abc import Sequence
 from html import escape
-from io import BytesIO
 from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
@@ -11,6 +9,7 @@ import ipywidgets as widgets
 from hasim.lab.controls import change
 from hasim.lab.panels.base import SHEET, choose, label
 from hasim.lab.parts.differences import Difference, differences
+from hasim.plotting.rendering import encode_figure, open_figure
 from hasim.session import Session
 from hasim.text import say
 from hasim.views.alt_text import describe_placement
@@ -87,17 +86,13 @@ def _caption(side: tuple[str, Session], lang: str) -> str:
 
 
 def _render_placement(session: Session, lang: str, highlight: set[str]) -> str:
-    from matplotlib.figure import Figure
-
     from hasim.plotting.placement import plot_placement, suggest_size
 
-    figure, image = Figure(suggest_size(session, lang=lang)), BytesIO()
-    ax = plot_placement(session, ax=figure.add_axes((0.01, 0.01, 0.98, 0.98)), lang=lang, highlight=highlight)
-    alt = escape(str(ax.get_label()))
-    ax.set_title("", loc="left")
-    figure.savefig(image, format="png", dpi=192)
-    size = f'width="{96 * figure.get_figwidth():.0f}" style="max-width:100%"'
-    return f'<img alt="{alt}" {size} src="data:image/png;base64,{b64encode(image.getvalue()).decode()}">'
+    with open_figure() as figure:
+        figure.set_size_inches(suggest_size(session, lang=lang))
+        ax = plot_placement(session, ax=figure.add_axes((0.01, 0.01, 0.98, 0.98)), lang=lang, highlight=highlight)
+        ax.set_title("", loc="left")
+        return encode_figure(figure).to_html()
 
 
 def table(found: Sequence[Difference], sides: Sequence[tuple[str, Session]], lang: str) -> str:
