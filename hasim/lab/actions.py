@@ -13,6 +13,7 @@ import ipywidgets as widgets
 from hasim.lab.controls import button, change
 from hasim.lab.menus import outermost
 from hasim.lab.offers import choose_resource, find_kill_node, movable
+from hasim.session import SessionError
 from hasim.text import say
 
 if TYPE_CHECKING:
@@ -56,7 +57,20 @@ class Actions:
     def _do_move(self) -> None:
         cib = self._board.session.cib()
         whole = outermost(cib, self._chosen) if cib is not None else self._chosen
-        self._board.click(self._board.move, whole, str(self._node.value))
+        node = str(self._node.value)
+        # A plain move loses against a stickiness of INFINITY. Force leaves a ban, so use it only where it helps.
+        force = not self._try_move(whole, node, force=False) and self._try_move(whole, node, force=True)
+        self._board.click(self._board.move, whole, node, force)
+
+    def _try_move(self, resource: str, node: str, *, force: bool) -> bool:
+        """Return whether the move, made in a fork, starts anything on `node`."""
+        session = self._board.session
+        trial, before = session.fork(), session.running()
+        try:
+            trial.move(resource, node, force, tools=self._board.tools)
+        except SessionError:
+            return False
+        return any(node in nodes and node not in before.get(name, ()) for name, nodes in trial.running().items())
 
     def _follow(self) -> None:
         """Adapt the buttons to the selected resource, unless the picture is hidden: they would reveal the outcome."""

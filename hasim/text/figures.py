@@ -24,10 +24,6 @@ MESSAGES: dict[str, Message] = {
     "placement.guest": Message(en="guest node", ja="ゲストノード"),
     "placement.side": Message(en="partition {side}", ja="パーティション {side}"),
     "placement.fencing": Message(en="being fenced", ja="フェンシング中"),
-    "placement.unavailable": Message(
-        en="The plot needs {library}, which could not be imported.",
-        ja="{library} を読み込めないため、図を表示できません。",
-    ),
     "placement.title": Message(en="Resource placement", ja="リソース配置"),
     "placement.no_nodes": Message(en="No nodes are configured.", ja="ノードが設定されていません。"),
     "placement.stopped": Message(en="Stopped: {resources}", ja="停止中: {resources}"),

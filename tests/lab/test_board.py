@@ -167,3 +167,19 @@ def test_toolbar_does_not_default_to_a_fence_device() -> None:
     text = "primitive fence stonith:fence_ipmilan params ip=10.0.0.1\nprimitive app Dummy op monitor interval=5"
     actions = Board(Session.from_config(text)).actions
     assert (actions._chosen, actions._kill.disabled) == ("app", False)
+
+
+@pytest.mark.parametrize(
+    ("command", "node", "is_forced"),
+    [
+        ("true", "node2", True),
+        ("crm resource meta web set resource-stickiness 1", "node2", False),
+        ("crm node standby node2", "node1", False),
+    ],
+)
+def test_move_button_forces_only_where_it_helps(board: Board, command: str, node: str, is_forced: bool) -> None:
+    board.session.run("node1", command)
+    board.session.settle()
+    board.actions._do_move()
+    assert board.session.running()["httpd"] == [node]
+    assert ("cli-ban" in board.session.run("node1", "cibadmin -Q").stdout) == is_forced

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 import ipywidgets as widgets
 
 from hasim.lab.controls import change
+from hasim.lab.libraries import call_when_loaded, get_plot_status
 from hasim.lab.panels.base import SHEET, choose, label
 from hasim.lab.parts.differences import Difference, differences
 from hasim.plotting.rendering import encode_figure, open_figure
@@ -42,6 +43,7 @@ class ComparePanel:
 
     def refresh(self) -> None:
         """Update the lists of branches, and compare the selected ones."""
+        call_when_loaded(self.refresh)
         branches = self._board.branches
         self._following = True
         try:
@@ -66,12 +68,12 @@ def side_by_side(sides: Sequence[tuple[str, Session]], lang: str) -> str:
     """Two named sessions as pictures beside each other, and a table of what differs, as HTML."""
     found = differences(sides[0][1], sides[1][1], lang)
     picks = {pick for each in found for pick in each.picks}
-    notice = ""
-    try:
-        bodies = [_render_placement(session, lang, picks) for _, session in sides]
-    except ImportError as error:
+    status = get_plot_status(lang)
+    notice = f"<p>{escape(status)}</p>" if status else ""
+    if status:
         bodies = [escape(describe_placement(build_cluster_view(session), lang)) for _, session in sides]
-        notice = f"<p>{escape(say('placement.unavailable', lang, library=str(error.name).partition('.')[0]))}</p>"
+    else:
+        bodies = [_render_placement(session, lang, picks) for _, session in sides]
     pictures = [
         f'<figure style="flex:1 1 360px;min-width:0;margin:0"><figcaption><b>{escape(_caption(side, lang))}</b>'
         f"</figcaption>{body}</figure>"

@@ -6,6 +6,7 @@ from unittest.mock import patch
 import pytest
 
 from hasim.lab import Board
+from hasim.lab.libraries import get_plot_status
 from hasim.lab.parts.differences import differences, statements
 from hasim.plotting.placement import plot_placement
 from hasim.session import Session
@@ -71,10 +72,10 @@ def test_two_branches_are_shown_with_what_differs_marked(start: Session, lang: s
 
 def test_comparison_without_matplotlib(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
     board.fork("other")
-    monkeypatch.setitem(sys.modules, "matplotlib.figure", None)
+    monkeypatch.setitem(sys.modules, "matplotlib", None)
     board.drawer.open("compare")
     html = board.drawer.panel("compare")._shown.value
-    assert html.count("could not be imported") == 1
+    assert html.count(get_plot_status("en")) == 1
     assert "httpd runs on node1" in html
 
 
