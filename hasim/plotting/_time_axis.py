@@ -18,11 +18,11 @@ from hasim.views.history import add_lead_in, describe_outages, format_action, me
 _MIN_SECONDS = 20
 
 
-def resolve_source(source: Session | Timeline, lang: str | None) -> tuple[Timeline, str]:
+def resolve_source(source: Session | Timeline, lang: str | None, lead_in: float = 0.04) -> tuple[Timeline, str]:
     """Return the timeline to plot and the language of its labels."""
     if isinstance(source, Timeline):
-        return add_lead_in(source), lang or "en"
-    return add_lead_in(source.timeline()), lang or source.lang
+        return add_lead_in(source, lead_in), lang or "en"
+    return add_lead_in(source.timeline(), lead_in), lang or source.lang
 
 
 def get_node_colors(ax: Axes, timeline: Timeline) -> dict[str, str]:
@@ -38,8 +38,8 @@ def set_time_axis(ax: Axes, timeline: Timeline, lang: str, margin: float = 6) ->
     width = get_size(ax)[0]
     span = max((timeline.end - timeline.start) / max(0.5, 1 - margin / width), _MIN_SECONDS)
     right = timeline.start + span
-    # Another plot may already have set a wider shared axis.
-    ax.set_xlim(timeline.start, right if ax.get_autoscalex_on() else max(right, ax.get_xlim()[1]))
+    limits = timeline.start, right, *(() if ax.get_autoscalex_on() else ax.get_xlim())  # The axis may be shared.
+    ax.set_xlim(min(limits), max(limits))
     label_width = measure_text(f"{right:.0f}000", get_font_size(mpl.rcParams["xtick.labelsize"]))
     ax.xaxis.set_major_locator(MaxNLocator(max(2, min(7, int(width / label_width))), steps=[1, 2, 5, 10]))
     ax.xaxis.set_major_formatter("{x:.0f}")
@@ -91,11 +91,17 @@ def draw_actions(ax: Axes, timeline: Timeline, lang: str, top: float, *, labels:
     markers.set(transform=transform, clip_on=False, gid="actions")
     ax.add_artist(markers)
     size, scale, limit = get_font_size("small"), get_points_per_second(ax), get_size(ax)[0] + 4
-    for action in reversed(timeline.actions):
-        label = format_action(action, lang)
-        width, x = measure_text(label, size), (action.time - timeline.start) * scale
-        left = max(2, min(x - width / 2, limit - width))
+    names = [format_action(action, lang) for action in timeline.actions]
+    widths = {name: measure_text(name, size) for name in set(names)}
+    positions = [(time - ax.get_xlim()[0]) * scale for time in times]
+    for index in reversed(range(len(times))):
+        label, width, x = names[index], widths[names[index]], positions[index]
+        left = x - width / 2
+        if index:  # Move to the right if that makes room for the previous label.
+            previous = widths[names[index - 1]]
+            left = max(left, min(x, max(previous + 2, positions[index - 1] + previous / 2) + 5))
+        left = max(2, min(left, limit - width))
         if x - 2 <= left + width <= limit + 0.01:
             offset = ScaledTranslation((left - x) / 72, 5 / 72, ax.figure.dpi_scale_trans)
-            ax.text(action.time, top, label, transform=transform + offset, size=size, color=palette.muted)
+            ax.text(times[index], top, label, transform=transform + offset, size=size, color=palette.muted)
             limit = left - 5

@@ -109,6 +109,8 @@ def _group_edges(graph: nx.MultiDiGraph[str]) -> list[_Hyperedge]:
         rules = attributes.get("unmatched_rules", ())
         outgoing: dict[tuple[tuple[str, Any], ...], list[str]] = {tuple(rule.items()): [] for rule in rules}
         for _, target, data in graph.out_edges(source, data=True):
+            if data["implicit"]:
+                continue  # A group is drawn as one box.
             outgoing.setdefault(tuple(data.items()), []).append(target)
         for items, targets in outgoing.items():
             groups.setdefault((items, *targets), _Hyperedge([], targets, dict(items))).sources.append(source)

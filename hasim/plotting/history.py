@@ -34,6 +34,8 @@ from hasim.session.timeline import Timeline
 from hasim.text import say
 from hasim.views.history import PlacementSegment, build_placement_segments, describe_history
 
+LEAD_IN = 0.13
+"""The room for the initial placement and its label, as a fraction of the elapsed time."""
 MAX_LABEL_WIDTH = 9
 """The width of a resource label, as a multiple of the font size."""
 
@@ -79,7 +81,7 @@ def plot_history(
     >>> [label.get_text() for label in plot_history(Session("tutorial")).get_yticklabels()]
     ['vip', 'httpd', 'ping']
     """
-    timeline, lang = resolve_source(source, lang)
+    timeline, lang = resolve_source(source, lang, LEAD_IN)
     ax = ax or create_axes(suggest_size(timeline))
     title = say("plot.history.title", lang)
     if not timeline.primitives:
@@ -154,7 +156,8 @@ def _format_segment(segment: PlacementSegment, width: float, size: float, lang: 
     labels = [", ".join(segment.nodes) or say("plot.history.stopped", lang)]
     if segment.promoted:
         promoted = say("plot.history.promoted", lang, nodes=" + ".join(segment.promoted))
-        labels = [", ".join([promoted, *(node for node in segment.nodes if node not in segment.promoted)]), promoted]
+        others = [node for node in segment.nodes if node not in segment.promoted]
+        labels = [", ".join([promoted, *others]), f"{promoted}, +{len(others)}" if others else promoted]
     elif len(segment.nodes) > 1:
         labels.append(say("plot.history.nodes", lang, count=len(segment.nodes)))
     fitting = next((label for label in labels if measure_text(label, size) <= width), "")

@@ -14,7 +14,7 @@ from hasim.plotting import placement
 from hasim.plotting._axes import DescribedFigure, create_figure, finish_axes, get_font_size, measure_text
 from hasim.plotting._time_axis import get_action_height, resolve_source
 from hasim.plotting.failcounts import plot_failcounts
-from hasim.plotting.history import MAX_LABEL_WIDTH, plot_history
+from hasim.plotting.history import LEAD_IN, MAX_LABEL_WIDTH, plot_history
 from hasim.session import Session
 from hasim.session.timeline import Timeline
 from hasim.text import say
@@ -101,7 +101,7 @@ def plot_timelines(
     >>> upper.get_xlim() == lower.get_xlim()
     True
     """
-    timeline, lang = resolve_source(source, lang)
+    timeline, lang = resolve_source(source, lang, LEAD_IN)
     timeline = crop_to_recent(timeline) if recent else timeline
     rows = max(3, len(timeline.primitives))
     figure = figure or create_figure((6.4, 2.6 + 0.22 * min(rows, 12)))

@@ -6,13 +6,13 @@ from collections.abc import Iterable, Iterator
 from itertools import pairwise, product
 from typing import TYPE_CHECKING, Any
 
-from hasim.cib import Element
+from hasim.cib import INFINITY, Element
 from hasim.cib.score import parse_score
 from hasim.cib.values import parse_boolean
 from hasim.pacemaker.scheduler.cluster import Cluster
 from hasim.pacemaker.scheduler.names import resolve, resource_sets, set_members
 from hasim.pacemaker.scheduler.ordering.configured import Kind, read_order_kind
-from hasim.pacemaker.scheduler.resource import Clone, Resource
+from hasim.pacemaker.scheduler.resource import Clone, Group, Resource
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import CauseKind
 from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
@@ -43,15 +43,16 @@ def build_constraint_graph(source: SchedulerSource) -> nx.MultiDiGraph[str]:
         * order, first to then: ``order_kind``, ``first_action``, ``then_action``, ``symmetrical``, ``require_all``.
         * ticket, resource to ticket: ``role``, ``loss_policy``.
 
-        Scores are integers (INFINITY is 1000000) and unset options are None. The constraints implied by a group have
-        no edges. If no cluster is running, the graph is empty and its attribute ``available`` is False.
+        Scores are integers (INFINITY is 1000000) and unset options are None. The order and colocation between
+        adjacent members of a group have the group's ``id`` and ``implicit=True``. If no cluster is running, the graph
+        is empty and its attribute ``available`` is False.
 
     Examples
     --------
     >>> from hasim import Session
     >>> session = Session("tutorial")
     >>> _ = session.run("node1", "crm configure location prefer web 50: node2")
-    >>> list(build_constraint_graph(session).edges(data="score"))
+    >>> list(build_constraint_graph(session).edges("web", data="score"))
     [('web', 'node2', 50)]
     """
     import networkx as nx
@@ -72,7 +73,10 @@ def build_constraint_graph(source: SchedulerSource) -> nx.MultiDiGraph[str]:
     for element in current.cib.constraints.all(*(f"rsc_{kind}" for kind in readers)):
         kind = element.tag.removeprefix("rsc_")
         for resource, target, options in readers[kind](element, cluster):
-            _add_constraint(graph, resource, target, {"id": element.id, "kind": kind, **options})
+            _add_constraint(graph, resource, target, {"id": element.id, "kind": kind, "implicit": False, **options})
+    for group in (each for top in cluster.resources for each in top.walk() if isinstance(each, Group)):
+        for resource, target, options in _read_group(group):
+            _add_constraint(graph, resource, target, {"id": group.configured_id, "implicit": True, **options})
     return graph
 
 
@@ -109,6 +113,15 @@ def _add_constraint(graph: nx.MultiDiGraph[str], resource: str, target: str | No
     target = _add_target(graph, kind, target) if kind else _add_resource(graph, target)
     if not graph.has_edge(resource, target) or data not in graph[resource][target].values():
         graph.add_edge(resource, target, **data)
+
+
+def _read_group(group: Group) -> _Edges:
+    unset = dict.fromkeys(("rsc_role", "with_rsc_role"))
+    for first, then in pairwise(_list_ids(group.children)):
+        if group.ordered:
+            yield first, then, {"kind": "order", **_read_order_options(group.element, "start", "start")}
+        if group.colocated:
+            yield then, first, {"kind": "colocation", "score": INFINITY, "node_attribute": "#uname", **unset}
 
 
 def _read_location(element: Element, cluster: Cluster) -> _Edges:

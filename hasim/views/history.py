@@ -44,11 +44,11 @@ def crop_to_recent(timeline: Timeline) -> Timeline:
     )
 
 
-def add_lead_in(timeline: Timeline) -> Timeline:
+def add_lead_in(timeline: Timeline, fraction: float) -> Timeline:
     """Extend the initial placement to the left of time 0, where the first action would otherwise hide it."""
     if timeline.start != 0:
         return timeline
-    start = -0.04 * max(timeline.end, 20)
+    start = -fraction * max(timeline.end, 20)
     return replace(
         timeline,
         start=start,

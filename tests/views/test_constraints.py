@@ -14,7 +14,8 @@ from tests.views.configurations import ALL_CONSTRAINT_KINDS, load_case
 
 def test_all_constraint_kinds() -> None:
     graph = build_constraint_graph(Cib.parse(ALL_CONSTRAINT_KINDS))
-    assert sorted((d["id"], d["kind"], a, b, d.get("score")) for a, b, d in graph.edges(data=True)) == [
+    configured = [edge for edge in graph.edges(data=True) if not edge[2]["implicit"]]
+    assert sorted((d["id"], d["kind"], a, b, d.get("score")) for a, b, d in configured) == [
         ("after", "order", "a", "g", None),
         ("likes", "location", "a", "n1", 100),
         ("never", "location", "g", "n2", -INFINITY),
@@ -46,11 +47,14 @@ def test_order_set_options() -> None:
 
 def test_rule_gets_an_edge_when_it_matches() -> None:
     session = Session("tutorial")
-    assert not session.constraint_graph().edges
+    assert list(session.constraint_graph().edges(data="kind")) == [
+        ("vip", "httpd", "order"),
+        ("httpd", "vip", "colocation"),
+    ]
     session.fault("unreachable", node="node1", host="192.168.0.1")
     session.settle()
     graph = session.constraint_graph()
-    assert list(graph.edges(data="score")) == [("web", "node1", -INFINITY)]
+    assert list(graph.edges("web", data="score")) == [("web", "node1", -INFINITY)]
     assert graph.nodes["web"]["unmatched_rules"] == []
 
 
