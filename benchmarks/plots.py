@@ -8,15 +8,22 @@ the baseline gets for free. Then a Board takes STEPS steps (default 1000) to che
 
 from __future__ import annotations
 
+import gc
+import io
+import statistics
 import sys
+import time
+from collections import defaultdict
 from collections.abc import Callable
 from itertools import product
 from pathlib import Path
 
+from matplotlib import pyplot as plt
 from matplotlib.figure import Figure
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
+from benchmarks.reference_plot import plot_step
 from hasim import Session
 from hasim.lab import Board
 from hasim.lab.cell_output import render_overview

@@ -12,7 +12,7 @@ from hasim.linux.clock import local
 from hasim.pacemaker import Stage, World
 from hasim.pacemaker.clients import asked, floating_address
 from hasim.pacemaker.sbd.state import storages
-from hasim.pacemaker.view import View, configuration, read_thresholds, running, view, view_of
+from hasim.pacemaker.view import View, configuration, read_thresholds, running, view_of, views
 from hasim.views.cluster import (
     MEMBER_STATES,
     ROLE_OPERATIONS,
@@ -38,8 +38,8 @@ _RECENT: Final[deque[tuple[World, ClusterView]]] = deque(maxlen=4)
 def build_cluster_view(source: ViewSource) -> ClusterView:
     """Collect the current state of a cluster.
 
-    Where nodes disagree, as in a split cluster, each node's CIB describes that node. The first node that has a CIB
-    describes the nodes that have none.
+    Where nodes disagree, as in a split cluster, each node's CIB describes that node. The first node with quorum, or
+    else the first node with a CIB, describes the nodes that have none.
 
     Parameters
     ----------
@@ -82,7 +82,8 @@ def _collect_cib(cib: Cib) -> ClusterView:
 
 
 def _collect_world(world: World) -> ClusterView:
-    reports = {name: report for name in world.nodes if (report := view(world, name)) is not None}
+    # The same order as in read_fail_counts, so that this view and the timeline agree.
+    reports = dict(sorted(views(world).items(), key=lambda item: not item[1].quorate))
     current, cib = find_scheduler_input(world), configuration(world)
     kinds = read_conditions(current).kinds if current else {}
     partitions, targets = _number_partitions(world), _find_fencing_targets(world)
