@@ -12,11 +12,7 @@ from matplotlib.image import imread
 from tests.lab import browser, lite
 
 SITE = os.environ.get("HASIM_ONLINE_SITE", "")
-pytestmark = [
-    pytest.mark.browser,
-    pytest.mark.slow,
-    pytest.mark.skipif(not SITE, reason="needs internet access and a built site in HASIM_ONLINE_SITE"),
-]
+pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
 
 def check_notebook_api(page: Any, lang: str) -> None:
@@ -30,6 +26,13 @@ def check_notebook_api(page: Any, lang: str) -> None:
     assert lite.run_cell(page, "smoke.placement_graph().has_edge('httpd', 'node1')")["text/plain"] == "True"
 
 
+def test_same_checks_pass_in_jupyterlab(journey: Any) -> None:
+    """Keep the smoke test in step with the API on machines without internet access."""
+    journey.lab(lang="ja")
+    check_notebook_api(journey.page, "ja")
+
+
+@pytest.mark.skipif(not SITE, reason="needs internet access and a built site in HASIM_ONLINE_SITE")
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_site_displays_plot(tmp_path: Path, lang: str) -> None:
     with lite.served(Path(SITE), isolated=False) as site, browser.page(tmp_path) as page:
