@@ -23,7 +23,6 @@ from hasim.views.collect import build_cluster_view
 PRELOADED: Final = ("hasim.views.animation.deeds", "hasim.tools.completion")
 """Modules that the first steps need, but not the first view."""
 PRELOAD_DELAY: Final = 1.0
-PIXEL_RATIO: Final = 1.5
 STYLE: Final = "margin:4px 0;font-size:13px;line-height:1.4"
 _alone: dict[str, Reel] = {}
 """The animation state of sessions that are used without a Board, by language."""
@@ -58,7 +57,7 @@ def render_overview(session: Session, lang: str) -> RenderedPlot:
     with open_figure() as figure:
         from hasim.plotting.overview import plot_overview
 
-        return encode_figure(plot_overview(session, figure=figure, lang=lang, recent=True), pixel_ratio=PIXEL_RATIO)
+        return encode_figure(plot_overview(session, figure=figure, lang=lang, recent=True), compact=True)
 
 
 def _iter_sessions() -> Iterator[tuple[Session, Reel]]:

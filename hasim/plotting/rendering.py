@@ -62,8 +62,16 @@ def open_figure(size: tuple[float, float] | None = None, palette: Palette = LIGH
             yield Figure(figsize=size)
 
 
-def encode_figure(figure: Figure, file_format: str = "png", pixel_ratio: float = 2) -> RenderedPlot:
-    """Encode a figure as "png" or "svg". `pixel_ratio` is the number of image pixels per CSS pixel."""
+def encode_figure(
+    figure: Figure, file_format: str = "png", pixel_ratio: float = 2, *, compact: bool = False
+) -> RenderedPlot:
+    """Encode a figure as "png" or "svg".
+
+    `pixel_ratio` is the number of image pixels per CSS pixel. `compact` reduces a PNG to 256 colors.
+    """
+    from matplotlib.backends.backend_agg import FigureCanvasAgg
+    from PIL import Image
+
     from hasim.plotting._axes import get_alt_text
 
     width, height = (round(CSS_DPI * inches) for inches in figure.get_size_inches())
@@ -71,8 +79,11 @@ def encode_figure(figure: Figure, file_format: str = "png", pixel_ratio: float =
     if file_format == "svg":
         figure.savefig(file, format="svg", metadata={"Date": None, "Title": alt_text})
         return RenderedPlot(file.getvalue(), "image/svg+xml", alt_text, width, height)
-    dpi = CSS_DPI * min(pixel_ratio, _MAX_PIXELS / max(width, height))
-    figure.savefig(file, format="png", dpi=dpi, metadata={"Software": None})
+    figure.set_dpi(CSS_DPI * min(pixel_ratio, _MAX_PIXELS / max(width, height)))
+    canvas: Any = FigureCanvasAgg(figure)
+    pixels, size = canvas.print_to_buffer()
+    image = Image.frombytes("RGBA", size, pixels).convert("RGB")
+    (image.quantize(method=Image.Quantize.FASTOCTREE) if compact else image).save(file, format="png")
     return RenderedPlot(file.getvalue(), "image/png", alt_text, width, height)
 
 
