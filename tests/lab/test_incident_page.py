@@ -35,7 +35,7 @@ def test_the_keys_go_from_decision_to_decision(journey: Any, tmp_path: Path) -> 
     shown.wait_for_selector("[data-node='node2'] [data-key='httpd']")
     assert "スタンバイ" in shown.inner_text("details.now[open]")
     assert "hasim lab --cib node1/pe-input-" in shown.inner_text("details.now[open]")
-    assert "0 → 1" in shown.get_attribute("#stage #plot img", "alt")
+    assert "httpd（node1）: 1。" in shown.get_attribute("#stage #plot img", "alt")
     journey.photograph("incident")
     shown.click("details summary >> nth=0")
     shown.wait_for_selector("[data-node='node1'] [data-key='httpd']")

@@ -210,7 +210,7 @@ function render({ model, el }) {
     new Map([...view.querySelectorAll("[data-key]")].map((each) => [each.dataset.key, each.getBoundingClientRect()]));
 
   /** Draw a frame; items whose position differs from the one in `before` move from there. */
-  function draw(index, before) {
+  function draw(index, before, isResult = false) {
     const frame = shown.frames[index];
     at = index;
     root.dataset.hasimTime = frame.time;
@@ -220,9 +220,9 @@ function render({ model, el }) {
     const made = shown.veil ? make("div", "hs-veil", shown.veil) : picture(frame, shown.words);
     made.style.setProperty("--rows", rows());
     view.replaceChildren(made);
-    fitPanel();
-    if (!shown.veil) wires(made, frame);
+    if (isResult) rested();
     mark();
+    layOut();
     if (before && !still()) move(before);
   }
 
@@ -347,9 +347,7 @@ function render({ model, el }) {
   /** End the film and show its last frame. */
   function present() {
     rest();
-    draw(shown.frames.length - 1);
-    rested();
-    layOut();
+    draw(shown.frames.length - 1, null, true);
   }
 
   /** Buttons for the frames of the film, to play it again, and to save it. */
@@ -414,14 +412,17 @@ function render({ model, el }) {
     skipped = true;
     present();
   }
-  let resizing = 0, observed = null;
+  let resizing = 0, observed = null, geometry = "";
   const sizes = new ResizeObserver(() => {
     const panel = root.closest(".hasim-dock");
     if (panel && panel !== observed) for (const each of [observed = panel, panel.firstChild, el.parentElement]) sizes.observe(each);
+    const previous = geometry;
+    geometry = [large(), root.clientWidth, panel?.clientHeight, root.getBoundingClientRect().top + panel?.scrollTop].join();
     if (large()) {
       layOut();
       return fit();
     }
+    if (geometry === previous) return;
     cancelAnimationFrame(resizing); // resizing an observed element in this callback would be reported as a loop
     resizing = requestAnimationFrame(() => { zoom = 1; fit(); layOut(); });
   });

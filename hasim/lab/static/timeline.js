@@ -1,25 +1,34 @@
 // The matplotlib figure below the cluster diagram. This file is prepended to live.js.
 
-const PLOT_DELAY = 200; // ms without a change before the kernel is asked to render
+const PLOT_DELAY = 300; // ms without a change or a click before the kernel is asked to render
 const MIN_PLOT_WIDTH = 400; // px; a narrower panel scales the image down
 
 /** Keep `element` up to date. A new image replaces the old one once it is decoded and the animation has ended. */
 function connectPlot(model, element, isPlaying) {
-  let wanted = "", ready = null, timer = 0;
+  let wanted = "", pending = null, ready = null, timer = 0;
+  let box = { width: 0, height: 0 }; // cached, because measuring would force a layout before the first frame
 
   function update() {
     const { plot: revision, open } = model.get("shown");
     const request = {
-      revision, width: Math.max(element.clientWidth, MIN_PLOT_WIDTH), height: element.clientHeight,
+      revision, width: Math.max(Math.round(box.width), MIN_PLOT_WIDTH), height: Math.round(box.height),
       ratio: Math.max(2, devicePixelRatio), dark: document.body.dataset.jpThemeLight === "false",
     };
     const key = open || !request.height ? "" : getKey(request);
     if (key === wanted) return;
     wanted = key;
     ready = null;
-    clearTimeout(timer);
+    pending = key ? request : null;
     element.setAttribute("aria-busy", "true");
-    if (key) timer = setTimeout(() => element.closest(".hasim-gone") || model.send({ plot: request }), PLOT_DELAY);
+    postpone();
+  }
+
+  function postpone() {
+    clearTimeout(timer);
+    if (pending) timer = setTimeout(() => {
+      if (!element.closest(".hasim-gone")) model.send({ plot: pending });
+      pending = null;
+    }, PLOT_DELAY);
   }
 
   const getKey = ({ revision, width, height, ratio, dark }) => [revision, width, height, ratio, dark].join();
@@ -44,11 +53,13 @@ function connectPlot(model, element, isPlaying) {
     ready = null;
   }
 
-  const size = new ResizeObserver(update), theme = new MutationObserver(update);
+  const size = new ResizeObserver(([entry]) => { box = entry.contentRect; update(); }), theme = new MutationObserver(update);
   size.observe(element);
   theme.observe(document.body, { attributeFilter: ["data-jp-theme-light"] });
   model.on("msg:custom", receive);
+  window.addEventListener("click", postpone, { capture: true });
   function disconnect() {
+    window.removeEventListener("click", postpone, { capture: true });
     clearTimeout(timer);
     size.disconnect();
     theme.disconnect();
