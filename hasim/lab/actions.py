@@ -10,11 +10,14 @@ from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
+from hasim.cib import INFINITY
 from hasim.lab.controls import button, change
 from hasim.lab.menus import outermost
 from hasim.lab.offers import choose_resource, find_kill_node, movable
 from hasim.session import SessionError
+from hasim.session.verbs import read_resources
 from hasim.text import say
+from hasim.views.scheduler_input import find_scheduler_input
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board
@@ -58,19 +61,23 @@ class Actions:
         cib = self._board.session.cib()
         whole = outermost(cib, self._chosen) if cib is not None else self._chosen
         node = str(self._node.value)
-        # A plain move loses against a stickiness of INFINITY. Force leaves a ban, so use it only where it helps.
-        force = not self._try_move(whole, node, force=False) and self._try_move(whole, node, force=True)
-        self._board.click(self._board.move, whole, node, force)
+        self._board.click(self._board.move, whole, node, self._needs_force(whole, node))
 
-    def _try_move(self, resource: str, node: str, *, force: bool) -> bool:
-        """Return whether the move, made in a fork, starts anything on `node`."""
-        session = self._board.session
-        trial, before = session.fork(), session.running()
+    def _needs_force(self, name: str, node: str) -> bool:
+        """Return whether stickiness would defeat a plain move, and a forced one (which leaves a ban) would succeed."""
+        trial = self._board.session.fork()
+        resource = read_resources(trial.world).get(name)
+        if resource is None or sum(leaf.stickiness for leaf in resource.leaves()) < INFINITY:
+            return False
+        if any(active.name == node for active in resource.active_on):
+            return False
         try:
-            trial.move(resource, node, force, tools=self._board.tools)
+            trial.move(name, node, force=True, settle=False, tools=self._board.tools)
         except SessionError:
             return False
-        return any(node in nodes and node not in before.get(name, ()) for name, nodes in trial.running().items())
+        scheduled = find_scheduler_input(trial)
+        moved = scheduled.decision.cluster.resource(name) if scheduled else None
+        return moved is not None and any(leaf.assigned and leaf.assigned.name == node for leaf in moved.leaves())
 
     def _follow(self) -> None:
         """Adapt the buttons to the selected resource, unless the picture is hidden: they would reveal the outcome."""
