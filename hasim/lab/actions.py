@@ -77,7 +77,7 @@ class Actions:
             return False
         scheduled = find_scheduler_input(trial)
         moved = scheduled.decision.cluster.resource(name) if scheduled else None
-        return moved is not None and any(leaf.assigned and leaf.assigned.name == node for leaf in moved.leaves())
+        return moved is not None and any(assigned.name == node for assigned in moved.assigned_nodes)
 
     def _follow(self) -> None:
         """Adapt the buttons to the selected resource, unless the picture is hidden: they would reveal the outcome."""

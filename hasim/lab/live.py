@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from itertools import count
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import anywidget
 import traitlets
@@ -20,13 +20,15 @@ from hasim.pacemaker import World
 from hasim.plotting.rendering import CSS_DPI, RENDER_LOCK, encode_figure, open_figure
 from hasim.session import Session
 from hasim.session.steps import Step
-from hasim.session.timeline import Timeline
 from hasim.text import say
 from hasim.views.animation import Film, Frame, film, still
 from hasim.views.animation.outage import outage
 from hasim.views.cluster import ClusterView
 from hasim.views.collect import build_cluster_view
 from hasim.views.palette import DARK, LIGHT
+
+if TYPE_CHECKING:
+    from hasim.session.timeline import Timeline
 
 STATIC = Path(__file__).with_name("static")
 SCRIPT = "".join((STATIC / name).read_text(encoding="utf-8") for name in ("timeline.js", "live.js"))
@@ -59,9 +61,21 @@ class Live(anywidget.AnyWidget):
         super().__init__(board=board)
         self.film = Film(())
         """The film that is shown, to be saved when the page asks for it."""
-        self.timeline: Timeline | None = None
-        """The history up to the last frame. It excludes steps whose outcome is hidden."""
+        self._source: tuple[Session, Session] | None = None
         self.on_msg(self._handle_message)
+
+    def set_plot_source(self, session: Session | None) -> None:
+        """Plot the session as it is now. Later steps stay out of the plot while their outcome is hidden."""
+        self._source = (session, session.fork()) if session is not None else None
+
+    @property
+    def timeline(self) -> Timeline | None:
+        """The history up to the last frame, sampled only when the page asks for the plot."""
+        if self._source is None:
+            return None
+        session, snapshot = self._source
+        # Prefer the session, which keeps the samples for the next step.
+        return (session if session.world is snapshot.world else snapshot).timeline()
 
     def _handle_message(self, _widget: object, content: dict[str, Any], _buffers: object) -> None:
         if "plot" in content:
@@ -230,7 +244,7 @@ class Reel:
             "words": words(self.lang) | ({"hint": missed} if missed else {}),
         }
         if not more:
-            self._live.timeline = None if veil else session.timeline()
+            self._live.set_plot_source(None if veil else session)
 
 
 def moves(before: ClusterView, now: ClusterView) -> dict[str, str]:

@@ -44,7 +44,6 @@ from hasim.session.prepared import prepared
 from hasim.session.scenarios import start_world
 from hasim.session.steps import Step, count_joined, find_last_group, play
 from hasim.session.storage import storage
-from hasim.session.timeline import Timeline, TimelineBuilder
 from hasim.session.verbs import VerbMixin
 from hasim.text import LANGUAGES, say
 from hasim.text.display import display_text
@@ -58,6 +57,7 @@ if TYPE_CHECKING:
     from hasim.explain.answer import Answer, Remedy
     from hasim.linux.world import Record
     from hasim.plotting.accessor import PlotAccessor
+    from hasim.session.timeline import Timeline, TimelineBuilder
 
 __all__ = [
     "Difference",
@@ -250,7 +250,7 @@ class Session(VerbMixin):
         self._undone: list[Step] = []
         self._watchers: list[Callable[[], None]] = []
         self._begun: int | None = None
-        self._timeline = TimelineBuilder()
+        self._timeline: TimelineBuilder | None = None
 
     _repr_pretty_ = display_text
 
@@ -876,7 +876,7 @@ class Session(VerbMixin):
         twin._undone = []
         twin._watchers = []
         twin._begun = None
-        twin._timeline = TimelineBuilder(self._timeline)
+        twin._timeline = self._timeline.copy() if self._timeline else None
         return twin
 
     # -- saving -------------------------------------------------------------------------------------------------------
@@ -1044,6 +1044,9 @@ class Session(VerbMixin):
         >>> Session("tutorial").timeline().services
         ('web',)
         """
+        from hasim.session.timeline import TimelineBuilder
+
+        self._timeline = self._timeline or TimelineBuilder()
         return self._timeline.build(self._scene, self._earlier, self._steps)
 
     @property

@@ -121,10 +121,16 @@ class _StepTrace(NamedTuple):
 class TimelineBuilder:
     """Build the timeline of a session, sampling each step only once."""
 
-    def __init__(self, parent: TimelineBuilder | None = None) -> None:
+    def __init__(self) -> None:
         self._sampler = StateSampler()
-        self._traces: list[_StepTrace] = list(parent._traces) if parent else []
+        self._traces: list[_StepTrace] = []
         self._cached: tuple[World, Timeline] | None = None
+
+    def copy(self) -> TimelineBuilder:
+        """Return an independent builder that starts with the samples taken so far."""
+        other = TimelineBuilder()
+        other._traces = list(self._traces)
+        return other
 
     def build(self, world: World, setup: Sequence[Step], history: Sequence[Step]) -> Timeline:
         """Return the timeline from `world` on. The `setup` steps of an exercise get no action markers."""
