@@ -51,6 +51,13 @@ def create_axes(size: tuple[float, float]) -> Axes:
     return create_figure(size, layout="constrained").add_subplot()
 
 
+def check_axes(ax: object) -> Axes:
+    """Return `ax`, or raise TypeError if it is something else, such as a figure or an array of Axes."""
+    if not isinstance(ax, Axes):
+        raise TypeError(f"ax must be a single matplotlib Axes, not {type(ax).__name__}")
+    return ax
+
+
 def finish_axes(ax: Axes, title: str, alt_text: str) -> Axes:
     """Set the title and the alternative text (the label of the Axes), and give Japanese text a font."""
     ax.set_label(alt_text)

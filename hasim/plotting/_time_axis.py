@@ -11,8 +11,9 @@ from matplotlib.transforms import ScaledTranslation
 
 from hasim.plotting._axes import blend, get_font_size, get_palette, get_size, measure_text
 from hasim.session import Session
+from hasim.session.errors import check_name
 from hasim.session.timeline import Timeline
-from hasim.text import say
+from hasim.text import LANGUAGES, say
 from hasim.views.history import add_lead_in, describe_outages, format_action, merge_outages
 
 _MIN_SECONDS = 20
@@ -20,6 +21,7 @@ _MIN_SECONDS = 20
 
 def resolve_source(source: Session | Timeline, lang: str | None, lead_in: float = 0.04) -> tuple[Timeline, str]:
     """Return the timeline to plot and the language of its labels."""
+    check_name("language", lang or "en", LANGUAGES, "en")  # Fail before a figure is created.
     if isinstance(source, Timeline):
         return add_lead_in(source, lead_in), lang or "en"
     return add_lead_in(source.timeline(), lead_in), lang or source.lang

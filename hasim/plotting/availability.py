@@ -9,7 +9,7 @@ from matplotlib.axes import Axes
 
 from hasim.check.years.answer import down
 from hasim.check.years.estimate import Estimate
-from hasim.plotting._axes import blend, create_axes, finish_axes, get_palette, shorten_text, show_message
+from hasim.plotting._axes import blend, check_axes, create_axes, finish_axes, get_palette, shorten_text, show_message
 from hasim.text import say
 
 
@@ -33,7 +33,7 @@ def plot_availability(
         Its label is the alternative text. Very wide intervals run off the axis; the tick labels give their bounds.
     """
     lang = lang or "en"
-    ax = ax or create_axes(suggest_size(source))
+    ax = create_axes(suggest_size(source)) if ax is None else check_axes(ax)
     title = say("availability.title", lang)
     bars = [
         (f"{label}: {service.name}" if len(source) > 1 else service.name, service.down)

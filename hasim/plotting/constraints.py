@@ -10,7 +10,7 @@ from matplotlib.axes import Axes
 
 from hasim.cib.score import score_text
 from hasim.plotting import _diagram
-from hasim.plotting._axes import create_axes, show_message
+from hasim.plotting._axes import check_axes, create_axes, show_message
 from hasim.plotting._diagram import BoxLine, GraphDiagram, add_box, wrap_text
 from hasim.text import join, say
 from hasim.views.constraints import build_constraint_graph
@@ -73,7 +73,7 @@ def plot_constraints(source: SchedulerSource, *, ax: Axes | None = None, lang: s
     """
     lang = lang or get_language(source)
     graph = build_constraint_graph(source)
-    ax = ax or create_axes(suggest_size(source, lang=lang))
+    ax = create_axes(suggest_size(source, lang=lang)) if ax is None else check_axes(ax)
     title = say("constraints.title", lang)
     if not _list_top_level(graph):
         key = "constraints.none" if graph.graph["available"] else "picture.no_cluster"

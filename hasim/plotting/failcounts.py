@@ -15,6 +15,7 @@ from matplotlib.ticker import MaxNLocator
 
 from hasim.cib import INFINITY
 from hasim.plotting._axes import (
+    check_axes,
     create_axes,
     finish_axes,
     get_font_size,
@@ -81,7 +82,7 @@ def plot_failcounts(
     'httpd on node1'
     """
     timeline, lang = resolve_source(source, lang)
-    ax = ax or create_axes(suggest_size(timeline))
+    ax = create_axes(suggest_size(timeline)) if ax is None else check_axes(ax)
     series = build_failcount_series(timeline)
     resources = {resource for resource, _ in series} or set(timeline.primitives)
     thresholds = [row for row in timeline.thresholds if row.resource in resources]

@@ -11,6 +11,7 @@ from matplotlib.collections import PolyCollection
 
 from hasim.plotting._axes import (
     blend,
+    check_axes,
     create_axes,
     finish_axes,
     get_font_size,
@@ -82,7 +83,7 @@ def plot_history(
     ['vip', 'httpd', 'ping']
     """
     timeline, lang = resolve_source(source, lang, LEAD_IN)
-    ax = ax or create_axes(suggest_size(timeline))
+    ax = create_axes(suggest_size(timeline)) if ax is None else check_axes(ax)
     title = say("plot.history.title", lang)
     if not timeline.primitives:
         return show_message(ax, title, say("plot.history.empty", lang))

@@ -13,6 +13,7 @@ from matplotlib.transforms import TransformedPatchPath
 
 from hasim.plotting._axes import (
     blend,
+    check_axes,
     create_figure,
     finish_axes,
     get_font_size,
@@ -110,6 +111,7 @@ def plot_placement(
         x, y = (get_font_size() / 72 / length for length in size)
         box = (_MARGIN * x, _MARGIN * y, 1 - 2 * _MARGIN * x, 1 - (_MARGIN + _TITLE_HEIGHT) * y)
         ax = create_figure(size, layout="none").add_axes(box)
+    check_axes(ax)
     title = say("placement.title", lang)
     if not view.nodes:
         return show_message(ax, title, say("placement.no_nodes", lang))

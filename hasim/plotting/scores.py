@@ -12,7 +12,7 @@ from hasim.cib import INFINITY
 from hasim.cib.score import score_text
 from hasim.cib.values import natural_key
 from hasim.plotting import _diagram
-from hasim.plotting._axes import blend, create_axes, get_palette, measure_text, shorten_text, show_message
+from hasim.plotting._axes import blend, check_axes, create_axes, get_palette, measure_text, shorten_text, show_message
 from hasim.plotting._diagram import LABEL_WIDTH, SMALL, BoxLine, Diagram, draw_text
 from hasim.text import join, say
 from hasim.views.scheduler_input import SchedulerSource
@@ -57,7 +57,7 @@ def plot_scores(source: SchedulerSource, *, ax: Axes | None = None, lang: str | 
     """
     lang = lang or get_language(source)
     matrix = build_score_matrix(source)
-    ax = ax or create_axes(suggest_size(source, lang=lang))
+    ax = create_axes(suggest_size(source, lang=lang)) if ax is None else check_axes(ax)
     title = say("scores.title", lang)
     if matrix is None or not matrix.scores:
         return show_message(ax, title, say("scores.none" if matrix else "picture.no_cluster", lang))

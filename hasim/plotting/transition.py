@@ -9,7 +9,7 @@ from matplotlib.axes import Axes
 
 from hasim.cib.values import natural_key
 from hasim.plotting import _diagram
-from hasim.plotting._axes import create_axes, show_message
+from hasim.plotting._axes import check_axes, create_axes, show_message
 from hasim.plotting._diagram import BoxLine, GraphDiagram, add_box, wrap_text
 from hasim.text import join, say
 from hasim.views.formatting import abbreviate_list
@@ -67,7 +67,7 @@ def plot_transition(
     """
     lang = lang or get_language(source)
     graph = simplify_transition(build_transition_graph(source, number))
-    ax = ax or create_axes(_compute_size(graph, lang))
+    ax = create_axes(_compute_size(graph, lang)) if ax is None else check_axes(ax)
     time = graph.graph["time"] or 0
     status = "startup" if time < 0 else graph.graph["status"]
     title = say(f"transition.title.{status}", lang, number=graph.graph["number"], time=round(time))

@@ -97,3 +97,15 @@ def test_japanese_figures_can_be_saved_in_any_format(extension: str, magic: byte
 
 def test_every_fault_has_a_label() -> None:
     assert {f"plot.action.{fault}" for fault in FAULTS} <= CATALOGUE.keys()
+
+
+@pytest.mark.parametrize("kind", PLOT_KINDS)
+def test_invalid_arguments_leave_no_figure(kind: str) -> None:
+    plot, axes = story("outage").plot, plt.subplots(2)[1]
+    before = plt.get_fignums()
+    with pytest.raises(TypeError, match="single matplotlib Axes"):
+        getattr(plot, kind)(ax=axes)
+    for method in (plot, getattr(plot, kind)):
+        with pytest.raises(ValueError, match="language 'jp'"):
+            method(lang="jp")
+    assert plt.get_fignums() == before
