@@ -11,7 +11,7 @@ from hasim.cib.names import is_id, made_id
 from hasim.cib.secrets import without_secrets
 from hasim.intake.errors import IntakeError
 from hasim.tools.crmsh.draft import Draft
-from hasim.tools.crmsh.load import load
+from hasim.tools.crmsh.load import load_statements
 from hasim.tools.crmsh.message import Level
 
 SIGNED: Final = re.compile(r"#[\w.-]+")
@@ -28,7 +28,7 @@ def cib_of(text: str) -> tuple[Cib, tuple[str, ...]]:
     Raises IntakeError with the first errors and their line numbers.
     """
     draft = Draft(Cib.empty())
-    loaded = load(draft, text)
+    loaded = load_statements(draft, text)
     errors = [each for each in draft.messages if each.level is Level.ERROR and not each.text.endswith(NOT_KNOWN)]
     if errors or not loaded:
         said = "; ".join(f"{each.line}: {each.text}" if each.line else each.text for each in errors[:MOST_ERRORS])

@@ -302,3 +302,10 @@ def test_fail_counts_of_old_releases_count() -> None:
     taken = take(text.replace("<status/>", f"<status>{state}</status>"))
     assert "fail-count-a#start_0" in taken.cib.text()
     assert "failed to start" in taken.asked().why("a").cause
+
+
+@pytest.mark.parametrize("keyword", ["property", "rsc_defaults", "op_defaults"])
+def test_repeated_option_statements_are_merged(keyword: str) -> None:
+    cib = take(f"{keyword} a=1 b=2\nprimitive app Dummy\n{keyword} b=3 c=4").cib
+    pairs = [(one.get("name"), one.get("value")) for one in cib.configuration.walk() if one.tag == "nvpair"]
+    assert pairs == [("a", "1"), ("b", "3"), ("c", "4")]

@@ -43,13 +43,32 @@ def load(draft: Draft, text: str, method: str = "update", *, xml: bool = False) 
     return apply(draft, elements, replaced, merge=method != "replace", xml=xml)
 
 
+def load_statements(draft: Draft, text: str) -> bool:
+    """Apply a text like `load`, but merge repeated property and defaults statements as the crm prompt does."""
+    elements = _read(draft, text, repeat_sets=True)
+    if elements is None:
+        return False
+    batches: list[list[Element]] = [[]]
+    for element in elements:
+        if _repeats_set(element, batches[0]):
+            batches.append([element])
+        else:
+            batches[0].append(element)
+    return all(apply(draft, batch, None, merge=True) for batch in batches)
+
+
+def _repeats_set(element: Element, earlier: list[Element]) -> bool:
+    is_set = BY_TAG[element.tag].keyword in SET_KEYWORDS
+    return is_set and any(each.tag == element.tag and identity(each) == identity(element) for each in earlier)
+
+
 def change(draft: Draft, items: list[Item], text: str) -> bool:
     """Replace the objects `items` by those of a text; those that the text does not contain are deleted."""
     elements = _read(draft, text)
     return elements is not None and apply(draft, elements, items, merge=False, only=True)
 
 
-def _read(draft: Draft, text: str) -> list[Element] | None:
+def _read(draft: Draft, text: str, *, repeat_sets: bool = False) -> list[Element] | None:
     """The parsed objects of a text; None if a line is wrong. Comments are added to the object that follows them."""
     elements: list[Element] = []
     comments: list[Element] = []
@@ -69,7 +88,7 @@ def _read(draft: Draft, text: str) -> list[Element] | None:
                 continue
             elements.append(_with_comments(element, comments))
             comments = []
-            whole = whole and _is_new(draft, elements)
+            whole = whole and _is_new(draft, elements, repeat_sets)
     finally:
         draft.messages.line = 0
     return elements if whole else None
@@ -84,12 +103,14 @@ def _with_comments(element: Element, comments: list[Element]) -> Element:
     return element.with_children([*comments, *element.children])
 
 
-def _is_new(draft: Draft, elements: list[Element]) -> bool:
+def _is_new(draft: Draft, elements: list[Element], repeat_sets: bool) -> bool:
     """Whether the id of the last object is valid and not used by an earlier one; adds the default id if it has none."""
     named = with_id(draft, elements[-1])
     if named is None:
         return False
     elements[-1] = named
+    if repeat_sets and _repeats_set(named, elements[:-1]):
+        return True
     is_node = named.tag == "node"
     if any(identity(each) == identity(named) and (each.tag == "node") == is_node for each in elements[:-1]):
         draft.messages.error(f"Duplicate {'node' if is_node else 'resource'}: {identity(named)}")
