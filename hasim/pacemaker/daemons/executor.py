@@ -72,7 +72,8 @@ def go_on(stage: Stage, node: str, request: Request, rc: int, status: int) -> No
     """Schedule a recurring operation that was started earlier; `rc` and `status` are its last result."""
     executor = executor_of(stage, node)
     if executor is not None:
-        kept = Recurring(request, _doze(stage, node, request, 0), rc, status, "", stage.time)
+        # The last run is in the past, so settling must wait for the next one.
+        kept = Recurring(request, _doze(stage, node, request, 0), rc, status, "", stage.time - 1)
         change(stage, node, executor=replace(executor, recurring={**executor.recurring, request.name: kept}))
 
 
