@@ -1,7 +1,7 @@
 """Which resources of a session can be killed or moved."""
 
 from hasim.linux.process import Process
-from hasim.pacemaker.kill import KillTarget, can_kill, find_kill_targets
+from hasim.pacemaker.kill import find_kill_targets
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.vital import vital
 from hasim.session import Session
@@ -13,7 +13,7 @@ def killable(session: Session, *nodes: str) -> list[str]:
     """Return the ids of the primitives that can be killed on any of the nodes, daemons first."""
     world = session.world
     primitives = [one for one in read_resources(world).values() if isinstance(one, Primitive)]
-    targets = [target for node in nodes for one in primitives if can_kill(world, target := KillTarget(one, node))]
+    targets = [target for node in nodes for one in primitives for target in find_kill_targets(world, one, [node])]
     targets.sort(key=lambda target: not isinstance(vital(world, target.node, target.element), Process))
     return list(dict.fromkeys(target.primitive.configured_id for target in targets))
 

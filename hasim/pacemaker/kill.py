@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from hasim.cib import Element
@@ -36,8 +36,12 @@ class KillTarget(NamedTuple):
 
     @property
     def element(self) -> Element:
-        """The configuration of the primitive, without an instance number in its id."""
-        return self.primitive.element.with_attributes({"id": self.primitive.configured_id})
+        """The configuration of the primitive, with the id that its agent sees."""
+        return self.primitive.element.with_attributes({"id": _get_agent_id(self.primitive)})
+
+
+def _get_agent_id(primitive: Primitive) -> str:
+    return primitive.id if primitive.unique else primitive.configured_id
 
 
 def index_resources(cluster: Cluster) -> dict[str, Resource]:
@@ -49,11 +53,14 @@ def index_resources(cluster: Cluster) -> dict[str, Resource]:
     return resources
 
 
-def find_kill_targets(world: World, resource: Resource) -> Iterator[KillTarget]:
-    """Yield the running primitives of a resource in stop order, or the containers of a bundle."""
+def find_kill_targets(world: World, resource: Resource, nodes: Sequence[str] = ()) -> Iterator[KillTarget]:
+    """Yield the running primitives in stop order, or the containers of a bundle, on `nodes` or anywhere."""
     leaves = [one.container for one in resource.replicas] if isinstance(resource, Bundle) else resource.leaves()
-    for primitive in reversed({leaf.configured_id: leaf for leaf in leaves}.values()):
-        targets = (KillTarget(primitive, node) for node in world.machines)
+    if resource.in_clone is not None:
+        members = {leaf.configured_id for leaf in leaves}
+        leaves = [leaf for leaf in resource.in_clone.leaves() if leaf.configured_id in members]
+    for primitive in reversed({_get_agent_id(leaf): leaf for leaf in leaves}.values()):
+        targets = (KillTarget(primitive, node) for node in nodes or world.machines)
         yield from (target for target in targets if can_kill(world, target))
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 
 from hasim.cib import Cib, Element
 from hasim.pacemaker.scheduler.transition import PrimitiveReference
@@ -38,6 +38,12 @@ def reference_of(cib: Cib, resource: str) -> PrimitiveReference | None:
         if one.id == name:
             return PrimitiveReference(name, one.get("class") or "", one.get("type") or "", one.get("provider") or "")
     return None
+
+
+def list_instance_parameters(primitive: Element, instances: Iterable[str]) -> tuple[Mapping[str, str], ...]:
+    """Return the parameters of a primitive under its own id and under each of these instance ids."""
+    parameters = parameters_of(primitive)
+    return parameters, *({**parameters, "#id": name} for name in instances)
 
 
 def parameters_of(primitive: Element) -> Mapping[str, str]:

@@ -17,9 +17,9 @@ from hasim.linux.network import Network
 from hasim.pacemaker.agents import find
 from hasim.pacemaker.agents.agent import Agent
 from hasim.pacemaker.agents.filesystem import CLUSTER_AWARE
-from hasim.pacemaker.references import parameters_of, primitives
+from hasim.pacemaker.references import list_instance_parameters, primitives
 from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.view import configuration, unpacked
+from hasim.pacemaker.view import configuration, read_unique_instances, unpacked
 from hasim.pacemaker.world import World
 
 WATCHERS: Final = frozenset(
@@ -48,13 +48,25 @@ class Kind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """A primitive of a service."""
+    """A primitive of a service, with the parameters of each instance that its agent can tell apart."""
 
     id: str
     agent: Agent
-    parameters: Mapping[str, str]
+    instances: tuple[Mapping[str, str], ...]
     kind: Kind
     has_clients: bool = True
+
+    def is_running(self, machine: Machine) -> bool:
+        """Return whether any instance is running on the machine."""
+        return any(self.agent.running(machine, parameters) for parameters in self.instances)
+
+    def is_serving(self, machine: Machine) -> bool:
+        """Return whether any instance is serving on the machine."""
+        return any(self.agent.is_serving(machine, parameters) for parameters in self.instances)
+
+    def is_promoted(self, machine: Machine) -> bool:
+        """Return whether any instance is promoted on the machine."""
+        return any(self.agent.promoted(machine, parameters) for parameters in self.instances)
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,28 +120,29 @@ def _service(world: World, element: Element, known: Cib) -> Service | None:
     if not parts:
         return None
     clone = element.tag in ("clone", "master", "bundle")
-    promoted = sum(any(part.agent.promoted(one, part.parameters) for part in parts) for one in machines)
+    promoted = sum(any(part.is_promoted(one) for part in parts) for one in machines)
     return Service(element.id, tuple(parts), clone, promoted)
 
 
 def _runs(part: Part, machines: Collection[Machine]) -> bool:
-    return any(part.agent.running(machine, part.parameters) for machine in machines)
+    return any(part.is_running(machine) for machine in machines)
 
 
 def _parts(world: World, element: Element, known: Cib) -> list[Part]:
     inside = {one.id for one in element.walk() if one.tag == "primitive"}
-    parts = (read_part(one, world.stand_ins) for one in primitives(known) if one.id in inside)
+    unique = read_unique_instances(known, int(world.now), world.timezone)
+    parts = (read_part(one, world.stand_ins, unique.get(one.id, ())) for one in primitives(known) if one.id in inside)
     return [part for part in parts if part is not None and part.has_clients]
 
 
-def read_part(primitive: Element, stand_ins: Collection[str]) -> Part | None:
+def read_part(primitive: Element, stand_ins: Collection[str], instances: Iterable[str]) -> Part | None:
     """Look up the agent and parameters of a primitive. Return None if the agent is not installed."""
     standard, provider, type_ = (primitive.get(name) or "" for name in ("class", "provider", "type"))
-    agent, parameters = find(standard, provider, type_, stand_ins), parameters_of(primitive)
+    agent, parameters = find(standard, provider, type_, stand_ins), list_instance_parameters(primitive, instances)
     if agent is None:
         return None
     has_clients = standard != "stonith" and type_ not in WATCHERS and not agent.in_executor
-    return Part(primitive.id, agent, parameters, _kind(type_, parameters), has_clients)
+    return Part(primitive.id, agent, parameters, _kind(type_, parameters[0]), has_clients)
 
 
 def _kind(type_: str, parameters: Mapping[str, str]) -> Kind:
@@ -152,8 +165,8 @@ def read_activity(machine: Machine, parts: Iterable[Part]) -> MachineActivity:
     """Inspect a machine, regardless of what the cluster believes about it."""
     if not machine.on:
         return MachineActivity()
-    serving = [part for part in parts if part.agent.is_serving(machine, part.parameters)]
-    promoted = (part.id for part in serving if part.agent.promoted(machine, part.parameters))
+    serving = [part for part in parts if part.is_serving(machine)]
+    promoted = (part.id for part in serving if part.is_promoted(machine))
     return MachineActivity(frozenset(part.id for part in serving), frozenset(promoted))
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import zlib
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from functools import lru_cache
 
@@ -12,7 +13,7 @@ from hasim.cib.score import score_text
 from hasim.linux.clock import zone
 from hasim.pacemaker.agents import find, is_running
 from hasim.pacemaker.daemons.attributes import FAIL_COUNT, LAST_FAILURE
-from hasim.pacemaker.references import parameters_of, primitives
+from hasim.pacemaker.references import list_instance_parameters, primitives
 from hasim.pacemaker.scheduler.cluster import Cluster
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Primitive
@@ -214,18 +215,37 @@ def configuration(world: World | Stage) -> Cib | None:
 def running(world: World) -> dict[str, list[str]]:
     """All configured primitives and the nodes on which each really runs, whatever the cluster believes."""
     known = configuration(world)
-    return {one.id: _runs_on(world, one) for one in primitives(known)} if known else {}
+    if known is None:
+        return {}
+    instances = read_unique_instances(known, int(world.now), world.timezone)
+    return {one.id: _runs_on(world, one, instances.get(one.id, ())) for one in primitives(known)}
 
 
-def _runs_on(world: World, primitive: Element) -> list[str]:
+def read_unique_instances(copy: Cib, now: int, timezone: str) -> dict[str, list[str]]:
+    """Map the primitives of globally unique clones to the ids that their agents see, such as ``app:0``."""
+    instances: dict[str, list[str]] = {}
+    elements = (*copy.resources.walk(), *copy.rsc_defaults.walk())
+    # Unpacking is slow, and no clone is unique without one of these options.
+    if any(
+        one.get("name") in ("globally-unique", "clone-node-max") or one.get("replicas-per-host") for one in elements
+    ):
+        for leaf in unpacked(copy, now, timezone).leaves():
+            if leaf.unique and leaf.id != leaf.configured_id:
+                instances.setdefault(leaf.configured_id, []).append(leaf.id)
+    return instances
+
+
+def _runs_on(world: World, primitive: Element, instances: Iterable[str]) -> list[str]:
     names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
     agent = find(*names, world.stand_ins)
     if agent is None:
         return []
     if agent.in_executor:
         return sorted(name for name, stack in world.stacks.items() if primitive.id in held(stack))
-    parameters = parameters_of(primitive)
-    return [name for name in sorted(world.machines) if is_running(world.machines[name], agent, parameters)]
+    variants = list_instance_parameters(primitive, instances)
+    return sorted(
+        name for name, one in world.machines.items() if any(is_running(one, agent, each) for each in variants)
+    )
 
 
 def fingerprint(world: World) -> str:

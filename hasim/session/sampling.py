@@ -29,7 +29,7 @@ from hasim.pacemaker.services import (
     read_part,
 )
 from hasim.pacemaker.stack import held
-from hasim.pacemaker.view import configuration, read_fail_counts, read_thresholds, unpacked
+from hasim.pacemaker.view import configuration, read_fail_counts, read_thresholds, read_unique_instances, unpacked
 from hasim.session.inputs import Run
 from hasim.session.steps import Step, apply_input
 
@@ -131,8 +131,8 @@ class StateSampler:
         else:
             parts = [part for part in self._catalog.parts if not part.agent.in_executor]
             activity = read_activity(machine, parts)
-            serving = (part for part in parts if part.id in activity.serving)
-            running = frozenset(part.id for part in serving if part.agent.running(machine, part.parameters))
+            serving = (part for part in parts if part.id in activity.serving and part.id in self._catalog.primitives)
+            running = frozenset(part.id for part in serving if part.is_running(machine))
         self._machines[machine.name] = machine, activity, running
         return activity, running
 
@@ -147,8 +147,17 @@ def _explain_outage(service: Service, served: Served, activity: Mapping[str, Mac
 
 def _read_catalog(cib: Cib, world: World | Stage) -> ResourceCatalog:
     cluster = unpacked(cib, int(world.now), world.timezone)
-    parts = {element.id: read_part(element, world.stand_ins) for element in primitives(cib)}
+    unique = read_unique_instances(cib, int(world.now), world.timezone)
+    parts = {one.id: read_part(one, world.stand_ins, unique.get(one.id, ())) for one in primitives(cib)}
+    configured = tuple(parts)
     enabled = {leaf.configured_id for leaf in cluster.leaves() if leaf.target_role is not Role.STOPPED}
+    for bundle in cluster.resources:
+        if isinstance(bundle, Bundle) and bundle.element.first("primitive") is None:
+            containers = [replica.container for replica in bundle.replicas]
+            template = containers[0].element.with_attributes({"id": bundle.id})
+            parts[bundle.id] = read_part(template, world.stand_ins, (one.id for one in containers))
+            if containers[0].id in enabled:
+                enabled.add(bundle.id)
     promoted_max = {
         top.configured_id: top.promoted_max
         for top in cluster.resources
@@ -170,7 +179,7 @@ def _read_catalog(cib: Cib, world: World | Stage) -> ResourceCatalog:
             if members[0] not in enabled:
                 disabled.add(top.id)
     return ResourceCatalog(
-        primitives=tuple(parts),
+        primitives=configured,
         parts=tuple(filter(None, parts.values())),
         resources=resources,
         services=tuple(services),
@@ -181,7 +190,9 @@ def _read_catalog(cib: Cib, world: World | Stage) -> ResourceCatalog:
 
 
 def _list_members(resource: Element) -> list[str]:
-    return [element.id for element in resource.walk() if element.tag == "primitive"]
+    """Return the ids of the parts. The containers of a bundle without a primitive are one part with the bundle's id."""
+    members = [element.id for element in resource.walk() if element.tag == "primitive"]
+    return members or ([resource.id] if resource.tag == "bundle" else [])
 
 
 def _select_parts(members: Iterable[Part | None]) -> tuple[Part, ...]:

@@ -4,6 +4,7 @@ import pytest
 from pandas.testing import assert_frame_equal
 
 from hasim import Session
+from hasim.lab.offers import killable
 from hasim.pacemaker.clients import outages
 from tests.pacemaker.random_inputs import begin
 
@@ -113,3 +114,50 @@ def test_empty_tables_keep_their_dtypes(table: str) -> None:
     session = Session("tutorial")
     session.kill("httpd")
     assert_frame_equal(getattr(Session("bare"), table)(), getattr(session, table)().iloc[:0])
+
+
+def test_first_kill_in_an_imported_status_is_detected() -> None:
+    session = Session.from_config(Session("tutorial").run("node1", "cibadmin -Q").stdout)
+    session.kill("httpd")
+    assert session.failcounts()["fail_count"].tolist() == [1]
+    assert session.running()["httpd"] == ["node1"]
+
+
+@pytest.mark.parametrize("agent", ["ocf:heartbeat:Dummy", "ocf:pacemaker:Stateful", "ocf:vendor:app"])
+def test_instances_of_a_unique_clone_run_and_can_be_killed(agent: str) -> None:
+    session = Session.from_config(
+        f"{NO_FENCING}primitive app {agent} op monitor interval=10s\n"
+        "clone apps app meta globally-unique=true clone-max=4 clone-node-max=2"
+    )
+    assert session.running()["app"] == session.placement()["node"].tolist() == ["node1", "node2"]
+    assert killable(session, "node2") == ["app"]
+    session.kill("app", "node2", settle=False)
+    assert session.running()["app"] == ["node1"]
+    session.settle()
+    assert session.running()["app"] == ["node1", "node2"]
+    assert session.downtime().empty
+
+
+@pytest.mark.parametrize("network", ["control-port=3122", "ip-range-start=192.168.0.50"])
+@pytest.mark.parametrize("member", ["", "pcs resource create app ocf:heartbeat:Dummy bundle box"])
+def test_bundle_is_down_only_without_any_replica(network: str, member: str) -> None:
+    session = Session.from_config(
+        "pcs property set stonith-enabled=false\n"
+        f"pcs resource bundle create box container podman image=app replicas=2 network {network}\n{member}"
+    )
+    assert session.failcounts().empty
+    session.kill("box", "node1")
+    assert session.downtime("box").empty
+    session.kill("box")
+    assert session.downtime().dropna()["resource"].tolist() == ["box"]
+
+
+def test_lost_connection_fails_each_monitor_once() -> None:
+    session = Session.from_config(
+        "pcs property set stonith-enabled=false\n"
+        "pcs resource bundle create box container podman image=app network control-port=3122\n"
+        "pcs resource create app ocf:heartbeat:Dummy bundle box"
+    )
+    session.kill("app")
+    session.kill("box")
+    assert session.failcounts().query("resource == 'app'")["fail_count"].tolist() == [1, 2, 0]

@@ -45,7 +45,7 @@ class StandIn(Agent):
         """Whether a process of the resource, or of one of its instances, is alive."""
         name = parameters.get("#id", "")
         owners = (str(process.data.get("resource", "")) for process in machine.processes.by_pid.values())
-        return any(owner.partition(":")[0] == name for owner in owners)
+        return any(name in (owner, owner.partition(":")[0]) for owner in owners)
 
     def promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """While a process of the resource that was promoted lives."""

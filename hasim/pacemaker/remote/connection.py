@@ -94,6 +94,8 @@ def _recurring(stage: Stage, host: str, node: str) -> Iterator[tuple[Request, in
         calls = {one.id: int(one.get("call-id") or 0) for one in history.children}
         stopped = max((calls[one.id] for one in history.children if one.get("operation") == "stop"), default=0)
         for one in history.children:
+            if one.id.endswith("_last_failure_0"):  # a copy of an earlier result, not another operation
+                continue
             interval = int(one.get("interval") or 0)
             if interval and one.get("op-status") == "0" and calls[one.id] > stopped:
                 kind, provider, type_ = (history.get(name) or "" for name in ("class", "provider", "type"))

@@ -58,6 +58,8 @@ def container_in(parameters: Mapping[str, str]) -> Inside | None:
     """The node in a bundle's container, by the options that the cluster gives it; None for other containers."""
     options = parameters.get("run_opts", "")
     name, port = re.search(r"(?:^| )-h (\S+)", options), re.search(r"PCMK_remote_port=(\d+)", options)
+    # Without ip-range-start there is no host name, but the log directory is named after the replica too.
+    name = name or re.search(r" -v /var/log/pacemaker/bundles/([^\s:]+):", options)
     if name is None or port is None:
         return None
     ports = frozenset((address, int(outer)) for address, outer, _ in _PUBLISHED.findall(options))
