@@ -18,7 +18,7 @@ from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from tests.lab import browser
+from scripts import browser
 
 WARM_UP = 4
 TRACE = """\

@@ -34,7 +34,7 @@ from benchmarks import hub_cost
 from benchmarks.hub_course import Course, Options, Report, middle
 from benchmarks.hub_learner import Learner
 from benchmarks.hub_table import table
-from tests.lab.browser import free_port
+from scripts.browser import free_port
 
 ROOT = Path(__file__).resolve().parents[1]
 LIMIT = 1800

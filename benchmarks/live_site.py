@@ -17,7 +17,7 @@ from pathlib import Path
 
 import psutil
 
-from tests.lab import browser, lite
+from scripts import browser, lite
 
 LESSON = "live/lab/index.html?path=en/01-failover.ipynb"
 PACKED = (".packed", ".whl", ".zip", ".woff2", ".png")

@@ -11,8 +11,9 @@ import pytest
 from hypothesis import HealthCheck, settings
 from hypothesis.internal.conjecture import providers
 
-from tests import remembered, support
-from tests.strategies import MORE
+from tests import support
+from tests.support import oracle_cache
+from tests.support.strategies import MORE
 
 # No time limits: they would judge the machine and what else runs there. No memory of earlier runs on this machine.
 settings.register_profile("hasim", deadline=None, database=None, suppress_health_check=[HealthCheck.too_slow])
@@ -29,21 +30,21 @@ def pytest_configure(config: pytest.Config) -> None:
     cache = getattr(config, "cache", None)
     if cache is not None and support.SEED == 1 and not MORE:  # other draws are not asked about a second time
         with suppress(OSError, sqlite3.Error):  # where nothing can be written, nothing is remembered
-            remembered.memory = remembered.Memory(cache.mkdir("real-programs") / "answers.sqlite")
+            oracle_cache.memory = oracle_cache.Memory(cache.mkdir("real-programs") / "answers.sqlite")
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_setup() -> None:
     """Which answers of real programs a test uses is known, so that a failure can have them asked for anew."""
-    if remembered.memory is not None:
-        remembered.memory.begin()
+    if oracle_cache.memory is not None:
+        oracle_cache.memory.begin()
 
 
 def pytest_runtest_makereport(call: pytest.CallInfo[None]) -> None:
-    """See `tests/remembered.py`."""
+    """See `tests/support/oracle_cache.py`."""
     failed = call.excinfo is not None and not call.excinfo.errisinstance(pytest.skip.Exception)
-    if remembered.memory is not None and failed:
-        remembered.memory.forget()
+    if oracle_cache.memory is not None and failed:
+        oracle_cache.memory.forget()
 
 
 @pytest.fixture

@@ -6,6 +6,7 @@ import os
 import re
 import subprocess
 import sys
+import tomllib
 import xml.etree.ElementTree as ET
 from importlib import import_module
 from pathlib import Path
@@ -13,18 +14,16 @@ from pathlib import Path
 import pytest
 
 from docs import lessons
+from docs.generators import modelled
 from hasim.text import LANGUAGES
-from tests import modelled
-from tests.pacemaker.scheduler import conformance
-from tests.support import ROOT
-from tests.test_rooms import ROOMS
+from tests.support import ROOT, conformance
 
 PAGES = [*sorted(ROOT.glob("*.md")), *sorted(ROOT.glob("docs/*.md")), ROOT / "benchmarks" / "README.md"]
 LINK = re.compile(r"!?\[[^\]]*\]\(([^)\s]+)\)")
 
 
 def test_what_is_modelled_is_up_to_date() -> None:
-    """Where it is not: ``python -m tests.modelled``."""
+    """Where it is not: ``python -m docs.generators.modelled``."""
     assert modelled.PAGE.read_text(encoding="utf-8") == modelled.page()
 
 
@@ -88,7 +87,7 @@ def test_the_site_is_built_with_a_lesson_in_each_language(tmp_path: Path) -> Non
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.relative_to(ROOT).as_posix())
 def test_every_module_that_is_named_is_there(page: Path) -> None:
     """As a path from the project's root, from the package, or, where a page walks through one room, by its name."""
-    folders = ("hasim", "tests", "notebooks", "docs", "benchmarks", "binder")
+    folders = ("hasim", "tests", "notebooks", "docs", "benchmarks", "binder", "scripts")
     known = [path.as_posix() for folder in folders for path in (ROOT / folder).rglob("*.py")]
     named = re.findall(r"`((?:[a-z_]+/)*[a-z_]+\.py)`", page.read_text(encoding="utf-8"))
     assert [name for name in named if not any(path == name or path.endswith(f"/{name}") for path in known)] == []
@@ -101,10 +100,12 @@ def test_every_name_that_is_imported_is_there(page: Path) -> None:
     assert [(module, name) for module, name in named if not hasattr(import_module(module), name)] == []
 
 
-def test_the_rooms_of_the_design_are_those_that_are_held() -> None:
+def test_the_design_page_lists_the_enforced_layers() -> None:
     rows = re.findall(r"(?m)^\| ((?:`[a-z]+(?:/|\.py)`(?:, )?)+) \|", (ROOT / "docs" / "design.md").read_text())
-    told = [tuple(re.findall(r"`([a-z]+)", row)) for row in rows]
-    assert told == list(ROOMS)
+    contract = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["tool"]["importlinter"][
+        "contracts"
+    ][0]
+    assert [" | ".join(re.findall(r"`([a-z]+)", row)) for row in rows] == contract["layers"]
 
 
 def test_the_scheduler_is_told_module_by_module() -> None:

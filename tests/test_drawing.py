@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.strategies import often
+from tests.support.strategies import often
 
 
 def drawn() -> list[tuple[int, str]]:

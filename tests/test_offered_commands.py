@@ -15,8 +15,8 @@ from hasim.lab.panels.operate import KINDS
 from hasim.lab.typing.command_list import CommandList
 from hasim.text import LANGUAGES
 from hasim.tools.equivalents import equivalents
-from tests.hostile import TEXTS, document, group, primitive
 from tests.support import real_program
+from tests.support.hostile import TEXTS, document, group, primitive
 
 TOOLS = re.compile(r"crm|crm_\w+|cibadmin|pcs|stonith_admin|systemctl")
 HANDLE = "command_not_found_handle() { printf '%s\\0' \"$1\"; }; PATH=/nowhere\n"

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from docs.generators.questions import QUESTIONS, TITLES, Question, page
 from hasim.text import LANGUAGES
-from tests.questions import QUESTIONS, TITLES, Question, page
 from tests.support import ROOT
 
 MOST_LINES = 5
@@ -19,5 +19,5 @@ def test_the_first_line_is_the_true_cause(question: Question) -> None:
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_the_pages_are_up_to_date(lang: str) -> None:
-    """Where they are not: ``python -m tests.questions``."""
+    """Where they are not: ``python -m docs.generators.questions``."""
     assert (ROOT / "docs" / f"{TITLES[lang][3]}.md").read_text(encoding="utf-8") == page(lang)

@@ -71,6 +71,6 @@ def test_what_hasim_imports_is_declared() -> None:
     assert [] == undeclared("hasim")
 
 
-@pytest.mark.parametrize("folder", ["tests", "benchmarks", "docs", "binder"])
+@pytest.mark.parametrize("folder", ["tests", "benchmarks", "docs", "binder", "scripts"])
 def test_what_is_imported_beside_hasim_is_declared(folder: str) -> None:
-    assert [] == undeclared(folder, "docs", "hub", "test")
+    assert [] == undeclared(folder, "docs", "hub", "test", "lint", "dev")

@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.lab.browser import free_port
+from scripts.browser import free_port
 from tests.support import ROOT
 
 ASK = """

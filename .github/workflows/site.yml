@@ -25,7 +25,7 @@ jobs:
         with:
           node-version: "22"
       - run: python docs/publisher.py "$GITHUB_REPOSITORY"
-      - run: python -m pip install -c tests/constraints.txt -e ".[test]"
+      - run: python -m pip install -c tests/constraints.txt -e ".[dev]"
       - run: python docs/build.py --live site
       - name: Check that plots appear in a browser
         run: python -m pytest tests/lab/test_lite_smoke.py

@@ -1,8 +1,8 @@
 """Events that take a cluster down, as `hasim check` finds them, to be played on real nodes.
 
     python -m tests.check.foretold FOLDER [NAME...]                            writes them as session files
-    nice -n -10 python -m tests.real_nodes play RECORDINGS --again FOLDER/*    plays them; root only
-    python -m tests.real_nodes keep RECORDINGS/*.jsonl tests/data/foretold     where tests play them in the simulation
+    nice -n -10 python -m scripts.real_nodes play RECORDINGS --again FOLDER/*    plays them; root only
+    python -m scripts.real_nodes keep RECORDINGS/*.jsonl tests/data/foretold     where tests play them in the simulation
 
 What hasim foretells of each event stands with it (``state``: where everything truly runs); real nodes are its judge.
 """

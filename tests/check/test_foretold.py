@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
+from scripts.real_nodes.compare import REMARKS
 from tests.check.foretold import PLAYS, played
-from tests.real_nodes.compare import REMARKS
 from tests.support import ROOT
 
 RECORDED = {path.name.partition(".")[0]: path for path in sorted((ROOT / "tests" / "data" / "foretold").iterdir())}

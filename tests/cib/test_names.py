@@ -9,9 +9,9 @@ import pytest
 from hasim.cib import Cib
 from hasim.cib.names import is_id, wrong_ids
 from hasim.cib.schema.demands import problems
-from tests.hostile import TEXTS, document, primitive
-from tests.oracle import real
 from tests.support import real_program
+from tests.support.hostile import TEXTS, document, primitive
+from tests.support.oracle import real
 
 NAMES = ("web", "_x", "a.b-c_1", "ウェブ", "a·b", "é", "1web", "-x", ".x", "we:b", "a b", "", "a$", "a/b", "a,b", "a@b")
 SCHEMAS = ("pacemaker-3.9", "pacemaker-2.10", "pacemaker-1.2")

@@ -6,8 +6,8 @@ import pytest
 
 from hasim.cib import Cib
 from hasim.cib.secrets import MASK, masked, without_secrets
-from tests.hostile import document
 from tests.session.test_own import primitive
+from tests.support.hostile import document
 
 PARAMETERS = {
     "token": "S3CRET",

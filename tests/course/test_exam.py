@@ -6,8 +6,8 @@ from hasim.course import find
 from hasim.course.exam import PRACTICE, build, maintain, paper, protect
 from hasim.course.exam.draw import draw
 from hasim.session import Session, SessionError
-from tests.course.cases import Case, Inputs
 from tests.course.solutions.x_exam import exam
+from tests.support.exercise_cases import Case, Inputs
 
 NUMBERS = (7, 20260401)
 CASES = [(number, case) for number in NUMBERS for case in exam(number)]

@@ -9,7 +9,7 @@ from hasim.course.exercise import Exercise
 from hasim.course.facts import as_good
 from hasim.session import Session
 from hasim.text import LANGUAGES
-from tests.course.cases import SETTLE, Inputs, cases
+from tests.support.exercise_cases import SETTLE, Inputs, cases
 
 CASES = cases()
 TASKS = [each for each in catalogue().values() if isinstance(each, Task)]

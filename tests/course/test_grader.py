@@ -9,7 +9,7 @@ from hasim.course import find, grader
 from hasim.course.gradebook import Learner
 from hasim.course.grader import Rules, graded
 from hasim.course.submissions import submissions
-from tests.course.cases import cases
+from tests.support.exercise_cases import cases
 
 NAME = "failover/bring-back"
 

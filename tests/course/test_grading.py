@@ -8,7 +8,7 @@ from hasim.cib import Cib
 from hasim.course import find, grade
 from hasim.course.exercise import Goal, Task
 from hasim.text.message import Message
-from tests.course.cases import cases
+from tests.support.exercise_cases import cases
 
 NAME = "failover/bring-back"
 

@@ -6,21 +6,21 @@ from itertools import pairwise
 
 import pytest
 
-from tests.course import guide
-from tests.lab.lesson_runs import LESSONS
+from docs.generators import misconceptions
+from tests.support.lesson_runs import LESSONS
 
-LANGUAGES = pytest.mark.parametrize("lang", guide.GUIDES)
+LANGUAGES = pytest.mark.parametrize("lang", misconceptions.GUIDES)
 
 
 @LANGUAGES
 def test_the_table_of_misconceptions_is_up_to_date(lang: str) -> None:
-    text = guide.GUIDES[lang].read_text(encoding="utf-8")
-    assert guide.guide(text, lang) == text  # python -m tests.course.guide
+    text = misconceptions.GUIDES[lang].read_text(encoding="utf-8")
+    assert misconceptions.guide(text, lang) == text  # python -m docs.generators.misconceptions
 
 
 def minutes(lang: str) -> dict[int, int]:
     """The minutes of each lesson, by its number, as the guide's table of lessons has them."""
-    text = guide.GUIDES[lang].read_text(encoding="utf-8")
+    text = misconceptions.GUIDES[lang].read_text(encoding="utf-8")
     return {int(number): int(time) for number, time in re.findall(r"^\| (\d+) [^|]*\| (\d+) \|", text, re.MULTILINE)}
 
 
@@ -31,7 +31,7 @@ def test_every_lesson_has_its_row(lang: str) -> None:
 
 @LANGUAGES
 def test_the_plans_leave_each_lesson_its_time(lang: str) -> None:
-    text = guide.GUIDES[lang].read_text(encoding="utf-8")
+    text = misconceptions.GUIDES[lang].read_text(encoding="utf-8")
     rows = re.findall(r"^\| (\d\d:\d\d) \| (?:(\d+) )?", text, re.MULTILINE)
     need = minutes(lang)
     planned = [(datetime.strptime(time, "%H:%M"), int(lesson or 0)) for time, lesson in rows]

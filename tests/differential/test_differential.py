@@ -15,10 +15,10 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, rule
 
 from hasim.cib import Cib, Element
-from tests.differential.differences import DIFFERENCES, differences
-from tests.oracle import our_answer, real, real_answer, real_version
-from tests.strategies import NOW, Features, clusters, name_value_set, often
 from tests.support import real_program
+from tests.support.known_differences import DIFFERENCES, differences
+from tests.support.oracle import our_answer, real, real_answer, real_version
+from tests.support.strategies import NOW, Features, clusters, name_value_set, often
 
 KINDS = {
     "primitives": Features(groups=False, clones=False),

@@ -16,8 +16,8 @@ from hasim.intake.forecast import moment_of
 from hasim.pacemaker.scheduler.policy import ReadingPolicy
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from tests.explain.judge import Judge
-from tests.strategies import NOW, clusters, often
 from tests.support import real_program, recordings
+from tests.support.strategies import NOW, clusters, often
 
 SHARE = int(os.environ.get("HASIM_SHARE") or "20")
 """Of the recorded documents, every so many; 1 for all."""

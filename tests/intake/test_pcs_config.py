@@ -14,10 +14,10 @@ from hasim.intake import IntakeError, take
 from hasim.intake.pcs_config import cib_of
 from hasim.tools.filehost import MemoryFiles
 from tests.support import seeds
-from tests.tools.pcs.pcs_author import STARTED, drawn_sequence
-from tests.tools.pcs.pcs_real import Real, ours
-from tests.tools.pcs.pcs_sequences import BASE, SEQUENCES
-from tests.tools.pcs.pcs_sequences_sections import SECTIONS
+from tests.support.pcs_author import STARTED, drawn_sequence
+from tests.support.pcs_real import Real, ours
+from tests.support.pcs_sequences import BASE, SEQUENCES
+from tests.support.pcs_sequences_sections import SECTIONS
 
 WITH_ID = ("primitive", "group", "clone", "bundle", "op", "obj_ref", "resource_ref", "tag")
 SETS = ("meta_attributes", "instance_attributes", "utilization")

@@ -17,9 +17,9 @@ from hasim.lab.parts.own_page import findings_page
 from hasim.session import Session
 from hasim.session.link import unpack
 from hasim.text import LANGUAGES
-from tests.hostile import TEXTS, document
 from tests.session.test_own import cib, primitive
 from tests.support import recordings
+from tests.support.hostile import TEXTS, document
 
 STATEMENTS = """\
 node 1: n1

@@ -15,8 +15,8 @@ import pytest
 
 from hasim.lab import Board
 from hasim.session import Session
-from tests.lab import browser
-from tests.lab.lesson_runs import NOTEBOOKS
+from scripts import browser
+from tests.support.lesson_runs import NOTEBOOKS
 
 collect_ignore = ["test_hub.py"] if sys.platform == "win32" else []
 """JupyterHub does not run on Windows."""

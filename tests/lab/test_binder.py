@@ -11,7 +11,7 @@ from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
-from tests.lab import browser
+from scripts import browser
 
 ROOT = Path(__file__).resolve().parents[2]
 

@@ -9,7 +9,7 @@ from hasim.lab.teaching.demos import names
 from hasim.lab.teaching.lecture import Scene
 from hasim.session import Session
 from hasim.text import LANGUAGES
-from tests.lab.lesson_runs import LESSONS
+from tests.support.lesson_runs import LESSONS
 
 ALL = names()
 

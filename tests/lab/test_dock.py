@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from tests.lab import browser
+from scripts import browser
 from tests.lab.conftest import Journey
 from tests.lab.test_walk import SHOWN, TRUTH
 

@@ -3,8 +3,8 @@
 import pytest
 
 from hasim.text import LANGUAGES, say
-from tests.course.cases import cases
 from tests.lab.conftest import Journey
+from tests.support.exercise_cases import cases
 
 CELL = """\
 from hasim.lab import exercise

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from tests.lab import browser
+from scripts import browser
 from tests.lab.conftest import Journey
 
 TOLD = "sum(each.pause for each in board.reel.film.frames[:-1]) / 1000 if 'board' in dir() else 0"

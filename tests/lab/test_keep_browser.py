@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from hasim.session import Session
-from tests.lab import browser
+from scripts import browser
 from tests.lab.panels.test_keep_panel import OWN, STATIC
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]

@@ -12,7 +12,7 @@ import pytest
 
 from hasim.intake import take
 from hasim.lab.teaching import launch, lessons
-from tests.lab.browser import free_port
+from scripts.browser import free_port
 
 
 @pytest.fixture

@@ -7,7 +7,7 @@ import pytest
 from hasim.course import Question, Task, find
 from hasim.text import LANGUAGES, say
 from tests.lab.conftest import Journey
-from tests.lab.lesson_runs import NOTEBOOKS
+from tests.support.lesson_runs import NOTEBOOKS
 
 LESSON = "05-scores.ipynb"
 

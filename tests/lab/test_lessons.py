@@ -8,7 +8,7 @@ import nbformat
 import pytest
 
 from hasim.text import LANGUAGES
-from tests.lab.lesson_runs import NOTEBOOKS, printed, run
+from tests.support.lesson_runs import NOTEBOOKS, printed, run
 
 LESSONS = sorted(path.name for path in (NOTEBOOKS / "en").glob("*.ipynb"))
 

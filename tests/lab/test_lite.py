@@ -17,7 +17,7 @@ import pytest
 
 from hasim.lab.libraries import LIBRARIES
 from hasim.text import say
-from tests.lab import browser, lite
+from scripts import browser, lite
 from tests.lab.test_dock import BACK, RESTART
 from tests.support import ROOT
 

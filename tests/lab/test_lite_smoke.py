@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from matplotlib.image import imread
 
-from tests.lab import browser, lite
+from scripts import browser, lite
 
 SITE = os.environ.get("HASIM_ONLINE_SITE", "")
 pytestmark = [pytest.mark.browser, pytest.mark.slow]

@@ -4,9 +4,9 @@ import json
 
 import pytest
 
-from tests.lab import browser
+from scripts import browser
 from tests.lab.conftest import Journey
-from tests.lab.lesson_runs import NOTEBOOKS
+from tests.support.lesson_runs import NOTEBOOKS
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 

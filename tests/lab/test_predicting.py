@@ -10,7 +10,7 @@ from hasim.lab.teaching import predicting
 from hasim.lab.teaching.ledger import Judged, Prediction
 from hasim.session import Session
 from hasim.text import LANGUAGES
-from tests.lab import browser
+from scripts import browser
 
 
 def test_each_node_sees_whom_it_hears(start: Session) -> None:

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from hasim.lab.teaching.demos import names
-from tests.lab import browser
+from scripts import browser
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from tests.lab.browser import BOARD
+from scripts.browser import BOARD
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 

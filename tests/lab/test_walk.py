@@ -4,8 +4,9 @@ from typing import Any
 
 import pytest
 
-from tests.lab import browser, lesson_runs
+from scripts import browser
 from tests.lab.conftest import Journey
+from tests.support import lesson_runs
 
 LESSONS = sorted(f"{name}.ipynb" for name in lesson_runs.LESSONS)
 

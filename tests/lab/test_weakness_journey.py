@@ -3,7 +3,7 @@
 import pytest
 
 from hasim.text import LANGUAGES, say
-from tests.lab import browser
+from scripts import browser
 from tests.lab.conftest import Journey
 
 

@@ -9,7 +9,7 @@ import pytest
 from hasim.session import Session
 from hasim.session.inputs import SessionError
 from hasim.session.link import pack
-from tests.linux.world import in_folder, run
+from tests.support.machines import in_folder, run
 
 ENDLESS = [
     "while true; do :; done",

@@ -14,8 +14,8 @@ from pathlib import Path
 from hasim.tools.runner import Result
 from tests import support
 from tests.linux.drawn_lines import FILES, Draw
-from tests.linux.world import in_folder, run
 from tests.support import real_program
+from tests.support.machines import in_folder, run
 
 COUNT = int(os.environ.get("HASIM_DRAWN", "400"))
 SECONDS = 2

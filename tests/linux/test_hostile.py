@@ -11,11 +11,11 @@ from hypothesis import strategies as st
 
 from hasim.cib import Cib
 from hasim.linux.programs import registry
-from tests.hostile import BARE, CYCLES, DANGLING, DOCUMENTS, DUPLICATES, HUGE, NOT_A_CIB
-from tests.mutations import mutated
-from tests.oracle import Run, ours, parse, real
-from tests.strategies import often
 from tests.support import RECORDINGS, real_program
+from tests.support.hostile import BARE, CYCLES, DANGLING, DOCUMENTS, DUPLICATES, HUGE, NOT_A_CIB
+from tests.support.mutations import mutated
+from tests.support.oracle import Run, ours, parse, real
+from tests.support.strategies import often
 
 SECONDS = 20
 """Far more than any answer takes, and far less than for ever."""

@@ -6,7 +6,7 @@ import pytest
 
 from hasim.linux.process import running
 from hasim.pacemaker import Stage
-from tests.linux.world import run, stage
+from tests.support.machines import run, stage
 
 STATUS = (
     "ExtendedStatus On\n\n<Location /server-status>\nSetHandler server-status\n\n"

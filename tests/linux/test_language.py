@@ -9,8 +9,8 @@ import pytest
 
 from hasim.linux.shell.parser import parse
 from hasim.linux.shell.words import ShellSyntaxError
-from tests.linux.world import output, run, stage
 from tests.support import real_program
+from tests.support.machines import output, run, stage
 
 FILES = {
     "hosts": "127.0.0.1 localhost\n192.168.0.201 node1\n192.168.0.202 node2\n",

@@ -7,7 +7,7 @@ import pytest
 from hasim.linux.packages.commands import BASE_PROGRAMS
 from hasim.linux.programs.registry import lookup
 from hasim.pacemaker import apply_fault
-from tests.linux.world import run, stage
+from tests.support.machines import run, stage
 
 
 def test_kill_and_its_words() -> None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim.linux.packages.packages import version_key
-from tests.linux.world import run, stage
+from tests.support.machines import run, stage
 
 RPM = "pacemaker-repo-1.1.21-1.1.el7.x86_64.rpm"
 EXCLUDE = "exclude=pacemaker* corosync* resource-agents* crmsh* cluster-glue* libqb* fence-agents* pcs*"

@@ -6,7 +6,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from hasim.linux.programs import registry
-from tests.linux.world import in_folder, run
+from tests.support.machines import in_folder, run
 
 WORDS = st.sampled_from(
     [

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from hasim.pacemaker import Event, Stage, on
-from tests.pacemaker.clusters import fault, servers, tutorial
+from tests.support.clusters import fault, servers, tutorial
 
 seen: list[tuple[int, str]] = []
 

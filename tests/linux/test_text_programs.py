@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.linux.world import in_folder, output, run
 from tests.support import real_program
+from tests.support.machines import in_folder, output, run
 
 FILES = {
     "repo": "[base]\nname=CentOS-$releasever - Base\nenabled=1\n"

@@ -12,7 +12,7 @@ from hasim.linux.process import kill, running, spawn
 from hasim.linux.services import units
 from hasim.linux.services.unitfile import time_span
 from hasim.pacemaker import Stage
-from tests.linux.world import run, stage
+from tests.support.machines import run, stage
 
 
 def unit(bench: Stage, name: str, service: str, head: str = "") -> None:

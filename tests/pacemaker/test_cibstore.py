@@ -6,7 +6,7 @@ from hasim.cib import Cib
 from hasim.linux.services import units
 from hasim.pacemaker import Stage, World, views
 from hasim.pacemaker.daemons.cibstore import PATH
-from tests.pacemaker.clusters import after, commit, fault, kill_httpd, tutorial
+from tests.support.clusters import after, commit, fault, kill_httpd, tutorial
 
 
 def versions(world: World) -> list[tuple[int, int, int]]:

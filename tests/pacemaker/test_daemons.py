@@ -8,7 +8,7 @@ from hasim import Session
 from hasim.cib import Dialect
 from hasim.pacemaker import Stage, World, running, views
 from hasim.pacemaker.daemons.pacemakerd import ROLES, daemon_name
-from tests.pacemaker.clusters import Deed, after, fault, kill_daemon, tutorial, write
+from tests.support.clusters import Deed, after, fault, kill_daemon, tutorial, write
 
 BOTH = {"node1": "online", "node2": "online"}
 

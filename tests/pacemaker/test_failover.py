@@ -6,7 +6,7 @@ from hasim.cib import Dialect
 from hasim.linux.process import kill
 from hasim.pacemaker import Stage, World, running, views
 from hasim.pacemaker.agents import apache
-from tests.pacemaker.clusters import PID_FILE, after, cleanup, commit, kill_httpd, servers, tutorial, wait, write
+from tests.support.clusters import PID_FILE, after, cleanup, commit, kill_httpd, servers, tutorial, wait, write
 
 ONE_BY_ONE = """\
 property no-quorum-policy=ignore stonith-enabled=false

@@ -8,7 +8,7 @@ from hasim.cib import Dialect, Element
 from hasim.pacemaker import Record, Stage, World, running, settle, views
 from hasim.pacemaker.access import LiveCluster
 from hasim.pacemaker.fencing.devices import host_map
-from tests.pacemaker.clusters import Deed, after, commit, fault, kill_daemon, servers, wait
+from tests.support.clusters import Deed, after, commit, fault, kill_daemon, servers, wait
 
 BASE = """\
 property no-quorum-policy=ignore stonith-enabled=true stonith-timeout=20s

@@ -14,8 +14,8 @@ from hasim.pacemaker import Stage, World, apply_fault, running, settle, views
 from hasim.pacemaker.daemons.pacemakerd import ROLES, daemon_name
 from hasim.pacemaker.scheduler import schedule
 from hasim.tools.runner import run_line
-from tests.pacemaker.clusters import tutorial
 from tests.support import seeds
+from tests.support.clusters import tutorial
 
 COMMANDS = """\
 systemctl start pacemaker

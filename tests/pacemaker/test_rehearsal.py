@@ -8,7 +8,7 @@ from hasim.pacemaker.rehearsal.injection import Injections, inject
 from hasim.pacemaker.rehearsal.play import OperationSpec, rehearse
 from hasim.pacemaker.scheduler import schedule, unpack_cluster
 from hasim.pacemaker.scheduler.transition import GraphAction, PrimitiveReference, Synapse, Transition
-from tests.pacemaker.scheduler.clusters import NOW, cib, primitive
+from tests.support.scheduler_inputs import NOW, cib, primitive
 
 MONITOR = '<operations><op id="a-m" name="monitor" interval="10s"/></operations>'
 DUMMY = PrimitiveReference("a", "ocf", "Dummy", "pacemaker")

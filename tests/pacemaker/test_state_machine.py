@@ -30,9 +30,8 @@ from hasim.pacemaker.view import View, view
 from hasim.pacemaker.world import Stage
 from hasim.session import Session, Step
 from hasim.tools.working_set import working_set
-from tests import remembered
-from tests.pacemaker.random_inputs import begin, concrete, inputs, worlds
-from tests.support import ON_CI, SEED, real_program
+from tests.support import ON_CI, SEED, oracle_cache, real_program
+from tests.support.random_inputs import begin, concrete, inputs, worlds
 
 INPUTS = int(os.environ.get("HASIM_INPUTS", 3_000))
 SHARES = 8
@@ -197,7 +196,7 @@ def _watched_in_part(cluster: WorkingSet) -> set[str]:
 def real(command: list[str]) -> None:
     """Run a real program, which must be content."""
     files = [Path(each) for each in command if each.startswith("/")]
-    done = remembered.run([real_program(command[0]), *command[1:]], files, {"PATH": os.environ["PATH"]})
+    done = oracle_cache.run([real_program(command[0]), *command[1:]], files, {"PATH": os.environ["PATH"]})
     assert done.returncode == 0, f"{command}: {done.stdout}{done.stderr}"
 
 

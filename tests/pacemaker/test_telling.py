@@ -11,9 +11,9 @@ import hasim.pacemaker
 from hasim import Session
 from hasim.linux.world import Record
 from hasim.pacemaker.telling import kind_text, kinds, retold, told
-from tests.japanese import english_in
-from tests.pacemaker.clusters import after, commit, fault, servers
 from tests.support import recordings
+from tests.support.clusters import after, commit, fault, servers
+from tests.support.japanese import english_in
 
 KILL = "kill -9 $(cat /etc/httpd/run/httpd.pid)"
 SESSIONS = [*recordings("real-cluster", "*.session.jsonl"), *recordings("tutorial", "*.session.jsonl")]

@@ -13,7 +13,7 @@ from hasim.views.cluster import ClusterView, HostView, NodeView, ResourceView
 from hasim.views.collect import ViewSource
 from hasim.views.placement import build_placement_graph
 from tests.plotting.inspection import find_defects, read_texts
-from tests.plotting.scenarios import RECORDED, STORIES, decidable, recorded, story
+from tests.support.scenarios import RECORDED, STORIES, decidable, recorded, story
 
 BAN = {"node1": "cli-ban-web-on-node1"}
 BROKEN = ClusterView(

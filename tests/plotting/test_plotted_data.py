@@ -5,8 +5,8 @@ import random
 import pytest
 
 from tests import support
-from tests.pacemaker.random_inputs import begin
-from tests.plotting.oracle import assert_plots_match
+from tests.support.plot_oracle import assert_plots_match
+from tests.support.random_inputs import begin
 
 
 @pytest.mark.parametrize("seed", support.seeds(2))

@@ -12,8 +12,8 @@ from hasim.plotting.accessor import PLOT_KINDS
 from hasim.plotting.overview import plot_timelines
 from hasim.text import CATALOGUE
 from tests.plotting.inspection import find_defects, read_texts
-from tests.plotting.oracle import assert_plots_match, read_failcounts
-from tests.plotting.scenarios import story
+from tests.support.plot_oracle import assert_plots_match, read_failcounts
+from tests.support.scenarios import story
 
 
 def read_extents(ax: Axes, gid: str) -> list[tuple[float, ...]]:

@@ -7,7 +7,7 @@ import pytest
 from hasim.cib import CibError, Dialect, Unsupported
 from hasim.pacemaker import running, views
 from hasim.session.scenarios import start_world
-from tests.pacemaker.clusters import servers, tutorial
+from tests.support.clusters import servers, tutorial
 
 OWN = """<cib validate-with="pacemaker-3.9" epoch="7" num_updates="0" admin_epoch="0"><configuration><crm_config>
 <cluster_property_set id="p"><nvpair id="p-s" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>

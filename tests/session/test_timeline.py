@@ -6,7 +6,7 @@ from pandas.testing import assert_frame_equal
 from hasim import Session
 from hasim.lab.offers import killable
 from hasim.pacemaker.clients import outages
-from tests.pacemaker.random_inputs import begin
+from tests.support.random_inputs import begin
 
 NO_FENCING = "property stonith-enabled=false no-quorum-policy=ignore\n"
 

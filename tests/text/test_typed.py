@@ -9,8 +9,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from hasim.text.typed import typed
-from tests.hostile import TEXTS
 from tests.support import real_program
+from tests.support.hostile import TEXTS
 
 
 def read_by_bash(line: str) -> list[str]:

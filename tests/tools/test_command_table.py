@@ -7,14 +7,14 @@ import subprocess
 
 import pytest
 
+from docs.generators.command_table import PAGE, page
 from hasim.tools.catalogue import tools
 from hasim.tools.tool import Manner
 from tests.support import real_program
-from tests.tools.command_table import PAGE, page
 
 
 def test_the_page_is_up_to_date() -> None:
-    """Where it is not: ``python -m tests.tools.command_table``."""
+    """Where it is not: ``python -m docs.generators.command_table``."""
     assert PAGE.read_text(encoding="utf-8") == page()
 
 

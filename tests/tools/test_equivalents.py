@@ -11,8 +11,7 @@ import pytest
 from hasim.cib import Cib
 from hasim.tools.equivalents import Language, deeds, equivalents, same_as, same_meaning
 from hasim.tools.filehost import CibFile
-from tests import remembered
-from tests.support import real_program, seeds
+from tests.support import oracle_cache, real_program, seeds
 from tests.tools.low_level.changes import BASE, drawn_change
 from tests.tools.low_level.tools import run
 
@@ -47,7 +46,7 @@ def really_played(before: Cib, lines: list[str], folder: Path) -> Cib:
         environment = {"PATH": os.environ["PATH"], "HOME": str(folder), "CIB_file": str(path)}
         if words[0] == "pcs":
             words = ["pcs", "-f", str(path), *words[1:]]
-        done = remembered.run(words, [folder], environment, folder=folder)
+        done = oracle_cache.run(words, [folder], environment, folder=folder)
         assert done.returncode == 0, (line, done.stdout, done.stderr)
     return Cib.parse(path.read_text())
 

@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 
+from docs.generators.option_specs import PAGE, PCS_IDLE, Spec, page, specs, unread_by_pcs
 from hasim.pacemaker import Stage, World, settle
 from hasim.tools.runner import run_line
-from tests.linux.world import bare_world
-from tests.pacemaker.clusters import tutorial
-from tests.tools.option_specs import PAGE, PCS_IDLE, Spec, page, specs, unread_by_pcs
+from tests.support.clusters import tutorial
+from tests.support.machines import bare_world
 
 FILES = {
     "a.txt": "one two\nthree\n\n\nTHREE\none two\n",
@@ -165,7 +165,7 @@ def test_pcs_asks_for_every_option_that_its_commands_take() -> None:
 
 
 def test_the_page_of_what_has_no_effect_is_up_to_date() -> None:
-    """Where it is not: ``python -m tests.tools.option_specs``."""
+    """Where it is not: ``python -m docs.generators.option_specs``."""
     assert page() == PAGE.read_text(encoding="utf-8")
 
 

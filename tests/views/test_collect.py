@@ -9,7 +9,7 @@ from hasim.pacemaker.scheduler.roles import Role
 from hasim.session import Session
 from hasim.views.alt_text import describe_placement
 from hasim.views.collect import build_cluster_view
-from tests.plotting.scenarios import RECORDED, STORIES, decidable, recorded, story
+from tests.support.scenarios import RECORDED, STORIES, decidable, recorded, story
 
 
 @pytest.fixture(scope="module")

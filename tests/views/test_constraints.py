@@ -8,8 +8,8 @@ from hasim import Session
 from hasim.cib import INFINITY, Cib
 from hasim.pacemaker.scheduler.names import resolve
 from hasim.views.constraints import build_constraint_graph
-from tests.plotting.scenarios import RECORDED
-from tests.views.configurations import ALL_CONSTRAINT_KINDS, load_case
+from tests.support.configurations import ALL_CONSTRAINT_KINDS, load_case
+from tests.support.scenarios import RECORDED
 
 
 def test_all_constraint_kinds() -> None:

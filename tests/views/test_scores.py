@@ -4,8 +4,8 @@ import pytest
 
 from hasim.cib import INFINITY
 from hasim.views.scores import build_score_matrix
-from tests.plotting.scenarios import RECORDED, story
-from tests.views.configurations import load_case
+from tests.support.configurations import load_case
+from tests.support.scenarios import RECORDED, story
 
 
 @pytest.mark.parametrize("case", RECORDED)

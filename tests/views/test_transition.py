@@ -7,8 +7,8 @@ import pytest
 
 from hasim import Session
 from hasim.views.transition import build_transition_graph, simplify_transition
-from tests.plotting.scenarios import RECORDED, story
-from tests.views.configurations import load_case
+from tests.support.configurations import load_case
+from tests.support.scenarios import RECORDED, story
 
 
 def read_states(graph: nx.DiGraph[int]) -> dict[str, str]:

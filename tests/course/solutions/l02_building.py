@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from tests.course.cases import Case, typed
+from tests.support.exercise_cases import Case, typed
 
 PAGE: Final = typed("node1", "scp /etc/httpd/conf.d/server-status.conf node2:/etc/httpd/conf.d/")
 GROUP: Final = typed("node1", "crm configure group web vip httpd")

@@ -1,7 +1,7 @@
 """Lesson 3: solutions."""
 
 from hasim.course.exercises.l03_installation import KEY
-from tests.course.cases import Case, typed
+from tests.support.exercise_cases import Case, typed
 
 OPEN = ("firewall-cmd --permanent --add-service=high-availability", "firewall-cmd --reload")
 ENABLED = (*typed("node1", "systemctl enable pacemaker"), *typed("node2", "systemctl enable pacemaker"))

@@ -1,6 +1,6 @@
 """Lesson 5: solutions."""
 
-from tests.course.cases import Case, typed
+from tests.support.exercise_cases import Case, typed
 
 CASES = (
     Case(

@@ -1,6 +1,6 @@
 """Lesson 7: solutions."""
 
-from tests.course.cases import Case, typed
+from tests.support.exercise_cases import Case, typed
 
 LONGER = (
     "crm_resource -r batch --set-parameter op_sleep -v 5",

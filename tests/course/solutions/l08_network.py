@@ -1,6 +1,6 @@
 """Lesson 8: solutions."""
 
-from tests.course.cases import Case, typed
+from tests.support.exercise_cases import Case, typed
 
 SCORE = "crm configure location by_ping web rule default_ping_set: defined default_ping_set"
 CASES = (

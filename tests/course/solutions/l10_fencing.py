@@ -1,7 +1,7 @@
 """Lesson 10: solutions."""
 
 from hasim.course.exercises.l10_fencing import DEVICE
-from tests.course.cases import Case, typed
+from tests.support.exercise_cases import Case, typed
 
 ON = "crm configure property stonith-enabled=true"
 STOP = "crm configure property no-quorum-policy=stop"

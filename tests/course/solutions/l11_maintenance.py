@@ -1,6 +1,6 @@
 """Lesson 11: solutions."""
 
-from tests.course.cases import SETTLE, Case, typed
+from tests.support.exercise_cases import SETTLE, Case, typed
 
 AWAY = typed("node1", "crm node standby node1")
 REBOOT = typed("node1", "reboot")

@@ -1,7 +1,7 @@
 """Lesson 12: solutions."""
 
 from hasim.course.exercises.l12_clones import LOCK
-from tests.course.cases import Case, typed
+from tests.support.exercise_cases import Case, typed
 
 WITH = "crm configure colocation with inf: vip pgs:Master"
 AFTER = "crm configure order after Mandatory: pgs:promote vip:start"

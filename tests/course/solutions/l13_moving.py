@@ -1,6 +1,6 @@
 """Lesson 13: solutions."""
 
-from tests.course.cases import Case, power_cycle, typed
+from tests.support.exercise_cases import Case, power_cycle, typed
 
 CASES = (
     Case(

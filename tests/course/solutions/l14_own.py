@@ -1,6 +1,6 @@
 """Lesson 14: solutions."""
 
-from tests.course.cases import Case, typed
+from tests.support.exercise_cases import Case, typed
 
 CLEAR = "crm resource clear erp"
 FENCE = "crm_resource -r st-alpha --set-parameter pcmk_host_list -v alpha"

@@ -1,6 +1,6 @@
 """Lesson 15: solutions."""
 
-from tests.course.cases import Case, typed
+from tests.support.exercise_cases import Case, typed
 
 REPAIR = "rm -f /etc/httpd/conf.d/shop.conf"
 CASES = (

@@ -1,7 +1,7 @@
 """Lesson 16: solutions."""
 
 from hasim.course.exercises.l16_storage import DISK, FS, VIP, loaded
-from tests.course.cases import SETTLE, Case, typed
+from tests.support.exercise_cases import SETTLE, Case, typed
 
 AGAIN = typed("node1", "crm resource cleanup")
 RIGHT = f"{DISK}{FS}{VIP}group store disk fs vip\n"

@@ -1,7 +1,7 @@
 """Lesson 17: solutions."""
 
 from hasim.course.exercises.l17_watchdog import GUARDED, PROMISED
-from tests.course.cases import Case, typed
+from tests.support.exercise_cases import Case, typed
 
 CASES = (
     Case(

@@ -1,7 +1,7 @@
 """Lesson 18: solutions."""
 
 from hasim.course.exercises.l18_links import SCRIPT, TELL
-from tests.course.cases import Case, typed
+from tests.support.exercise_cases import Case, typed
 
 CASES = (
     Case(

@@ -1,7 +1,7 @@
 """Lesson 19: solutions."""
 
 from hasim.course.exercises.l19_remote import KEY
-from tests.course.cases import Case, typed
+from tests.support.exercise_cases import Case, typed
 
 COPY = typed("node1", f"scp {KEY} web1:{KEY}")
 CASES = (

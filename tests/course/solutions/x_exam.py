@@ -2,7 +2,7 @@
 
 from hasim.course.exam import PRACTICE, build, find, maintain, protect
 from hasim.course.exam.draw import other
-from tests.course.cases import Case, Inputs, typed
+from tests.support.exercise_cases import Case, Inputs, typed
 
 OFF = "crm configure property stonith-enabled=false no-quorum-policy=ignore"
 WATCHED = " op monitor interval=10s"

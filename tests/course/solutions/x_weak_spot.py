@@ -5,7 +5,7 @@ from collections.abc import Callable, Mapping
 from hasim.course.exam import PRACTICE
 from hasim.course.made.cluster import Cluster, cluster
 from hasim.course.made.flaws import flaw
-from tests.course.cases import SETTLE, Case, Inputs, typed
+from tests.support.exercise_cases import SETTLE, Case, Inputs, typed
 
 REPAIRS: Mapping[str, Callable[[Cluster], tuple[str, str]]] = {
     "forgotten_ban": lambda c: (f"unplug:{c.home}", f"crm resource clear {c.service}"),

@@ -25,11 +25,11 @@ from hasim.explain import Receipt
 from hasim.explain.bills import Bills
 from hasim.pacemaker.scheduler import Decision, schedule
 from hasim.pacemaker.scheduler.scores import CauseKind, ScoreCause, sum_of
-from tests.explain.receipts.corpus import corpus
 from tests.explain.receipts.removal import predicted, removed
-from tests.oracle import real
-from tests.strategies import NOW, Features, clusters, often
 from tests.support import real_program, recordings
+from tests.support.oracle import real
+from tests.support.score_corpus import corpus
+from tests.support.strategies import NOW, Features, clusters, often
 
 SCORE = re.compile(r"(\S+) allocation score on (\S+): (\S+)")
 KINDS = frozenset(CauseKind) - {

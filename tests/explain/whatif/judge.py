@@ -8,7 +8,7 @@ from pathlib import Path
 
 from hasim.cib import Cib
 from hasim.cib.xml import parse_xml
-from tests.oracle import real
+from tests.support.oracle import real
 
 _NEWER = re.compile(r'name="fencing-(enabled|action|timeout)"')
 """Options that 3.0 calls by a new name, which the real program at hand may not know yet."""

@@ -13,12 +13,12 @@ from hasim.cib import Cib, Unsupported
 from hasim.explain.whatif import ways
 from hasim.pacemaker.scheduler import schedule, unpack_cluster
 from hasim.pacemaker.scheduler.roles import Role
-from tests.differential.differences import differences
 from tests.explain.whatif.judge import running_after
-from tests.oracle import our_answer, real_answer
-from tests.pacemaker.scheduler.conformance import SUITE, cases
-from tests.strategies import NOW, Features, clusters, often
 from tests.support import real_program
+from tests.support.conformance import SUITE, cases
+from tests.support.known_differences import differences
+from tests.support.oracle import our_answer, real_answer
+from tests.support.strategies import NOW, Features, clusters, often
 
 SAMPLE = 5
 """Of the recorded cases, every so many."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim.explain.whatif import ways
-from tests.pacemaker.scheduler.clusters import NOW, cib, collective, primitive
+from tests.support.scheduler_inputs import NOW, cib, collective, primitive
 
 
 def test_a_large_cluster_is_searched_only_so_far_and_that_is_said() -> None:

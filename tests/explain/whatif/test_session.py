@@ -10,7 +10,7 @@ import pytest
 from hasim import Session
 from hasim.explain.whatif import Change, Offer, Ways, ways
 from hasim.text import LANGUAGES
-from tests.japanese import english_in
+from tests.support.japanese import english_in
 
 KILL = "kill -9 $(cat /etc/httpd/run/httpd.pid)"
 Breaking = Callable[[Session], object]

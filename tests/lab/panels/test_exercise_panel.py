@@ -12,7 +12,7 @@ from hasim.lab.panels.events import happenings
 from hasim.lab.parts.inputs_list import inputs_html
 from hasim.lab.teaching.exercise_panel import ExercisePanel, exercise, recalled
 from hasim.lab.typing.other_words import last_command
-from tests.course.cases import cases
+from tests.support.exercise_cases import cases
 
 
 def page(panel: ExercisePanel) -> str:

@@ -16,9 +16,9 @@ from hasim.pacemaker.scheduler import schedule
 from hasim.pacemaker.scheduler.scores import Fact
 from hasim.session import Session
 from hasim.text import LANGUAGES
-from tests.explain.receipts.corpus import corpus
-from tests.japanese import english_in
-from tests.pacemaker.scheduler.clusters import NOW
+from tests.support.japanese import english_in
+from tests.support.scheduler_inputs import NOW
+from tests.support.score_corpus import corpus
 
 KILL = "kill -9 $(cat /etc/httpd/run/httpd.pid)"
 

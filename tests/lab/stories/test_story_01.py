@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from hasim.text import LANGUAGES
-from tests.lab.lesson_runs import printed, run
+from tests.support.lesson_runs import printed, run
 
 RUNS = {"en": "httpd runs on {}", "ja": "httpd は {} で動いています"}
 NOWHERE = {"en": "httpd runs nowhere", "ja": "httpd はどこでも動いていません"}

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.lab.lesson_runs import printed, run
+from tests.support.lesson_runs import printed, run
 
 
 @pytest.mark.slow

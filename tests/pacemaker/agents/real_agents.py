@@ -15,7 +15,7 @@ from pathlib import Path
 from hasim.pacemaker import Stage, World
 from hasim.pacemaker.agents import Call, Done, find
 from hasim.pacemaker.stack import Request
-from tests.pacemaker.clusters import servers
+from tests.support.clusters import servers
 
 ROOT = Path("/usr/lib/ocf")
 TIMEOUT = 20_000

@@ -7,7 +7,7 @@ import pytest
 from hasim.cib import Unsupported
 from hasim.linux.services import units
 from hasim.pacemaker import Stage, running, views
-from tests.pacemaker.clusters import after, commit, fault, servers, tutorial
+from tests.support.clusters import after, commit, fault, servers, tutorial
 
 BASE = "property stonith-enabled=false no-quorum-policy=ignore\n"
 

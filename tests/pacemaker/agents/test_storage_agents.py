@@ -5,7 +5,7 @@ from __future__ import annotations
 from hasim.linux.mounts import mounts
 from hasim.linux.storage.making import format_device
 from hasim.pacemaker import Stage, World, running, views
-from tests.pacemaker.clusters import after, commit, fault, kill_daemon, servers, wait
+from tests.support.clusters import after, commit, fault, kill_daemon, servers, wait
 
 BASE = "property stonith-enabled=false no-quorum-policy=ignore\n"
 FS = "primitive fs ocf:heartbeat:Filesystem params device=/dev/sdb1 directory=/mnt fstype=xfs op monitor interval=20s"

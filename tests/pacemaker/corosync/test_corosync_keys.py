@@ -8,12 +8,12 @@ from pathlib import Path
 
 import pytest
 
+from docs.generators.corosync_page import PAGE, page
 from hasim.cib import Dialect
 from hasim.pacemaker.corosync.conf import ConfError, parse, understand
 from hasim.pacemaker.corosync.keys import KEYS, Part, unmodelled
 from hasim.session import Session
 from hasim.session.scenarios.files import corosync_conf
-from tests.pacemaker.corosync.corosync_page import PAGE, page
 from tests.support import real_program
 
 CONF = "/etc/corosync/corosync.conf"

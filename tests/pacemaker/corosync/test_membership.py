@@ -8,7 +8,7 @@ from hasim import Session
 from hasim.cib import Dialect
 from hasim.linux.services import units
 from hasim.pacemaker import Stage, World, running, views
-from tests.pacemaker.clusters import CONF, after, commit, fault, kill_daemon, kill_httpd, servers, tutorial, wait, write
+from tests.support.clusters import CONF, after, commit, fault, kill_daemon, kill_httpd, servers, tutorial, wait, write
 
 
 def time_of(world: World, kind: str, node: str) -> float:

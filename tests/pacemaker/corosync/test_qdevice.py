@@ -11,7 +11,7 @@ from hasim.pacemaker.corosync.conf import DeviceConf
 from hasim.pacemaker.corosync.qdevice import Side, preferred
 from hasim.session.scenarios.plan import ARBITER
 from hasim.tools.runner import run_line
-from tests.pacemaker.clusters import CONF, Deed, after, fault, servers, write
+from tests.support.clusters import CONF, Deed, after, fault, servers, write
 
 
 def device(votes: str, algorithm: str) -> str:

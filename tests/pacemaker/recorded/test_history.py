@@ -11,8 +11,8 @@ import pytest
 
 from hasim.cib import Cib
 from hasim.pacemaker import World
-from tests.pacemaker.clusters import after, fault, kill_daemon, kill_httpd, tutorial
 from tests.support import real_program, shared
+from tests.support.clusters import after, fault, kill_daemon, kill_httpd, tutorial
 
 VARYING = {"transition-key", "transition-magic", "call-id", "last-rc-change", "exec-time"}
 

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 
 import pytest
 
+from docs.generators.timelines import COURSES, SETTLE, Course
 from hasim.session import Session
-from tests.pacemaker.recorded.timelines import COURSES, SETTLE, Course
 from tests.support import shared
 
 LOGS = ("/var/log/pacemaker/pacemaker.log", "/var/log/cluster/corosync.log")

@@ -8,11 +8,11 @@ from datetime import datetime
 
 import pytest
 
+from docs.generators import timelines
+from docs.generators.timelines import COURSES, Course
 from hasim.pacemaker import World
-from tests.pacemaker.clusters import CONF, Deed, after, commit, fault, kill_daemon, kill_httpd, tutorial, write
-from tests.pacemaker.recorded import timelines
-from tests.pacemaker.recorded.timelines import COURSES, Course
 from tests.support import ROOT, shared
+from tests.support.clusters import CONF, Deed, after, commit, fault, kill_daemon, kill_httpd, tutorial, write
 
 LINE = re.compile(
     r"^(\d\d:\d\d:\d\d\.\d+) .*Initiating (start|stop) operation (\w+?)(?::\d+)?_\w+_0 (?:locally )?on (\w+)"
@@ -115,5 +115,5 @@ def test_the_recorded_times_keep_their_own_ranges(course: Course) -> None:
 
 
 def test_the_table_of_the_documentation_is_what_is_simulated() -> None:
-    """Made anew by ``python -m tests.pacemaker.recorded.timelines > docs/timelines.md``."""
+    """Made anew by ``python -m docs.generators.timelines > docs/timelines.md``."""
     assert "\n".join(timelines.lines()) + "\n" == (ROOT / "docs" / "timelines.md").read_text()

@@ -21,7 +21,7 @@ from hasim.pacemaker.scheduler.history.digest import parameter_digest
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.ordering.inputs import is_eligible
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
-from tests.pacemaker.scheduler.clusters import NOW, cib, collective, history, operation, primitive
+from tests.support.scheduler_inputs import NOW, cib, collective, history, operation, primitive
 
 MONITOR = '<operations><op id="{0}-m" name="monitor" interval="10s"/></operations>'
 

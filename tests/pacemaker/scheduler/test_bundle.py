@@ -9,7 +9,7 @@ from hasim.pacemaker.scheduler.parameters import parameters
 from hasim.pacemaker.scheduler.resource import Bundle
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from tests.pacemaker.scheduler.clusters import NOW, cib, primitive
+from tests.support.scheduler_inputs import NOW, cib, primitive
 
 WEB = (
     '<bundle id="web"><{agent} image="pcmk:http" {options}/><network {network}>'

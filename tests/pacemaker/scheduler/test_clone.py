@@ -5,7 +5,7 @@ from __future__ import annotations
 from hasim.cib.score import INFINITY
 from hasim.pacemaker.scheduler.resource import Clone
 from hasim.pacemaker.scheduler.roles import Role
-from tests.pacemaker.scheduler.clusters import (
+from tests.support.scheduler_inputs import (
     cib,
     collective,
     history,

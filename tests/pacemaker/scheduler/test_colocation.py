@@ -6,7 +6,7 @@ import pytest
 
 from hasim.cib import parse_xml
 from hasim.cib.score import INFINITY
-from tests.pacemaker.scheduler.clusters import cib, collective, last_scores, nodes_of, placed, primitive
+from tests.support.scheduler_inputs import cib, collective, last_scores, nodes_of, placed, primitive
 
 
 def together(first: str, second: str, score: object = "INFINITY", more: str = "") -> str:

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.pacemaker.scheduler.conformance import RATCHET, TIERS, Verdict, cases, judge, ratchet
+from tests.support.conformance import RATCHET, TIERS, Verdict, cases, judge, ratchet
 
 CASES = cases()
 _verdicts: dict[str, Verdict] = {}

@@ -8,7 +8,7 @@ from hasim.pacemaker.scheduler.history.failcount import FailCount, fail_count
 from hasim.pacemaker.scheduler.policy import PACEMAKER_3_0, ReadingPolicy
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from tests.pacemaker.scheduler.clusters import NOW, cib, collective, history, operation, primitive
+from tests.support.scheduler_inputs import NOW, cib, collective, history, operation, primitive
 
 
 def counted(

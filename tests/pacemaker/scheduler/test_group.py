@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from hasim.cib.score import INFINITY
 from hasim.pacemaker.scheduler.scores import Fact
-from tests.pacemaker.scheduler.clusters import cib, collective, last_scores, nodes_of, placed, primitive
+from tests.support.scheduler_inputs import cib, collective, last_scores, nodes_of, placed, primitive
 
 ABC = tuple(primitive(name) for name in "abc")
 

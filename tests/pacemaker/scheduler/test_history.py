@@ -12,7 +12,7 @@ from hasim.pacemaker.scheduler.policy import PACEMAKER_2_1, PACEMAKER_3_0
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from tests.pacemaker.scheduler.clusters import NOW, cib, collective, history, operation, placed, primitive
+from tests.support.scheduler_inputs import NOW, cib, collective, history, operation, placed, primitive
 
 
 def seen(*operations: str, inner: str = "", options: dict[str, object] | None = None, **meta: object) -> Cluster:

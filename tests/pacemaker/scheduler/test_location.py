@@ -8,7 +8,7 @@ from hasim.cib.score import INFINITY
 from hasim.pacemaker.scheduler.policy import PACEMAKER_2_1, PACEMAKER_3_0
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.unpack.location import unpack_location
-from tests.pacemaker.scheduler.clusters import NOW, cib, collective, last_scores, placed, primitive
+from tests.support.scheduler_inputs import NOW, cib, collective, last_scores, placed, primitive
 
 TAGS = '<tags><tag id="t"><obj_ref id="a"/><obj_ref id="b"/><obj_ref id="a"/><obj_ref id="nothing"/></tag></tags>'
 

@@ -6,7 +6,7 @@ import pytest
 
 from hasim.cib.score import INFINITY
 from hasim.pacemaker.scheduler.scores import CauseKind, Fact
-from tests.pacemaker.scheduler.clusters import NOW, cib, history, last_scores, nodes_of, operation, placed, primitive
+from tests.support.scheduler_inputs import NOW, cib, history, last_scores, nodes_of, operation, placed, primitive
 
 
 def at(node: str, score: object, rsc: str = "a", id: str = "l") -> str:

@@ -6,7 +6,7 @@ import pytest
 
 from hasim.cib import CibError
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from tests.pacemaker.scheduler.clusters import NOW, cib, collective, primitive
+from tests.support.scheduler_inputs import NOW, cib, collective, primitive
 
 BUNDLE = '<bundle id="b"><podman image="i" replicas="2000000000"/></bundle>'
 

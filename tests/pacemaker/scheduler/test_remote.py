@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from hasim.pacemaker.scheduler.decide import schedule
 from hasim.pacemaker.scheduler.node import NodeKind
-from tests.pacemaker.scheduler.clusters import NOW, cib, history, operation, primitive
+from tests.support.scheduler_inputs import NOW, cib, history, operation, primitive
 
 CONNECTION = primitive("far", agent="ocf:pacemaker:remote")
 MACHINE = primitive("vm", remote_node="guest")

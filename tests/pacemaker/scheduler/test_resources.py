@@ -10,7 +10,7 @@ from hasim.pacemaker.scheduler.parameters import parameters
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
 from hasim.pacemaker.scheduler.roles import OnFail, Requires, Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from tests.pacemaker.scheduler.clusters import NOW, cib, collective, nvset, primitive
+from tests.support.scheduler_inputs import NOW, cib, collective, nvset, primitive
 
 
 def made(resources: str, name: str = "a", extra: str = "", **options: object) -> Resource:

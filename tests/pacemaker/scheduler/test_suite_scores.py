@@ -13,8 +13,8 @@ from hasim.pacemaker.scheduler.cluster import Cluster
 from hasim.pacemaker.scheduler.placement.assignment import assign_all, prepare
 from hasim.pacemaker.scheduler.scores import sum_of
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from tests.pacemaker.scheduler.clusters import NOW
 from tests.support import recordings, shared
+from tests.support.scheduler_inputs import NOW
 
 CASES = recordings("pacemaker-cts/xml", "*.xml")
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim.cib import Cib, Element
-from tests.pacemaker.scheduler.clusters import cib, nodes_of, placed, primitive
+from tests.support.scheduler_inputs import cib, nodes_of, placed, primitive
 
 LOST = Element("ticket_state", {"id": "t", "granted": "false"})
 GRANTED = Element("ticket_state", {"id": "t", "granted": "true"})

@@ -16,8 +16,8 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from hasim.cib import Cib
-from tests.crm_real import Call, Comparison, OurCrm, play
 from tests.support import recordings
+from tests.support.crm_real import Call, Comparison, OurCrm, play
 from tests.tools.crm.crm_author import Author
 
 KINDS = (

@@ -9,8 +9,8 @@ from collections.abc import Iterable, Iterator
 import pytest
 
 from hasim.tools.crmsh.reading.words import logical_lines
-from tests.crm_real import Call, Comparison, play
 from tests.support import seeds, shared
+from tests.support.crm_real import Call, Comparison, play
 from tests.tools.crm.crm_author import Author
 from tests.tools.crm.crm_lines import LINES
 from tests.tools.crm.crm_sequences import CIB, SEQUENCES

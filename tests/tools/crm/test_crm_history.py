@@ -11,8 +11,8 @@ import pytest
 
 from hasim.cli import main
 from hasim.session import Session
-from tests.crm_real import real_crm
 from tests.support import real_program
+from tests.support.crm_real import real_crm
 
 LINES = """\
 history info

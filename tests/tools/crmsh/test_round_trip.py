@@ -12,8 +12,8 @@ from hasim.tools.crmsh.load import METHODS, load
 from hasim.tools.crmsh.schema import Schema
 from hasim.tools.crmsh.tidy import alike, as_crm_stores, tidy
 from hasim.tools.crmsh.writing.show import show
-from tests.schema_cibs import SCHEMAS, draw, schemas
 from tests.support import ON_CI, recordings, seeds
+from tests.support.schema_cibs import SCHEMAS, draw, schemas
 
 if ON_CI:
     assert SCHEMAS.is_dir(), "Pacemaker's schemas are needed on CI"

@@ -7,8 +7,8 @@ import re
 from hasim.cib import Dialect
 from hasim.pacemaker import Stage, World
 from hasim.tools.runner import Result, run_line
-from tests.pacemaker.clusters import after, fault, kill_daemon, servers
 from tests.support import shared
+from tests.support.clusters import after, fault, kill_daemon, servers
 
 
 def say(world: World, line: str, node: str = "node1") -> Result:

@@ -16,8 +16,7 @@ from hasim.cib import CibError, parse_xml
 from hasim.linux.programs.context import Context
 from hasim.linux.programs.registry import run_program
 from hasim.tools.filehost import CibFile, MemoryFiles
-from tests import remembered
-from tests.support import real_program, seeds
+from tests.support import oracle_cache, real_program, seeds
 from tests.tools.low_level.tool_differences import DIFFERENCES, Outcome, accepted
 from tests.tools.low_level.tool_generator import draw
 from tests.tools.low_level.tool_sequences import PATCH, cib, other_cib, sequences
@@ -48,7 +47,7 @@ def real(folder: Path, line: str) -> Outcome:
     file = folder / "cib.xml"
     real_program(name)
     environment = {**ENVIRONMENT, "CIB_file": str(file), "CIB_shadow_dir": str(folder), "PATH": PATH}
-    done = remembered.run([name, *arguments], [folder], environment, folder=folder)
+    done = oracle_cache.run([name, *arguments], [folder], environment, folder=folder)
     return Outcome(done.returncode, level(done.stdout), level(done.stderr), document(file.read_text()))
 
 

@@ -12,8 +12,7 @@ from hasim.cib.access import Launcher
 from hasim.linux.programs.context import Context
 from hasim.linux.programs.registry import run_program
 from hasim.tools.filehost import CibFile, MemoryFiles
-from tests import remembered
-from tests.support import real_program
+from tests.support import oracle_cache, real_program
 
 NOW = 1_588_498_631
 """Sun May  3 09:37:11 2020 UTC."""
@@ -194,7 +193,7 @@ def compare_with_real(line: str, file: Path, *, cib_changes: bool = True) -> Non
     name, *arguments = shlex.split(line)
     before = file.read_text()
     environment = {"CIB_file": str(file), "PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "TZ": "UTC", "LC_ALL": "C.UTF-8"}
-    real = remembered.run([real_program(name), *arguments], [file], environment, timeout=30)
+    real = oracle_cache.run([real_program(name), *arguments], [file], environment, timeout=30)
     ours = run(line, before)
     assert (_undated(ours.out).rstrip(), ours.status) == (_undated(real.stdout).rstrip(), real.returncode)
     if cib_changes:

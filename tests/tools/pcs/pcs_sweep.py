@@ -14,8 +14,8 @@ from pathlib import Path
 
 from hasim.cib import Unsupported, write_xml
 from hasim.tools.filehost import MemoryFiles
-from tests.tools.pcs.pcs_author import drawn_sequence
-from tests.tools.pcs.pcs_real import Answer, Real, ours
+from tests.support.pcs_author import drawn_sequence
+from tests.support.pcs_real import Answer, Real, ours
 
 _CANNOT = ("Traceback", "Application of update diff", "validation of configuration is disabled", "not installed")
 _LENGTH = 7

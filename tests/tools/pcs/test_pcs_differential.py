@@ -11,10 +11,10 @@ import pytest
 
 from hasim.tools.filehost import MemoryFiles
 from tests.support import seeds
-from tests.tools.pcs.pcs_author import STARTED, drawn_sequence
-from tests.tools.pcs.pcs_real import Real, ours
-from tests.tools.pcs.pcs_sequences import BASE, SEQUENCES
-from tests.tools.pcs.pcs_sequences_sections import SECTIONS
+from tests.support.pcs_author import STARTED, drawn_sequence
+from tests.support.pcs_real import Real, ours
+from tests.support.pcs_sequences import BASE, SEQUENCES
+from tests.support.pcs_sequences_sections import SECTIONS
 
 
 @pytest.fixture(scope="module")

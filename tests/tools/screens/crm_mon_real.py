@@ -11,8 +11,7 @@ from pathlib import Path
 
 from hasim.cib import Unsupported
 from hasim.tools.filehost import CibFile
-from tests import remembered
-from tests.support import real_program
+from tests.support import oracle_cache, real_program
 from tests.tools.low_level.tools import run
 
 __all__ = ["WAYS", "named", "screen_difference"]
@@ -81,7 +80,7 @@ def _real(path: Path, line: str) -> tuple[int, str]:
     """The exit status and the screen of the real one; a signal's negative number where it ends so or hangs."""
     environment = {"CIB_file": str(path), "PATH": "/usr/sbin:/usr/bin", "TZ": "UTC", "LC_ALL": "C.UTF-8"}
     real_program("crm_mon")
-    done = remembered.run(["crm_mon", *shlex.split(line)], [path], environment, timeout=30)
+    done = oracle_cache.run(["crm_mon", *shlex.split(line)], [path], environment, timeout=30)
     return done.returncode, _undated(done.stdout)
 
 

@@ -1,7 +1,8 @@
 """Screens of clusters that nobody has looked at: crm_mon and `crm configure show`, the real ones beside hasim's.
 
     python -m tests.tools.screens.screen_sweep COUNT [SEED]     # so many CIBs, from that seed on; tells what differs
-    python -m tests.tools.screens.screen_sweep --drawn COUNT  # the same, of the clusters that `tests.strategies` draws
+    python -m tests.tools.screens.screen_sweep --drawn COUNT  # the same, of the clusters that
+`tests.support.strategies` draws
 
 Each CIB is the project's own, a recorded one or one drawn from a schema, with up to eight changes of its structure
 (`cib_changes`). `crm configure show` is run on it, `crm_mon -1rAf`, and crm_mon in two other ways.
@@ -21,10 +22,10 @@ import hypothesis
 from hypothesis import Phase, given, settings
 
 from hasim.cib import Cib
-from tests.crm_real import Call, crashed, named_fault, play
-from tests.schema_cibs import draw, schemas
-from tests.strategies import clusters, often
 from tests.support import ROOT, recordings
+from tests.support.crm_real import Call, crashed, named_fault, play
+from tests.support.schema_cibs import draw, schemas
+from tests.support.strategies import clusters, often
 from tests.tools.low_level.cib_changes import changed
 from tests.tools.screens.crm_mon_real import WAYS, named, screen_difference
 

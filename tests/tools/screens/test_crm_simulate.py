@@ -14,8 +14,8 @@ from hasim.cib import Cib
 from hasim.cli import main
 from hasim.tools.crm_simulate.options import TOOL, SimulateOptions
 from hasim.tools.options import UsageError, parse
-from tests.oracle import ours
 from tests.support import ROOT, recordings
+from tests.support.oracle import ours
 
 CORPUS = ROOT / "tests" / "corpus"
 CASE = str(CORPUS / "failed-monitor-recovers.xml")

@@ -18,8 +18,7 @@ from pathlib import Path
 import pytest
 
 from hasim.cib import Element, parse_xml
-from tests import remembered
-from tests.support import real_program, shared
+from tests.support import oracle_cache, real_program, shared
 from tests.tools.low_level import tool_sequences
 from tests.tools.low_level.test_tools_differential import ENVIRONMENT, PATH, Ours, level
 
@@ -90,7 +89,7 @@ def on_file(line: str, cib_text: str, folder: Path) -> tuple[subprocess.Complete
     """What the real program did with a file, and ours, before it does the same."""
     (folder / "cib.xml").write_text(cib_text)
     real_program("crm_simulate")
-    done = remembered.run(shlex.split(line), [folder], {**ENVIRONMENT, "PATH": PATH}, folder=folder)
+    done = oracle_cache.run(shlex.split(line), [folder], {**ENVIRONMENT, "PATH": PATH}, folder=folder)
     ours = Ours(folder)
     ours.files.write(f"{folder}/cib.xml", cib_text)
     return done, ours

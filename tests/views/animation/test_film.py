@@ -12,8 +12,8 @@ from hasim.session import Session
 from hasim.text import LANGUAGES
 from hasim.views.animation import Film, film
 from hasim.views.collect import build_cluster_view
-from tests.japanese import english_in
-from tests.pacemaker.random_inputs import Data, begin, concrete, inputs, worlds
+from tests.support.japanese import english_in
+from tests.support.random_inputs import Data, begin, concrete, inputs, worlds
 
 MOST, WHOLE = 8, 10_000
 RAW = re.compile(r"[{}\[\]|]|None|\bfilm\.|\.\.|。。|、。| [,.;。、]|1000000|  |^ |^[がをにはで]")

@@ -7,7 +7,7 @@ import pytest
 from hasim.session import Session
 from hasim.views.animation.outage import outage
 from hasim.views.collect import build_cluster_view
-from tests.japanese import english_in
+from tests.support.japanese import english_in
 
 KILLS = [("node1", "pkill -9 httpd")] * 3 + [("node2", "pkill -9 httpd")] * 3
 

@@ -15,7 +15,7 @@ from hasim.text.film import MESSAGES
 from hasim.views.animation import Film
 from hasim.views.animation.cast import cast
 from hasim.views.cluster import CLONE, FENCE, ClusterView
-from tests.pacemaker.random_inputs import Data, begin
+from tests.support.random_inputs import Data, begin
 from tests.views.animation.test_film import made, typed
 
 RUNS: Final = (

@@ -1,0 +1,138 @@
+"""The site with its live lessons, built once for all tests; served so that it can ask no other server unseen."""
+
+from __future__ import annotations
+
+import functools
+import hashlib
+import json
+import shutil
+import subprocess
+import sys
+import threading
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+from typing import Any
+from zipfile import ZipFile
+
+from scripts import ROOT
+
+REPORTS = "/what-was-asked-elsewhere"
+OWN = "'self' 'unsafe-inline' 'unsafe-eval' blob: data:"
+POLICY = f"default-src {OWN}; report-uri {REPORTS}"
+"""Sent with each file, so that it binds the page and all its workers: what they want from elsewhere is reported."""
+LOCK = "static/pyodide/pyodide-lock.json"
+STUBS = "stub-wheels"
+RUN_CELL = """async (source) => {
+  const app = window.jupyterapp, notebook = app.shell.currentWidget.content;
+  notebook.model.sharedModel.insertCell(0, {cell_type: 'code', source});
+  notebook.deselectAll();
+  notebook.activeCellIndex = 0;
+  const cell = notebook.activeCell;
+  await notebook.scrollToItem(0);
+  await app.commands.execute('notebook:run-cell');
+  return cell.model.outputs.toJSON();
+}"""
+
+
+def run_cell(page: Any, source: str) -> dict[str, Any]:
+    """Run a new cell at the top of the open notebook, which must not raise; return its outputs by MIME type."""
+    outputs = page.evaluate(RUN_CELL, source)
+    assert [output for output in outputs if output["output_type"] == "error"] == []
+    return {mime: data for output in outputs for mime, data in output.get("data", {}).items()}
+
+
+def read_remote_packages(folder: Path) -> dict[str, str]:
+    """Return the URL of each package that the site does not serve itself."""
+    packages = json.loads((folder / LOCK).read_text(encoding="utf-8"))["packages"]
+    return {name: package["file_name"] for name, package in packages.items() if "://" in package["file_name"]}
+
+
+def copy_with_stubs(folder: Path, target: Path) -> Path:
+    """Copy the site, replacing each remote package with a local wheel that contains empty modules."""
+    shutil.copytree(folder, target)
+    lock = json.loads((target / LOCK).read_text(encoding="utf-8"))
+    stubs = (target / LOCK).with_name(STUBS)
+    stubs.mkdir()
+    for name in read_remote_packages(folder):
+        package, stem = lock["packages"][name], f"{name.replace('-', '_')}-0"
+        path = stubs / f"{stem}-py3-none-any.whl"
+        with ZipFile(path, "w") as wheel:
+            wheel.writestr(f"{stem}.dist-info/METADATA", f"Name: {name}\nVersion: 0\n")
+            for module in package["imports"]:
+                wheel.writestr(f"{module}/__init__.py", "")
+        package.update(file_name=f"{STUBS}/{path.name}", sha256=hashlib.sha256(path.read_bytes()).hexdigest())
+    (target / LOCK).write_text(json.dumps(lock), encoding="utf-8")
+    return target
+
+
+def build(out: Path) -> Path:
+    """The whole site but for the lessons to read, in a folder; returns that of the live lessons in it."""
+    command = [sys.executable, str(ROOT / "docs" / "build.py"), str(out), "--live", "--lessons", ""]
+    done = subprocess.run(command, capture_output=True, text=True)
+    assert 0 == done.returncode, done.stdout[-2000:] + done.stderr[-2000:]
+    return out / "live"
+
+
+@dataclass(slots=True)
+class Site:
+    """Where it is served, the files that were sent, and what was asked of other servers."""
+
+    address: str = ""
+    sent: list[Path] = field(default_factory=list)
+    elsewhere: list[str] = field(default_factory=list)
+    isolated: bool = True
+    stub_requested: threading.Event = field(default_factory=threading.Event)
+    stubs_released: threading.Event = field(default_factory=threading.Event)
+
+
+class _Handler(SimpleHTTPRequestHandler):
+    def __init__(self, site: Site, *given: Any, **more: Any) -> None:
+        self._site = site
+        super().__init__(*given, **more)
+
+    def end_headers(self) -> None:
+        if self._site.isolated:
+            self.send_header("Content-Security-Policy", POLICY)
+        super().end_headers()
+
+    def copyfile(self, source: Any, outputfile: Any) -> None:
+        if hasattr(source, "name"):
+            self._site.sent.append(Path(source.name))
+        super().copyfile(source, outputfile)
+
+    def do_GET(self) -> None:
+        if STUBS in self.path:
+            self._site.stub_requested.set()
+            self._site.stubs_released.wait()
+        super().do_GET()
+
+    def do_POST(self) -> None:
+        report = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        self._site.elsewhere.append(str(report.get("csp-report", {}).get("blocked-uri", report)))
+        self.send_response(204)
+        self.end_headers()
+
+    def log_message(self, *_: object) -> None:
+        """Say nothing."""
+
+
+class _Server(ThreadingHTTPServer):
+    def handle_error(self, *_: object) -> None:
+        """A browser may hang up before it has all of an answer."""
+
+
+@contextmanager
+def served(folder: Path, *, isolated: bool = True) -> Iterator[Site]:
+    """Serve the site on loopback; if `isolated`, block and record its requests to other servers."""
+    site = Site(isolated=isolated)
+    with _Server(("127.0.0.1", 0), functools.partial(_Handler, site, directory=str(folder))) as server:
+        site.address = f"http://127.0.0.1:{server.server_port}"
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        try:
+            yield site
+        finally:
+            site.stubs_released.set()
+            server.shutdown()

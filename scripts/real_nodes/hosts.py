@@ -1,0 +1,315 @@
+"""Real cluster nodes on this machine: each a set of Linux namespaces with a file system over that of the machine.
+
+Root only. The machine has the packages pacemaker, corosync, crmsh, pcs, resource-agents, apache2, iproute2 and
+iputils-ping installed. Hosts have the addresses, the corosync.conf and the names that the simulated ones have.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import signal
+import subprocess
+import threading
+import time
+from collections.abc import Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from pathlib import Path
+
+from hasim.cib import Dialect
+from hasim.linux.power import BOOT_MS
+from hasim.pacemaker.fencing.hardware import POWER_SWITCH, board_of
+from hasim.session.scenarios.files import SERVER_STATUS, corosync_conf
+from scripts.real_nodes.switch import Outlets, Switch, door_in
+
+HERE = Path(__file__).parent
+GATEWAY = "192.168.0.1"
+ADDRESSES = {"node1": "192.168.0.201", "node2": "192.168.0.202", "node3": "192.168.0.204", "node4": "192.168.0.205"}
+FREE = [*ADDRESSES.values(), "192.168.0.206", "192.168.0.207"]
+"""What hosts get in their order; Pacemaker Remote nodes come after the cluster's members."""
+REMOTED = os.environ.get("PACEMAKER_REMOTED", "/usr/sbin/pacemaker-remoted")
+"""The program of the package pacemaker-remote, which cannot be installed beside Pacemaker."""
+NOBODY = "02:00:00:00:de:ad"
+"""A hardware address that nobody has: what is sent there is lost without a word."""
+MODULES = ["mpm_event", "authz_core", "authz_host", "access_compat", "status", "mime", "dir"]
+HTTPD_CONF = """\
+ServerRoot "/etc/httpd"
+{modules}
+ServerName {name}
+Listen 80
+User www-data
+Group www-data
+StartServers 1
+MinSpareThreads 5
+MaxSpareThreads 20
+ThreadsPerChild 5
+MaxRequestWorkers 20
+TypesConfig /etc/mime.types
+DocumentRoot "/var/www/html"
+<Directory "/var/www/html">
+    Require all granted
+</Directory>
+ErrorLog "/var/log/httpd_error_log"
+IncludeOptional conf.d/*.conf
+PidFile /var/run/httpd/httpd.pid
+"""
+FIRST_CIB = """\
+<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0"><configuration>
+<crm_config><cluster_property_set id="cib-bootstrap-options">
+<nvpair id="cib-bootstrap-options-dc-deadtime" name="dc-deadtime" value="4s"/>
+</cluster_property_set></crm_config><nodes/><resources/><constraints/></configuration><status/></cib>
+"""
+"""What nodes begin with, so that they need not wait 20 seconds before they elect a DC."""
+PREPARE = """\
+rm -rf /var/lib/pacemaker/cib/* /var/lib/pacemaker/pengine/* /var/lib/corosync/* /var/log/pacemaker/*
+mkdir -p /var/log/cluster /var/log/pacemaker /etc/httpd/conf /etc/httpd/conf.d /etc/httpd/logs /var/www/html
+ln -sfn /run/httpd /etc/httpd/run
+[ -e /usr/sbin/httpd ] || mv /usr/sbin/apache2 /usr/sbin/httpd
+chmod 755 /usr/bin/systemctl /usr/sbin/fence_apc
+ln -sf fence_apc /usr/sbin/fence_ipmilan
+chown -R hacluster:haclient /var/lib/pacemaker/cib
+chmod 600 /var/lib/pacemaker/cib/* 2>/dev/null || true
+"""
+COLOURS = re.compile(r"\x1b\[[0-9;]*m")
+SWITCHING = 1
+"""So long (s) the power switch takes."""
+PRIORITY = -10
+"""What hosts run with, however low this process may run: late answers are failures."""
+ENVIRONMENT = {
+    "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+    "HOME": "/root",
+    "USER": "root",
+    "LOGNAME": "root",
+    "LC_ALL": "C.UTF-8",
+    "TERM": "dumb",
+}
+
+
+@dataclass(frozen=True)
+class Answer:
+    """What a command said."""
+
+    stdout: str
+    stderr: str
+    exit: int
+
+
+def _call(*command: str, timeout: float = 240, given: str = "") -> Answer:
+    punctual = ["nice", "-n", str(PRIORITY - os.nice(0)), *command]
+    try:
+        done = subprocess.run(punctual, env=ENVIRONMENT, input=given.encode(), capture_output=True, timeout=timeout)
+    except subprocess.TimeoutExpired:
+        return Answer("", "no answer in time\n", 124)
+    stdout, stderr = (COLOURS.sub("", text.decode(errors="replace")) for text in (done.stdout, done.stderr))
+    return Answer(stdout, stderr, done.returncode)
+
+
+class Hosts:
+    """A gateway and some nodes on one network. `folder` keeps what is theirs; use as a context manager."""
+
+    def __init__(self, folder: Path, count: int, remotes: Sequence[str] = ()) -> None:
+        self.folder = folder
+        self.members = tuple(ADDRESSES)[:count]
+        self.remotes = tuple(remotes)
+        self.names = (*self.members, *self.remotes)
+        self.addresses = dict(zip(self.names, FREE, strict=False))
+        self._first: dict[str, int] = {}  # the first process of each host that is on, as this machine numbers it
+        self._holders: dict[str, subprocess.Popen[bytes]] = {}
+        self._lost: set[tuple[str, str]] = set()  # (node, address) between which nothing arrives
+        self._unplugged: set[str] = set()
+        self._booting: dict[str, threading.Event] = {}  # has power again; the event says that it lost it once more
+        self._boots = ThreadPoolExecutor(
+            len(self.names)
+        )  # a host ends with the thread that has started it, so these stay
+
+    def __enter__(self) -> Hosts:
+        self.folder.mkdir(parents=True, exist_ok=True)
+        subprocess.run(["mount", "-t", "tmpfs", "hosts", str(self.folder)], check=True)
+        self._holders["gateway"] = self._hold("unshare", "--net", "--fork", "sleep", "infinity")
+        self._first["gateway"] = self._child(self._holders["gateway"])
+        boards = {name: board_of(self.addresses[name]) for name in self.names}
+        self._at_gateway(
+            "ip link set lo up; ip link add br0 address 02:00:00:a8:00:01 type bridge forward_delay 0 mcast_snooping 0;"
+            + "".join(f"ip addr add {one}/24 dev br0;" for one in (GATEWAY, POWER_SWITCH, *boards.values()))
+            + "ip link set br0 up"
+        )
+        self._switch = Switch(door_in(self._first["gateway"]), Outlets(boards, self.powered, self._turn))
+        for name in self.names:
+            self.power_on(name)
+            self._prepare(name)
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._switch.close()
+        for name in [*self.names, "gateway"]:
+            self.power_off(name)
+        self._boots.shutdown()
+        subprocess.run(["umount", "-l", str(self.folder)], check=False)
+        shutil.rmtree(self.folder, ignore_errors=True)
+
+    def on(self, name: str) -> bool:
+        """Is this machine on?"""
+        return name in self._first
+
+    def powered(self, name: str) -> bool:
+        """Is it on, or about to be?"""
+        return self.on(name) or name in self._booting
+
+    @property
+    def booting(self) -> bool:
+        """Whether a machine is about to be on."""
+        return bool(self._booting)
+
+    def run(self, name: str, line: str, timeout: float = 240, given: str = "") -> Answer:
+        """Have a node's shell run a line."""
+        first = self._first.get(name)
+        if first is None:
+            return Answer("", f"ssh: connect to host {name} port 22: No route to host\n", 255)
+        enter = ["nsenter", "-t", str(first), "-m", "-n", "-u", "-i", "-p", "-r", "--wdns=/root"]
+        return _call(*enter, "bash", "-c", line, timeout=timeout, given=given)
+
+    def write(self, name: str, path: str, text: str) -> Answer:
+        """Save a file on a node."""
+        return self.run(name, f"mkdir -p $(dirname '{path}'); cat >'{path}'", given=text)
+
+    def power_on(self, name: str) -> None:
+        """Boot a machine. Its daemons are the caller's."""
+        if name in self._first:
+            return
+        own = self.folder / name
+        isolated = ["--mount", "--net", "--uts", "--ipc", "--pid", "--fork", "--kill-child"]
+        holder = self._hold("unshare", *isolated, "bash", str(HERE / "host.sh"), name, str(own))
+        first = self._child(holder)
+        self._holders[name] = holder
+        while Path(f"/proc/{first}/comm").read_text().strip() != "python3":
+            time.sleep(0.05)
+        self._first[name] = first
+        cable = "down" if name in self._unplugged else "up"
+        self._at_gateway(
+            f"ip link add {name} type veth peer name ens33 netns {first}; ip link set {name} master br0 {cable}"
+        )
+        self.run(
+            name,
+            f"ip link set ens33 up; ip addr add {self.addresses[name]}/24 brd + dev ens33;"
+            f"ip route add default via {GATEWAY}",
+        )
+        for node, address in self._lost:
+            if node == name:
+                self._lose(node, address)
+
+    def power_off(self, name: str) -> None:
+        """The machine loses its power: everything on it ends at once, its files stay."""
+        if name in self._booting:
+            self._booting.pop(name).set()
+        if name in self._first:
+            if name != "gateway":  # first, or the kernel would still tell others that connections are closed
+                self._at_gateway(f"ip link del {name}")
+            os.kill(self._first.pop(name), signal.SIGKILL)
+            self._holders.pop(name).wait()
+
+    def _turn(self, name: str, wanted: str) -> None:
+        """What the power switch does. A machine then boots as long as a simulated one, and starts its daemons."""
+        time.sleep(SWITCHING)
+        if wanted == "off":
+            self.power_off(name)
+        elif not self.powered(name):
+            self._booting[name] = threading.Event()
+            self._boots.submit(self._boot, name, self._booting[name])
+
+    def _boot(self, name: str, cut: threading.Event) -> None:
+        if not cut.wait(BOOT_MS / 1000):
+            self.power_on(name)
+            self.start(name)
+            self._booting.pop(name, None)
+
+    def start(self, *names: str) -> None:
+        """Start the daemons that are enabled, on several nodes at the same time."""
+
+        def begin(name: str) -> None:
+            self.run(name, f"systemctl start {'pacemaker_remote' if name in self.remotes else 'corosync pacemaker'}")
+
+        with ThreadPoolExecutor(len(names)) as pool:
+            list(pool.map(begin, names))
+
+    def fault(self, kind: str, where: Mapping[str, object]) -> None:
+        """Break or mend something, by the names of a session file."""
+        node, host = str(where.get("node")), str(where.get("host"))
+        match kind:
+            case "power-off":
+                self.power_off(node)
+            case "power-on" if not self.on(node):
+                self.power_on(node)
+                self.start(node)
+            case "unplug" | "plug":
+                (self._unplugged.add if kind == "unplug" else self._unplugged.discard)(node)
+                self._at_gateway(f"ip link set {node} {'down' if kind == 'unplug' else 'up'}")
+            case "cut" | "heal":
+                one, other = map(str, where["between"])  # type: ignore[call-overload]
+                for near, far in ((one, other), (other, one)):
+                    self._reach(near, self.addresses[far], kind == "heal")
+            case "unreachable" | "reachable":
+                self._reach(node, host, kind == "reachable")
+            case "host-down" | "host-up":
+                self._at_gateway(f"ip addr {'del' if kind == 'host-down' else 'add'} {host}/24 dev br0")
+
+    def _reach(self, node: str, address: str, good: bool) -> None:
+        if good:
+            self._lost.discard((node, address))
+            self.run(node, f"ip neigh del {address} dev ens33")
+        else:
+            self._lost.add((node, address))
+            self._lose(node, address)
+
+    def _lose(self, node: str, address: str) -> None:
+        self.run(node, f"ip neigh replace {address} lladdr {NOBODY} dev ens33 nud permanent")
+
+    def _at_gateway(self, line: str) -> None:
+        if "gateway" in self._first:
+            _call("nsenter", "-t", str(self._first["gateway"]), "-n", "sh", "-c", line)
+
+    def _hold(self, *command: str) -> subprocess.Popen[bytes]:
+        """Start what holds namespaces; it ends with this process."""
+        log = (self.folder / "hosts.log").open("ab")
+        return subprocess.Popen(
+            ["setpriv", "--pdeathsig", "KILL", *command], stdin=subprocess.DEVNULL, stdout=log, stderr=log
+        )
+
+    @staticmethod
+    def _child(holder: subprocess.Popen[bytes]) -> int:
+        """The process that `unshare` has started."""
+        for _ in range(200):
+            found = Path(f"/proc/{holder.pid}/task/{holder.pid}/children").read_text().split()
+            if found:
+                return int(found[0])
+            time.sleep(0.05)
+        raise RuntimeError("namespaces cannot be made here; is this root on Linux?")
+
+    def _prepare(self, name: str) -> None:
+        """The files of a server on which the cluster software was installed and configured."""
+        addresses = {one: self.addresses[one] for one in self.members}
+        modules = "\n".join(f"LoadModule {one}_module /usr/lib/apache2/modules/mod_{one}.so" for one in MODULES)
+        # Multicast would pass where `cut` has taken the way between two addresses.
+        conf = corosync_conf(Dialect.V2_1, addresses).replace("transport: udp\n", "transport: udpu\n")
+        files = {
+            "/etc/hostname": f"{name}\n",
+            "/etc/hosts": "127.0.0.1 localhost\n" + "".join(f"{at} {one}\n" for one, at in self.addresses.items()),
+            "/etc/corosync/corosync.conf": conf,
+            "/etc/httpd/conf/httpd.conf": HTTPD_CONF.format(modules=modules, name=name),
+            "/etc/httpd/conf.d/server-status.conf": SERVER_STATUS,
+            "/var/lib/pacemaker/cib/cib.xml": FIRST_CIB,
+            "/usr/bin/systemctl": (HERE / "systemctl.sh").read_text(),
+            "/usr/sbin/fence_apc": (HERE / "fence_agent.py").read_text(),
+        }
+        if self.remotes:
+            files["/etc/pacemaker/authkey"] = "a key that is on all of them\n"
+        self.run(name, PREPARE)
+        if name in self.remotes:
+            self.run(
+                name,
+                f"cp -f {REMOTED} /tmp/remoted; mv /tmp/remoted /usr/sbin/pacemaker-remoted; rm /usr/sbin/pacemakerd",
+            )
+        for path, text in files.items():
+            self.write(name, path, text)
+        self.run(name, PREPARE.partition("\n")[2])

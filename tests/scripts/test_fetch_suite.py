@@ -1,0 +1,54 @@
+"""What is fetched of Pacemaker's suite lies where the tests look for it, in the form that they read."""
+
+from __future__ import annotations
+
+import io
+import json
+import tarfile
+from pathlib import Path
+
+from scripts.fetch_suite import fetch
+
+SCRIPT = """#!@PYTHON@
+        SchedulerTest("simple", "Start"),
+        SchedulerTest("dated", "At a time (with [brackets])", ["-t", "2005-020"]),
+        SchedulerTest("other", "At another", ["-t", "2005-021"]),
+"""
+FILES = {
+    "cts/cts-scheduler.in": SCRIPT,
+    "cts/scheduler/xml/simple.xml": "<cib/>",
+    "cts/scheduler/xml/dated.xml": "<cib/>",
+    "cts/scheduler/xml/other.xml": "<cib/>",
+    "cts/scheduler/exp/dated.exp": "<transition_graph/>",
+    "cts/scheduler/Makefile.am": "",
+    "lib/pengine/unpack.c": "",
+}
+
+
+def archive(folder: Path) -> str:
+    """The address of an archive as a release has it."""
+    path = folder / "release.tar.gz"
+    with tarfile.open(path, "w:gz") as made:
+        for name, text in FILES.items():
+            entry = tarfile.TarInfo(f"pacemaker-1.0/{name}")
+            entry.size = len(text)
+            made.addfile(entry, io.BytesIO(text.encode()))
+    return path.as_uri()
+
+
+def files(folder: Path) -> set[str]:
+    return {str(each.relative_to(folder)) for each in folder.rglob("*") if each.is_file()}
+
+
+def test_everything_is_fetched(tmp_path: Path) -> None:
+    suite = tmp_path / "suite"
+    assert fetch(archive(tmp_path), suite) == 3
+    assert files(suite) == {"args.json", "xml/simple.xml", "xml/dated.xml", "xml/other.xml", "exp/dated.exp"}
+    assert json.loads((suite / "args.json").read_text()) == {"dated": ["-t", "2005-020"], "other": ["-t", "2005-021"]}
+
+
+def test_only_what_is_wanted_is_fetched(tmp_path: Path) -> None:
+    suite = tmp_path / "suite"
+    assert fetch(archive(tmp_path), suite, {"dated"}) == 1
+    assert files(suite) == {"args.json", "xml/dated.xml", "exp/dated.exp"}
+    assert json.loads((suite / "args.json").read_text()) == {"dated": ["-t", "2005-020"]}

@@ -1,0 +1,49 @@
+"""The fence agent of the real nodes and their power switch understand each other."""
+
+from __future__ import annotations
+
+import socket
+import subprocess
+import sys
+import xml.etree.ElementTree as ET
+from pathlib import Path
+
+from scripts.real_nodes.switch import Outlets, Switch
+
+AGENT = Path(__file__).parents[2] / "scripts" / "real_nodes" / "fence_agent.py"
+
+
+def _fence(**given: object) -> subprocess.CompletedProcess[str]:
+    told = "".join(f"{name}={value}\n" for name, value in given.items())
+    return subprocess.run([sys.executable, str(AGENT)], input=told, capture_output=True, text=True, timeout=30)
+
+
+def test_an_agent_switches_the_outlet_that_it_names() -> None:
+    power = dict.fromkeys(("node1", "node2"), "on")
+    with socket.create_server(("127.0.0.1", 0)) as door:
+        device = {"ip": "127.0.0.1", "ipport": door.getsockname()[1]}
+        switch = Switch(door, Outlets(dict.fromkeys(power, ""), lambda name: power[name] == "on", power.__setitem__))
+        assert _fence(**device, action="off", plug=2).returncode == 0
+        assert power == {"node1": "on", "node2": "off"}
+        assert _fence(**device, action="status", plug="node2").returncode == 2
+        assert _fence(**device, action="reboot", plug="node2").returncode == 0
+        assert power == {"node1": "on", "node2": "on"}
+        assert _fence(**device, action="off", plug="node3").returncode == 1
+        assert "2,node2" in _fence(**device, action="list").stdout
+        switch.close()
+    assert _fence(**device, action="off", plug=1).returncode == 1
+
+
+def test_a_board_switches_its_own_machine() -> None:
+    power = dict.fromkeys(("node1", "node2"), "on")
+    with socket.create_server(("127.0.0.1", 0)) as door:
+        boards = {"node1": "127.0.0.9", "node2": "127.0.0.1"}
+        switch = Switch(door, Outlets(boards, lambda name: power[name] == "on", power.__setitem__))
+        assert _fence(ip="127.0.0.1", ipport=door.getsockname()[1], action="off", plug="node1").returncode == 0
+        assert power == {"node1": "on", "node2": "off"}
+        switch.close()
+
+
+def test_pacemaker_learns_what_the_agent_takes() -> None:
+    described = ET.fromstring(_fence(action="metadata").stdout)
+    assert {"ip", "plug", "username"} <= {one.get("name") for one in described.iterfind("parameters/parameter")}

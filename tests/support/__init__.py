@@ -1,0 +1,53 @@
+"""Helpers that several test folders share. This module locates external recordings and real programs."""
+
+from __future__ import annotations
+
+import os
+import shutil
+from pathlib import Path
+
+import pytest
+
+from scripts import RECORDINGS as RECORDINGS
+from scripts import ROOT as ROOT
+
+ON_CI = os.environ.get("CI") == "true"
+SEED = 1
+"""What drawn tests draw from: always this one, unless `pytest --hypothesis-seed=N` sets it (tests/conftest.py)."""
+SELF_CONTAINED = False
+"""Whether the running test is in a tier that may use only the repository and pip packages."""
+
+
+def _check_tier(needed: str) -> None:
+    if SELF_CONTAINED:
+        pytest.fail(f"this test needs {needed}: mark it with one of the tiers in tests/support/tiers.py")
+
+
+def seeds(count: int, first: int = 0) -> range:
+    """Seeds for so many cases of our own generators, from `first` on; other ones for another `SEED`."""
+    first += (SEED - 1) * 1_000_000
+    return range(first, first + count)
+
+
+def shared(*parts: str) -> Path:
+    """A file or folder of the reference recordings; skips the test where it is absent."""
+    _check_tier("/".join(parts))
+    path = RECORDINGS.joinpath(*parts)
+    if not path.exists():
+        pytest.skip(f"reference recordings are absent: {'/'.join(parts) or RECORDINGS.name}")
+    return path
+
+
+def recordings(folder: str, pattern: str) -> list[Path]:
+    """Recorded files to parametrise a test with; an empty list where the folder is absent."""
+    _check_tier(folder)
+    return sorted((RECORDINGS / folder).glob(pattern))
+
+
+def real_program(name: str) -> str:
+    """The path of a real program; skips the test where it is absent."""
+    _check_tier(name)
+    path = shutil.which(name)
+    if path is None:
+        pytest.skip(f"the program {name} is absent")
+    return path

@@ -1,0 +1,51 @@
+"""Answers of real programs are remembered with all that they did, and asked for anew where anything is different."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from tests.support import oracle_cache
+
+
+@pytest.fixture(autouse=True)
+def memory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> oracle_cache.Memory:
+    """An empty memory."""
+    made = oracle_cache.Memory(tmp_path / "answers.sqlite")
+    monkeypatch.setattr(oracle_cache, "memory", made)
+    return made
+
+
+def ask(folder: Path, given: str, script: str = "") -> tuple[int, str, dict[str, str]]:
+    """Have a shell work in a folder with one file: its exit status, its words, and the files afterwards."""
+    folder.mkdir()
+    (folder / "given").write_text(given)
+    line = script or 'cat given; pwd; date +%N; date +%N > "$PWD/made"; echo "$PWD" > where; rm given; exit 3'
+    done = oracle_cache.run(["sh", "-c", line], [folder], {"PATH": "/usr/bin:/bin"}, folder=folder)
+    return done.returncode, done.stdout, {each.name: each.read_text() for each in folder.iterdir()}
+
+
+def test_the_same_question_is_asked_once_wherever_it_is_asked(tmp_path: Path) -> None:
+    first, second = ask(tmp_path / "one", "x\n"), ask(tmp_path / "another", "x\n")
+    assert first[0] == second[0] == 3
+    assert first[1].replace("/one", "/another") == second[1]  # the nanoseconds too
+    assert first[2].keys() == second[2].keys() == {"made", "where"}
+    assert first[2]["made"] == second[2]["made"]
+    assert second[2]["where"] == f"{tmp_path / 'another'}\n"
+
+
+def test_another_file_or_command_is_another_question(tmp_path: Path) -> None:
+    said = [ask(tmp_path / "1", "x"), ask(tmp_path / "2", "y"), ask(tmp_path / "3", "x", "date +%N")]
+    assert len({each[1].replace(str(tmp_path), "")[2:] for each in said}) == 3
+
+
+def test_what_is_forgotten_is_asked_anew(tmp_path: Path, memory: oracle_cache.Memory) -> None:
+    first = ask(tmp_path / "1", "x", "date +%N")
+    memory.forget()
+    assert ask(tmp_path / "2", "x", "date +%N")[1] != first[1]
+
+
+def test_a_program_that_hangs_is_ended(tmp_path: Path) -> None:
+    done = oracle_cache.run(["sleep", "60"], [tmp_path / "none"], {"PATH": "/usr/bin:/bin"}, timeout=0.1)
+    assert done.returncode == oracle_cache.HUNG
