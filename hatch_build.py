@@ -1,5 +1,6 @@
 """Compiles the scheduler, for a wheel that decides in half the time. Only done when asked for: see docs/ways-in.md."""
 
+import os
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
@@ -18,7 +19,10 @@ class Compiled(BuildHookInterface):
         made = Path(self.folder.name)
         modules = [*Path("hasim/cib").glob("*.py"), *Path("hasim/pacemaker/scheduler").rglob("*.py")]
         options = ["--config-file=", "--follow-imports=skip", "--ignore-missing-imports", f"--cache-dir={made}/cache"]
-        extensions = mypycify([*options, *sorted(map(str, modules))], opt_level="1", target_dir=f"{made}/c")
+        level = os.environ.get("MYPYC_OPT_LEVEL", "1")
+        extensions = mypycify(
+            [*options, *sorted(map(str, modules))], opt_level=level, debug_level="0", target_dir=f"{made}/c"
+        )
         command = Distribution({"name": "hasim", "ext_modules": extensions}).get_command_obj("build_ext")
         command.build_lib, command.build_temp = f"{made}/lib", f"{made}/objects"
         command.ensure_finalized()

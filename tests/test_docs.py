@@ -17,8 +17,8 @@ from docs import lessons
 from docs.generators import modelled
 from hasim.text import LANGUAGES
 from tests.support import ROOT, conformance
+from tests.support.pages import PAGES
 
-PAGES = [*sorted(ROOT.glob("*.md")), *sorted(ROOT.glob("docs/*.md")), ROOT / "benchmarks" / "README.md"]
 LINK = re.compile(r"!?\[[^\]]*\]\(([^)\s]+)\)")
 
 
@@ -27,10 +27,13 @@ def test_what_is_modelled_is_up_to_date() -> None:
     assert modelled.PAGE.read_text(encoding="utf-8") == modelled.page()
 
 
+@pytest.mark.conformance
 def test_the_page_tells_of_the_whole_suite() -> None:
     at_hand = set(conformance.cases())
-    if not at_hand or "HASIM_CTS" in os.environ:
-        pytest.skip("the regression suite is absent, or another one")
+    if not at_hand:
+        pytest.skip("the regression suite is absent")
+    if "HASIM_CTS" in os.environ:
+        pytest.skip("not applicable: HASIM_CTS selects another regression suite")
     assert at_hand == modelled.cases()
 
 
@@ -64,9 +67,10 @@ def test_the_lessons_are_on_the_site_in_every_language() -> None:
     assert [f"lessons/{lang}/index" for lang in LANGUAGES] == re.findall(r"(?m)^lessons/\w+/index$", menu)
 
 
-@pytest.mark.slow
+@pytest.mark.packaging
 def test_the_site_is_built_with_a_lesson_in_each_language(tmp_path: Path) -> None:
     """Sphinx takes no warning: a dead link, a page that cannot be read, a name in the API that is not there."""
+    pytest.importorskip("sphinx")
     command = [sys.executable, str(ROOT / "docs" / "build.py"), str(tmp_path / "site"), "--lessons", "06"]
     told = subprocess.run(command, capture_output=True, text=True, env=os.environ | {"PYTHONPATH": str(ROOT)})
     assert 0 == told.returncode, told.stderr
@@ -101,7 +105,9 @@ def test_every_name_that_is_imported_is_there(page: Path) -> None:
 
 
 def test_the_design_page_lists_the_enforced_layers() -> None:
-    rows = re.findall(r"(?m)^\| ((?:`[a-z]+(?:/|\.py)`(?:, )?)+) \|", (ROOT / "docs" / "design.md").read_text())
+    rows = re.findall(
+        r"(?m)^\| ((?:`[a-z]+(?:/|\.py)`(?:, )?)+) \|", (ROOT / "docs" / "design.md").read_text(encoding="utf-8")
+    )
     contract = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["tool"]["importlinter"][
         "contracts"
     ][0]
@@ -110,7 +116,9 @@ def test_the_design_page_lists_the_enforced_layers() -> None:
 
 def test_the_scheduler_is_told_module_by_module() -> None:
     """docs/scheduler.md names each of its modules once, with what it answers to."""
-    rows = re.findall(r"^\| `(.+?\.py)` \| (.+) \|$", (ROOT / "docs" / "scheduler.md").read_text(), re.M)
+    rows = re.findall(
+        r"^\| `(.+?\.py)` \| (.+) \|$", (ROOT / "docs" / "scheduler.md").read_text(encoding="utf-8"), re.M
+    )
     scheduler = ROOT / "hasim" / "pacemaker" / "scheduler"
     modules = [path.relative_to(scheduler).as_posix() for path in scheduler.rglob("*.py") if path.name != "__init__.py"]
     assert sorted(name for name, _ in rows) == sorted(modules)

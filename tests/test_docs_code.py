@@ -15,7 +15,7 @@ import pytest
 
 from hasim import Session
 from hasim.cli import COMMANDS, main
-from tests.test_docs import PAGES
+from tests.support.pages import PAGES
 
 ELSEWHERE = {"questions.md", "questions-ja.md", "agents.md"}
 USAGE = 64
@@ -34,7 +34,11 @@ def is_python(block: str) -> bool:
     return bool(re.search(r"(?m)^(from hasim|import hasim|session\.)", block))
 
 
-WITH_PYTHON = [page for page in READ if any(map(is_python, blocks(page)))]
+WITH_PYTHON = [
+    pytest.param(page, marks=[pytest.mark.slow] if page.stem == "availability" else [])
+    for page in READ
+    if any(map(is_python, blocks(page)))
+]
 
 
 @pytest.mark.parametrize("page", WITH_PYTHON, ids=lambda page: page.stem)
@@ -42,7 +46,7 @@ def test_the_python_of_a_page_runs(page: Path, tmp_path: Path, monkeypatch: pyte
     """From the top to the bottom, beside a cluster's `cib.xml`, with a session as the lessons have it."""
     monkeypatch.chdir(tmp_path)
     names: dict[str, Any] = {"Session": Session, "session": Session("tutorial")}
-    Path("cib.xml").write_text(names["session"].run("node1", "cibadmin -Q").stdout)
+    Path("cib.xml").write_text(names["session"].run("node1", "cibadmin -Q").stdout, encoding="utf-8")
     for block in filter(is_python, blocks(page)):
         exec(compile(block, str(page), "exec"), names)
 

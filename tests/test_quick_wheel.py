@@ -32,17 +32,22 @@ def decisions(package: Path) -> tuple[str, list[str]]:
     return kind, decided
 
 
-@pytest.mark.slow
+@pytest.mark.packaging
 def test_the_compiled_scheduler_decides_the_same(tmp_path: Path) -> None:
     real_program("gcc")
-    command = [sys.executable, "-m", "build", "--wheel", "--outdir", str(tmp_path), str(ROOT)]
-    settings = {"HATCH_BUILD_HOOKS_ENABLE": "true", "PIP_CONSTRAINT": str(ROOT / "tests" / "constraints.txt")}
+    pytest.importorskip("build")
+    pytest.importorskip("uv")
+    command = [sys.executable, "-m", "build", "--wheel", "--installer=uv", "--outdir", str(tmp_path), str(ROOT)]
+    settings = {"HATCH_BUILD_HOOKS_ENABLE": "true", "UV_CONSTRAINT": str(ROOT / "tests" / "constraints.txt")}
+    settings |= {"MYPYC_OPT_LEVEL": "0", "CFLAGS": "-g0"}  # The same C code compiles much faster.
     done = subprocess.run(command, env=os.environ | settings, capture_output=True, text=True)
     assert 0 == done.returncode, done.stdout[-5000:] + done.stderr[-5000:]
     (wheel,) = tmp_path.glob("*.whl")
     assert not wheel.name.endswith("-any.whl")
     site = tmp_path / "site"
-    subprocess.run([sys.executable, "-m", "pip", "install", "-q", "--no-deps", "--target", site, wheel], check=True)
+    subprocess.run(
+        [sys.executable, "-m", "pip", "install", "-q", "--no-deps", "--no-compile", "--target", site, wheel], check=True
+    )
     pure, expected = decisions(ROOT)
     compiled, found = decisions(site)
     assert (".py", True) == (pure, compiled in (".so", ".pyd"))

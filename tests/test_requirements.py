@@ -15,6 +15,8 @@ import pytest
 
 from tests.support import ROOT
 
+pytestmark = pytest.mark.packaging
+
 REAL = {"crmsh", "pcs"}
 """What scripts import that run in the Python of a real program."""
 NAME = re.compile(r"[\w.-]+")
@@ -41,7 +43,7 @@ def imported(path: Path) -> Iterator[str]:
             yield from (alias.name.partition(".")[0] for alias in node.names)
         elif isinstance(node, ast.ImportFrom) and node.level == 0 and node.module:
             yield node.module.partition(".")[0]
-        elif isinstance(node, ast.Call) and ast.unparse(node.func) == "pytest.importorskip":
+        elif isinstance(node, ast.Call) and getattr(node.func, "attr", "") == "importorskip":
             yield ast.literal_eval(node.args[0]).partition(".")[0]
 
 

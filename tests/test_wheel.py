@@ -18,6 +18,8 @@ import pytest
 from scripts.browser import free_port
 from tests.support import ROOT
 
+pytestmark = pytest.mark.packaging
+
 ASK = """
 import hasim, sys
 from hasim.lab.teaching.launch import lessons_folder
@@ -29,6 +31,7 @@ print(*sorted(path.relative_to(folder).as_posix() for path in folder.rglob("*.ip
 
 @pytest.fixture(scope="module")
 def wheel(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    pytest.importorskip("build")
     folder = tmp_path_factory.mktemp("wheel")
     command = [sys.executable, "-m", "build", "--wheel", "--no-isolation", "--outdir", str(folder), str(ROOT)]
     done = subprocess.run(command, capture_output=True, text=True)
@@ -45,6 +48,7 @@ def test_lessons_are_found_in_an_installed_wheel(wheel: Path, tmp_path: Path) ->
         "install",
         "-q",
         "--no-deps",
+        "--no-compile",
         "--target",
         str(tmp_path / "site"),
         str(wheel),
@@ -76,18 +80,18 @@ def test_what_the_page_loads_is_in_the_wheel(wheel: Path) -> None:
     assert [] == [each.name for each in static.iterdir() if f"hasim/lab/static/{each.name}" not in names]
 
 
-@pytest.mark.slow
 def test_an_empty_environment_gets_the_lessons_and_serves_them(wheel: Path, tmp_path: Path) -> None:
-    """`pip install` of the wheel with all that it asks for; `hasim lab` from there, far from the source."""
-    venv.create(tmp_path / "venv", with_pip=True)
+    """Install the wheel with its dependencies and start `hasim lab` outside the source tree."""
+    venv.create(tmp_path / "venv")
     binaries = tmp_path / "venv" / "bin"
-    subprocess.run([binaries / "python", "-m", "pip", "install", "-q", str(wheel)], check=True, cwd=tmp_path)
+    install = [pytest.importorskip("uv").find_uv_bin(), "pip", "install", "-q", "--python", binaries / "python", wheel]
+    subprocess.run(install, check=True, cwd=tmp_path)
     port, token = free_port(), "a-token-for-this-test"
     settings = {"ip": "127.0.0.1", "port": port, "port_retries": 0, "open_browser": False}
     place = tmp_path / "settings"
     place.mkdir()
     config = {"ServerApp": settings, "IdentityProvider": {"token": token}}
-    (place / "jupyter_server_config.json").write_text(json.dumps(config))
+    (place / "jupyter_server_config.json").write_text(json.dumps(config), encoding="utf-8")
     clean = {name: value for name, value in os.environ.items() if name not in ("PYTHONPATH", "VIRTUAL_ENV")}
     home = {"HOME": str(tmp_path), "JUPYTER_CONFIG_DIR": str(place), "JUPYTER_RUNTIME_DIR": str(tmp_path / "run")}
     command = [binaries / "hasim", "lab", "2", "--lang", "ja"]
@@ -114,4 +118,4 @@ def answer(address: str, server: subprocess.Popen[bytes], log: Path) -> dict[str
             if server.poll() is not None:
                 break
             time.sleep(0.2)
-    raise AssertionError(f"no answer: {log.read_text()[-2000:]}")
+    raise AssertionError(f"no answer: {log.read_text(encoding='utf-8')[-2000:]}")

@@ -141,9 +141,9 @@ def test_a_session_without_inputs_has_a_report(scenario: str) -> None:
 
 def test_the_command_writes_it(session: Session, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     source, target = tmp_path / "s.jsonl", tmp_path / "o.html"
-    source.write_text(session.dumps())
+    source.write_text(session.dumps(), encoding="utf-8")
     assert main(["report", str(source), "-o", str(target), "--lang", "ja"]) == 0
-    assert '<html lang="ja">' in target.read_text()
+    assert '<html lang="ja">' in target.read_text(encoding="utf-8")
     assert f"writes {len(session.history)} of {len(session.history)}" in capsys.readouterr().err
     assert main(["report", str(source)]) == 0
     assert (tmp_path / "s.html").exists()

@@ -16,7 +16,7 @@ import pytest
 from hasim.lab import Board
 from hasim.session import Session
 from scripts import browser
-from tests.support.lesson_runs import NOTEBOOKS
+from tests.support.lesson_runs import NOTEBOOKS, LessonRunner
 
 collect_ignore = ["test_hub.py"] if sys.platform == "win32" else []
 """JupyterHub does not run on Windows."""
@@ -33,6 +33,19 @@ def start() -> Session:
 def board(start: Session) -> Board:
     """A Board on the tutorial that displays nothing."""
     return Board(start.fork(""))
+
+
+@pytest.fixture(scope="session")
+def run_folder(tmp_path_factory: pytest.TempPathFactory, worker_id: str) -> Path:
+    """A temporary folder that all workers of this test run share."""
+    base = tmp_path_factory.getbasetemp()
+    return base if worker_id == "master" else base.parent
+
+
+@pytest.fixture(scope="session")
+def lessons(run_folder: Path) -> LessonRunner:
+    """The lessons, each executed on first use."""
+    return LessonRunner(run_folder / "lessons")
 
 
 @pytest.fixture(scope="session")

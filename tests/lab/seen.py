@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from typing import Any
+from unittest.mock import patch
 
 import ipywidgets as widgets
 
@@ -38,6 +39,14 @@ def told(board: Board) -> set[str]:
     states = (each.get_state().items() for each in _all(board.widget))
     plain = ({name: value for name, value in state if name[0] != "_"} for state in states)
     return {json.dumps(state, default=str, ensure_ascii=False) for state in plain}
+
+
+def request_plot(board: Board) -> dict[str, str]:
+    """Return the reply to the side panel's request for its plot."""
+    request = {"revision": board.picture.shown["plot"], "width": 550, "height": 200, "ratio": 1, "dark": False}
+    with patch.object(board.picture, "send") as send:
+        board.picture._handle_custom_msg({"plot": request}, [])
+    return dict(send.call_args.args[0])
 
 
 def _all(widget: Any) -> Iterator[widgets.Widget]:

@@ -132,7 +132,7 @@ def test_starting_afresh_keeps_the_earlier_session_in_a_file_of_its_own(folder: 
     again.session.wait(7)
     first, second = files(folder)
     assert "earlier-1" in second or "earlier-1" in first
-    kept = {Path(folder, name).read_text() for name in files(folder)}
+    kept = {Path(folder, name).read_text(encoding="utf-8") for name in files(folder)}
     assert kept == {board.session.dumps(), again.session.dumps()}
     assert "earlier-1" in bar(again)
 
@@ -142,7 +142,10 @@ def test_going_on_without_a_choice_is_a_fresh_start_that_loses_nothing(folder: s
     board.session.wait(1)
     again = make(folder)
     again.session.wait(2)
-    assert {Path(folder, name).read_text() for name in files(folder)} == {board.session.dumps(), again.session.dumps()}
+    assert {Path(folder, name).read_text(encoding="utf-8") for name in files(folder)} == {
+        board.session.dumps(),
+        again.session.dumps(),
+    }
 
 
 def test_running_all_cells_again_makes_no_second_file(folder: str) -> None:
@@ -170,7 +173,10 @@ def test_another_start_in_the_same_cell_is_offered_and_set_aside(folder: str, mo
     other.session.wait(2)
     other.refresh()
     assert "earlier-1" in bar(other)
-    assert {Path(folder, name).read_text() for name in files(folder)} == {board.session.dumps(), other.session.dumps()}
+    assert {Path(folder, name).read_text(encoding="utf-8") for name in files(folder)} == {
+        board.session.dumps(),
+        other.session.dumps(),
+    }
 
 
 def test_resuming_a_session_that_began_differently_brings_its_machines(
@@ -196,7 +202,7 @@ def test_opening_another_session_keeps_the_present_one_in_a_file_of_its_own(fold
     other = Session("two-servers")
     other.wait(5)
     board.open(other)
-    assert {Path(folder, name).read_text() for name in files(folder)} == {before, other.dumps()}
+    assert {Path(folder, name).read_text(encoding="utf-8") for name in files(folder)} == {before, other.dumps()}
     assert "earlier-1" in bar(board)
 
 
@@ -205,11 +211,11 @@ def test_a_file_that_cannot_be_read_is_set_aside(folder: str, damage: str) -> No
     board = make(folder)
     board.session.wait(1)
     (name,) = files(folder)
-    Path(folder, name).write_text(damage)
+    Path(folder, name).write_text(damage, encoding="utf-8")
     again = make(folder)
     assert "cannot be read" in bar(again)
     again.session.wait(2)
-    assert damage in {Path(folder, name).read_text() for name in files(folder)}
+    assert damage in {Path(folder, name).read_text(encoding="utf-8") for name in files(folder)}
 
 
 def test_inputs_that_cannot_be_played_again_are_set_aside(folder: str) -> None:
@@ -217,14 +223,14 @@ def test_inputs_that_cannot_be_played_again_are_set_aside(folder: str) -> None:
     board.session.wait(1)
     (name,) = files(folder)
     text = '{"hasim": 1, "scenario": "bare", "lang": "en"}\n{"at": "nobody", "run": "ls"}\n'
-    Path(folder, name).write_text(text)
+    Path(folder, name).write_text(text, encoding="utf-8")
     again = make(folder)
     assert again._bar is not None
     again._bar._resume()
     assert "nobody" in bar(again)
     assert again.session.history == ()
     again.session.wait(2)
-    assert text in {Path(folder, name).read_text() for name in files(folder)}
+    assert text in {Path(folder, name).read_text(encoding="utf-8") for name in files(folder)}
 
 
 def test_a_torn_last_line_is_left_out_and_told(folder: str) -> None:
@@ -275,7 +281,7 @@ def test_kernels_of_one_notebook_lose_nothing_of_each_other(steps: list[tuple[in
             now = kept(verbs.branches, verbs.session.head)
             if autosave.offer is None and now.shown.done:
                 assert autosave.stopped == ""
-                assert now.text() in [each.read_text() for each in Path(folder).iterdir()]
+                assert now.text() in [each.read_text(encoding="utf-8") for each in Path(folder).iterdir()]
 
 
 def kernel(path: str) -> tuple[Verbs, Autosave]:
@@ -306,14 +312,14 @@ def test_what_a_later_hasim_cannot_play_is_left_out_and_told(folder: str) -> Non
         board.session.wait(seconds)
     (name,) = files(folder)
     file = Path(folder, name)
-    file.write_text(file.read_text().replace('"wait": 2', '"wait": "two"'))
-    text = file.read_text()
+    file.write_text(file.read_text(encoding="utf-8").replace('"wait": 2', '"wait": "two"'), encoding="utf-8")
+    text = file.read_text(encoding="utf-8")
     again = make(folder)
     assert again._bar is not None
     again._bar._resume()
     assert [step.input.to_json() for step in again.session.history] == [{"wait": 1}]
     assert "up to its input 1" in bar(again)
-    assert text in [Path(folder, each).read_text() for each in files(folder)]
+    assert text in [Path(folder, each).read_text(encoding="utf-8") for each in files(folder)]
 
 
 def test_a_session_that_goes_differently_now_says_so(folder: str) -> None:
@@ -322,8 +328,8 @@ def test_a_session_that_goes_differently_now_says_so(folder: str) -> None:
     board.session.wait(2)
     (name,) = files(folder)
     file = Path(folder, name)
-    first, second, third = file.read_text().splitlines()
-    file.write_text("\n".join([first, second, third.replace(third[-10:-2], "00000000"), ""]))
+    first, second, third = file.read_text(encoding="utf-8").splitlines()
+    file.write_text("\n".join([first, second, third.replace(third[-10:-2], "00000000"), ""]), encoding="utf-8")
     again = make(folder)
     assert again._bar is not None
     again._bar._resume()
@@ -382,9 +388,9 @@ def test_a_notebook_with_another_name_finds_its_session(folder: str, monkeypatch
     monkeypatch.delenv("HASIM_AUTOSAVE", raising=False)
     for name in ("mine", "yours"):
         Path(folder, f"{name}.ipynb").touch()
-        Path(str(where(monkeypatch, folder, f"{name}.ipynb", "a", name))).write_text(name)
+        Path(str(where(monkeypatch, folder, f"{name}.ipynb", "a", name))).write_text(name, encoding="utf-8")
     Path(folder, "mine.ipynb").rename(Path(folder, "ours.ipynb"))
-    assert Path(str(where(monkeypatch, folder, "ours.ipynb", "a", "3"))).read_text() == "mine"
+    assert Path(str(where(monkeypatch, folder, "ours.ipynb", "a", "3"))).read_text(encoding="utf-8") == "mine"
 
 
 def test_notebooks_of_one_name_do_not_meet_in_a_shared_folder(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:

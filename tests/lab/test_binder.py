@@ -17,20 +17,20 @@ ROOT = Path(__file__).resolve().parents[2]
 
 
 def pins() -> dict[str, str]:
-    text = (ROOT / "binder" / "requirements.txt").read_text()
+    text = (ROOT / "binder" / "requirements.txt").read_text(encoding="utf-8")
     return dict(re.findall(r"^([\w-]+)==(\S+)", text, re.MULTILINE))
 
 
 def test_every_pin_has_a_hash_and_names_no_place_to_fetch_it_from() -> None:
-    text = (ROOT / "binder" / "requirements.txt").read_text()
+    text = (ROOT / "binder" / "requirements.txt").read_text(encoding="utf-8")
     entries = re.split(r"^(?=[\w-]+==)", text, flags=re.MULTILINE)[1:]
     assert len(pins()) == len([entry for entry in entries if "--hash=sha256:" in entry])
     assert "://" not in text
 
 
 def test_every_requirement_is_pinned_at_a_version_that_hasim_accepts() -> None:
-    project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
-    tools = tomllib.loads((ROOT / "pyproject.toml").read_text())["build-system"]["requires"]
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
+    tools = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["build-system"]["requires"]
     for requirement in (*project["dependencies"], *tools):
         found = re.match(r"([\w-]+)>=([\d.]+)", requirement)
         assert found, requirement
@@ -38,6 +38,7 @@ def test_every_requirement_is_pinned_at_a_version_that_hasim_accepts() -> None:
         assert pinned >= tuple(int(part) for part in found[2].split("."))
 
 
+@pytest.mark.packaging
 def test_the_image_can_be_described() -> None:
     pytest.importorskip("repo2docker")
     command = [sys.executable, "-m", "repo2docker", "--no-build", "--debug", str(ROOT)]
@@ -47,17 +48,18 @@ def test_the_image_can_be_described() -> None:
 
 
 @pytest.mark.browser
-@pytest.mark.slow
 def test_the_link_opens_lesson_1_with_its_cluster_beside_it(tmp_path: Path) -> None:
     """JupyterLab on the repository's files, with the page's settings that the image has, at the path in the link."""
     if browser.chromium() is None:
         pytest.skip("Chromium is absent")
     shutil.copytree(ROOT / "notebooks", tmp_path / "home" / "notebooks")
-    told = re.findall(r"echo '(.*)' > \S*/page_config.json", (ROOT / "binder" / "postBuild").read_text())
+    told = re.findall(
+        r"echo '(.*)' > \S*/page_config.json", (ROOT / "binder" / "postBuild").read_text(encoding="utf-8")
+    )
     settings = tmp_path / "settings" / "labconfig" / "page_config.json"
     settings.parent.mkdir(parents=True)
-    settings.write_text(told[0])
-    (link,) = re.findall(r"(?m)^\[binder\]: (\S+)$", (ROOT / "README.md").read_text())
+    settings.write_text(told[0], encoding="utf-8")
+    (link,) = re.findall(r"(?m)^\[binder\]: (\S+)$", (ROOT / "README.md").read_text(encoding="utf-8"))
     (path,) = parse_qs(urlsplit(link).query)["urlpath"]
     with browser.lab(tmp_path / "home", tmp_path / "settings") as server, browser.page(tmp_path / "profile") as page:
         page.goto(f"{server.address}/{path}?token={server.token}")
@@ -74,9 +76,16 @@ def container() -> list[tuple[str, str]]:
 
 def test_the_container_installs_from_the_pins_and_runs_as_a_normal_user() -> None:
     steps = container()
-    assert f"python:{(ROOT / 'binder' / 'runtime.txt').read_text().strip().removeprefix('python-')}-" in steps[0][1]
+    assert (
+        f"python:{(ROOT / 'binder' / 'runtime.txt').read_text(encoding='utf-8').strip().removeprefix('python-')}-"
+        in steps[0][1]
+    )
     installs = [rest for name, rest in steps if name == "RUN" and "pip install" in rest]
-    installs += [line for line in (ROOT / "binder" / "postBuild").read_text().splitlines() if "pip install" in line]
+    installs += [
+        line
+        for line in (ROOT / "binder" / "postBuild").read_text(encoding="utf-8").splitlines()
+        if "pip install" in line
+    ]
     for rest in installs:
         assert "--require-hashes" in rest or {"--no-deps", "--no-build-isolation"} <= {*rest.split()}
     assert len(installs) == 3
@@ -85,8 +94,10 @@ def test_the_container_installs_from_the_pins_and_runs_as_a_normal_user() -> Non
     assert ("CMD", '["hasim", "lab"]') == steps[-1]
 
 
+@pytest.mark.packaging
 def test_what_the_container_copies_is_enough_to_build_hasim(tmp_path: Path) -> None:
     """What lies beside the lessons where somebody worked on them does not come along."""
+    pytest.importorskip("build")
     for name, rest in container():
         *sources, target = rest.split() if name == "COPY" else ["", ""]
         if not target.startswith("/tmp/hasim"):

@@ -8,7 +8,6 @@ from xml.etree import ElementTree
 import nbclient
 import nbformat
 import pytest
-from nbconvert import HTMLExporter
 
 BOARD = "from hasim import Session\nfrom hasim.lab import Board, use\nsession = Session('tutorial')\n"
 CELLS = {
@@ -52,7 +51,6 @@ def find_results(cell: nbformat.NotebookNode) -> list[str]:
     return [each for each in found if "hasim-result" in each]
 
 
-@pytest.mark.slow
 def test_only_changing_cells_display_a_result(notebook: nbformat.NotebookNode) -> None:
     left = {name: find_results(cell) for name, cell in zip(CELLS, notebook.cells[1:], strict=True)}
     assert {name: len(found) for name, found in left.items()} == {name: int(name in LEAVING) for name in CELLS}
@@ -69,8 +67,7 @@ def test_only_changing_cells_display_a_result(notebook: nbformat.NotebookNode) -
     assert all(re.fullmatch(r"board-\w+-\d+", str(film)) for film in films[:3])
 
 
-@pytest.mark.slow
 def test_an_exported_notebook_has_them_all(notebook: nbformat.NotebookNode) -> None:
-    page, _ = HTMLExporter().from_notebook_node(notebook)
+    page, _ = pytest.importorskip("nbconvert").HTMLExporter().from_notebook_node(notebook)
     assert page.count('class="hasim-result"') == len(LEAVING)
     assert len(re.findall(r'<img alt="[^"]*httpd', page)) == len(LEAVING) - 1  # All but the cell's own plot.

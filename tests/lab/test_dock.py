@@ -9,7 +9,7 @@ from scripts import browser
 from tests.lab.conftest import Journey
 from tests.lab.test_walk import SHOWN, TRUTH
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 KILL = "%%on node1\npkill -9 httpd"
 BACK = ".hasim-back"

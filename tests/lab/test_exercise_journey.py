@@ -15,7 +15,6 @@ panel
 
 
 @pytest.mark.browser
-@pytest.mark.slow
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_shift_enter_after_a_check_keeps_the_solution(journey: Journey, lang: str) -> None:
     page = journey.page
@@ -38,7 +37,6 @@ def test_shift_enter_after_a_check_keeps_the_solution(journey: Journey, lang: st
 
 
 @pytest.mark.browser
-@pytest.mark.slow
 @pytest.mark.parametrize("chosen_by", [".hasim-exercise-check", ".hasim-dock-bar button"])
 def test_cells_work_on_the_exercise_that_the_learner_went_back_to(journey: Journey, chosen_by: str) -> None:
     journey.page.set_viewport_size({"width": 1440, "height": 900})

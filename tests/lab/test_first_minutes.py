@@ -13,7 +13,6 @@ TOLD = "sum(each.pause for each in board.reel.film.frames[:-1]) / 1000 if 'board
 
 
 @pytest.mark.browser
-@pytest.mark.slow
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_a_failover_within_ninety_seconds(journey: Journey, lang: str) -> None:
     page = journey.page

@@ -4,26 +4,16 @@ import re
 import subprocess
 import sys
 from pathlib import Path
+from pkgutil import resolve_name
 from typing import Any
 
-import jsonschema
-import psutil
 import pytest
-import yaml
-from jupyter_server.serverapp import ServerApp
-from jupyter_server.services.kernels.kernelmanager import AsyncMappingKernelManager
-from jupyterhub.app import JupyterHub
-from jupyterhub.auth import DummyAuthenticator
-from jupyterhub.proxy import ConfigurableHTTPProxy
-from jupyterhub.spawner import SimpleLocalProcessSpawner, Spawner
-from systemdspawner import SystemdSpawner
-from traitlets import HasTraits, TraitError
+from traitlets import TraitError
 from traitlets.config.loader import Config, PyFileConfigLoader
 
-from benchmarks import hub
-from benchmarks.hub_course import Options
-from benchmarks.hub_table import table
-from tests.support import ON_CI, ROOT
+from tests.support import ROOT
+
+pytestmark = pytest.mark.packaging
 
 CONFIGURATIONS = ROOT / "binder" / "hub"
 GUIDE = ROOT / "docs" / "class-on-a-hub.md"
@@ -77,20 +67,27 @@ CHART_TRAITS = {
 LITTLEST_TRAITS = {"limits.memory": "mem_limit", "limits.cpu": "cpu_limit"}
 """The same for The Littlest JupyterHub, whose spawner is systemd's."""
 
-CONFIGURED: dict[str, type[HasTraits]] = {
-    "Authenticator": DummyAuthenticator,
-    "ConfigurableHTTPProxy": ConfigurableHTTPProxy,
-    "JupyterHub": JupyterHub,
-    "MappingKernelManager": AsyncMappingKernelManager,
-    "ServerApp": ServerApp,
-    "SimpleLocalProcessSpawner": SimpleLocalProcessSpawner,
-    "Spawner": SystemdSpawner,
+SPAWNER, SYSTEMD_SPAWNER = "jupyterhub.spawner:Spawner", "systemdspawner:SystemdSpawner"
+CONFIGURED = {
+    "Authenticator": "jupyterhub.auth:DummyAuthenticator",
+    "ConfigurableHTTPProxy": "jupyterhub.proxy:ConfigurableHTTPProxy",
+    "JupyterHub": "jupyterhub.app:JupyterHub",
+    "MappingKernelManager": "jupyter_server.services.kernels.kernelmanager:AsyncMappingKernelManager",
+    "ServerApp": "jupyter_server.serverapp:ServerApp",
+    "SimpleLocalProcessSpawner": "jupyterhub.spawner:SimpleLocalProcessSpawner",
+    "Spawner": SYSTEMD_SPAWNER,
 }
 """What acts under each name of a section."""
 
 
+@pytest.fixture(autouse=True)
+def require_hub() -> None:
+    pytest.importorskip("jupyterhub")
+    pytest.importorskip("systemdspawner")
+
+
 def read(name: str) -> Any:
-    return yaml.safe_load((CONFIGURATIONS / name).read_text())
+    return pytest.importorskip("yaml").safe_load((CONFIGURATIONS / name).read_text(encoding="utf-8"))
 
 
 def size(text: str) -> float:
@@ -100,7 +97,7 @@ def size(text: str) -> float:
 
 def measured(title: str) -> float:
     """A figure of the class in the guide's tables: the last column of the row."""
-    row = next(line for line in GUIDE.read_text().splitlines() if line.startswith(f"| {title}"))
+    row = next(line for line in GUIDE.read_text(encoding="utf-8").splitlines() if line.startswith(f"| {title}"))
     found = re.match(r"[\d.]+", row.rsplit("|", 2)[1].strip())
     assert found, row
     return float(found[0])
@@ -108,11 +105,12 @@ def measured(title: str) -> float:
 
 @pytest.mark.parametrize(("name", "schema"), [("values.yaml", CHART), ("tljh.yaml", LITTLEST)])
 def test_the_configurations_use_only_keys_that_the_hubs_know(name: str, schema: dict[str, Any]) -> None:
-    jsonschema.validate(read(name), schema)
+    pytest.importorskip("jsonschema").validate(read(name), schema)
 
 
-def take(kind: type[HasTraits], name: str, value: Any) -> Any:
+def take(class_name: str, name: str, value: Any) -> Any:
     """The value as a class takes it from a configuration. KeyError for a name that it has not, TraitError."""
+    kind = resolve_name(class_name)
     return kind.class_traits(config=True)[name]._validate(kind.__new__(kind), value)
 
 
@@ -137,9 +135,9 @@ def test_what_is_configured_is_known_and_taken(name: str, tmp_path: Path, monkey
 
 @pytest.mark.parametrize(
     ("name", "traits", "spawner"),
-    [("values.yaml", CHART_TRAITS, Spawner), ("tljh.yaml", LITTLEST_TRAITS, SystemdSpawner)],
+    [("values.yaml", CHART_TRAITS, SPAWNER), ("tljh.yaml", LITTLEST_TRAITS, SYSTEMD_SPAWNER)],
 )
-def test_the_spawner_takes_the_values(name: str, traits: dict[str, str], spawner: type[HasTraits]) -> None:
+def test_the_spawner_takes_the_values(name: str, traits: dict[str, str], spawner: str) -> None:
     for path, trait in traits.items():
         value = read(name)
         for key in path.split("."):
@@ -153,7 +151,7 @@ def test_the_spawner_takes_the_values(name: str, traits: dict[str, str], spawner
 )
 def test_a_wrong_setting_would_be_seen(name: str, value: Any, error: type[Exception]) -> None:
     with pytest.raises(error):
-        take(SystemdSpawner, name, value)
+        take(SYSTEMD_SPAWNER, name, value)
 
 
 def test_littlest_opens_the_lesson_although_it_sets_an_address_of_its_own() -> None:
@@ -165,11 +163,12 @@ def test_littlest_opens_the_lesson_although_it_sets_an_address_of_its_own() -> N
 
 def test_the_chart_mounts_the_file_that_is_tested_here() -> None:
     mounted = read("values.yaml")["singleuser"]["extraFiles"]["hasim"]["stringData"]
-    assert mounted == (CONFIGURATIONS / "jupyter_server_config.py").read_text()
+    assert mounted == (CONFIGURATIONS / "jupyter_server_config.py").read_text(encoding="utf-8")
 
 
-@pytest.mark.parametrize("memory", [read("values.yaml")["singleuser"]["memory"], read("tljh.yaml")["limits"]])
-def test_the_limits_hold_what_was_measured(memory: dict[str, Any]) -> None:
+@pytest.mark.parametrize("name", ["values.yaml", "tljh.yaml"])
+def test_the_limits_hold_what_was_measured(name: str) -> None:
+    memory = read(name)["singleuser"]["memory"] if name == "values.yaml" else read(name)["limits"]
     kernel, one = measured("the kernel at the end: PSS"), measured("most that was ever resident")
     limit = size(memory.get("limit") or memory["memory"])
     assert one + 4 * kernel <= limit < one + 6 * kernel
@@ -188,16 +187,17 @@ def test_a_server_makes_the_working_copy_as_it_starts_and_leaves_what_is_there(t
     command = [sys.executable, "-c", program, str(CONFIGURATIONS)]
     done = subprocess.run(command, env=environment, capture_output=True, text=True, check=True)
     assert done.stdout == "1200\n"
-    assert lesson.read_text() == "my own"
+    assert lesson.read_text(encoding="utf-8") == "my own"
     assert (tmp_path / "mine" / "ja" / "01-failover.ipynb").exists()
 
 
-@pytest.mark.slow
 def test_two_learners_on_a_real_hub(tmp_path: Path) -> None:
     """The first part of lesson 1 through the proxy: nothing fails, everything is measured, nothing is left running."""
+    from benchmarks import hub
+    from benchmarks.hub_course import Options
+    from benchmarks.hub_table import table
+
     if reason := hub.missing():
-        if ON_CI:
-            pytest.fail(reason)
         pytest.skip(reason)
     options = Options(learners=2, clicks=1, pace=0.1, whole=False, keep=str(tmp_path))
     report = hub.measure(options)
@@ -219,6 +219,7 @@ def test_two_learners_on_a_real_hub(tmp_path: Path) -> None:
 
 def running(home: Path) -> list[str]:
     """The commands of processes that live in a folder."""
+    psutil = pytest.importorskip("psutil")
     found = []
     for process in psutil.process_iter():
         try:

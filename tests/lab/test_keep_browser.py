@@ -11,7 +11,7 @@ from hasim.session import Session
 from scripts import browser
 from tests.lab.panels.test_keep_panel import OWN, STATIC
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 RESTART = "async () => { await window.jupyterapp.shell.currentWidget.sessionContext.session.kernel.restart() }"
 
@@ -73,7 +73,7 @@ def test_a_session_is_passed_on_as_link_file_and_report(lang: str, journey: Any,
     journey.click(".hasim-keep-open")
     journey.runs("httpd", "node1", "1/3")
     three = Session("two-servers", nodes=["x", "y", "z"])
-    (tmp_path / "three.jsonl").write_text(three.dumps())
+    (tmp_path / "three.jsonl").write_text(three.dumps(), encoding="utf-8")
     choose_file(journey, ".hasim-keep-upload", tmp_path / "three.jsonl")
     page.wait_for_selector(".hs-node[data-node=z]")
 
@@ -94,7 +94,7 @@ def test_ones_own_cluster_is_pasted_and_broken(lang: str, journey: Any, tmp_path
     journey.photograph("own")
     journey.click(".hasim-power-alpha")
     journey.runs("sap", "beta")
-    (tmp_path / "remote.xml").write_text(STATIC)
+    (tmp_path / "remote.xml").write_text(STATIC, encoding="utf-8")
     choose_file(journey, ".hasim-own-upload", tmp_path / "remote.xml")
     page.wait_for_selector(".hasim-own-ask")
     page.click(".hasim-own-ask")

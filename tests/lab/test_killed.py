@@ -20,7 +20,7 @@ from hasim.session import Session, journal
 
 pytestmark = [
     pytest.mark.slow,
-    pytest.mark.skipif(not hasattr(os, "fork"), reason="needs fork and SIGKILL"),
+    pytest.mark.skipif(not hasattr(os, "fork"), reason="not applicable: needs fork and SIGKILL"),
 ]
 
 SEED = 20260503
@@ -113,7 +113,7 @@ def _after(start: Session, seed: int, count: int) -> State:
 def _kept(folder: Path) -> journal.Found | None:
     files = list(folder.rglob("*.hasim.jsonl"))
     assert len(files) <= 1
-    return journal.find(files[0].read_text()) if files else None
+    return journal.find(files[0].read_text(encoding="utf-8")) if files else None
 
 
 def _resumes(start: Session, folder: str, expected: State) -> None:

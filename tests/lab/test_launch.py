@@ -54,7 +54,7 @@ def test_an_existing_copy_is_kept(opened: list[tuple[Path, str]], tmp_path: Path
     own.write_text("my own notes")
     (tmp_path / "mine" / "ja" / "01-failover.ipynb").unlink()
     assert launch.main([]) == 0
-    assert own.read_text() == "my own notes"
+    assert own.read_text(encoding="utf-8") == "my own notes"
     assert (tmp_path / "mine" / "ja" / "01-failover.ipynb").exists()  # what is missing is brought back
 
 
@@ -78,10 +78,10 @@ def test_ones_own_cib_gets_a_notebook_with_a_board(opened: list[tuple[Path, str]
     assert launch.main(["--cib", str(cib)]) == 0
     folder, notebook = opened[0]
     assert notebook == "en/own/shop.ipynb"
-    source = json.loads((folder / notebook).read_text())["cells"][0]["source"]
+    source = json.loads((folder / notebook).read_text(encoding="utf-8"))["cells"][0]["source"]
     assert "Path('shop.xml')" in source
     assert "bring(" in source
-    assert (folder / "en" / "own" / "shop.xml").read_text() == cib.read_text()
+    assert (folder / "en" / "own" / "shop.xml").read_text(encoding="utf-8") == cib.read_text(encoding="utf-8")
 
 
 SECRETS = (
@@ -95,17 +95,17 @@ def test_the_copy_is_without_passwords_and_as_private_as_the_file(
     opened: list[tuple[Path, str]], tmp_path: Path
 ) -> None:
     source = tmp_path / "shop.txt"
-    source.write_text(SECRETS)
+    source.write_text(SECRETS, encoding="utf-8")
     source.chmod(0o600)
     assert launch.main(["--configure", str(source)]) == 0
     copy = opened[0][0] / "en" / "own" / "shop.txt"
-    assert "SECRET" not in copy.read_text()
-    assert "region=eu-de" in copy.read_text()
-    assert copy.stat().st_mode & 0o777 == 0o600
+    assert "SECRET" not in copy.read_text(encoding="utf-8")
+    assert "region=eu-de" in copy.read_text(encoding="utf-8")
+    assert copy.stat().st_mode & 0o777 == (0o666 if sys.platform == "win32" else 0o600)
     assert take(copy.read_bytes()).cib.resources == take(SECRETS).cib.resources
     copy.chmod(0o644)  # as an older hasim left it
     assert launch.main(["--configure", str(source)]) == 0
-    assert copy.stat().st_mode & 0o777 == 0o600
+    assert copy.stat().st_mode & 0o777 == (0o666 if sys.platform == "win32" else 0o600)
 
 
 def test_a_copy_that_was_edited_stays(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
@@ -117,9 +117,9 @@ def test_a_copy_that_was_edited_stays(opened: list[tuple[Path, str]], tmp_path: 
     copy.write_text("<cib><!-- edited --></cib>")
     for _ in range(2):
         assert launch.main(["--lang", "en", "--cib", str(cib)]) == 0
-    assert copy.read_text() == "<cib><!-- edited --></cib>"
+    assert copy.read_text(encoding="utf-8") == "<cib><!-- edited --></cib>"
     assert [notebook for _, notebook in opened] == ["en/own/shop.ipynb", *["en/own/shop-2.ipynb"] * 2]
-    assert (folder / "en" / "own" / "shop-2.xml").read_text() == cib.read_text()
+    assert (folder / "en" / "own" / "shop-2.xml").read_text(encoding="utf-8") == cib.read_text(encoding="utf-8")
 
 
 @pytest.mark.parametrize(("text", "status"), [(None, 66), ("<html/>", 65)])
@@ -128,7 +128,7 @@ def test_a_file_that_is_no_cib_is_refused(
 ) -> None:
     cib = tmp_path / "broken.xml"
     if text is not None:
-        cib.write_text(text)
+        cib.write_text(text, encoding="utf-8")
     assert launch.main(["--cib", str(cib)]) == status
     assert capsys.readouterr().err.startswith("hasim: ")
     assert opened == []
@@ -139,7 +139,7 @@ def test_jupyterlab_really_opens_on_the_lesson(tmp_path: Path) -> None:
     port = free_port()
     settings = {"open_browser": False, "port": port, "port_retries": 0}
     (tmp_path / "jupyter_server_config.json").write_text(
-        json.dumps({"ServerApp": settings, "IdentityProvider": {"token": "secret"}})
+        json.dumps({"ServerApp": settings, "IdentityProvider": {"token": "secret"}}), encoding="utf-8"
     )
     places = {"HASIM_LESSONS": str(tmp_path / "mine"), "JUPYTER_CONFIG_DIR": str(tmp_path)}
     places |= {"JUPYTER_RUNTIME_DIR": str(tmp_path / "run"), "JUPYTERLAB_WORKSPACES_DIR": str(tmp_path / "workspaces")}
@@ -157,7 +157,7 @@ def test_jupyterlab_really_opens_on_the_lesson(tmp_path: Path) -> None:
         finally:
             server.terminate()
             server.wait(30)
-    assert answer.endswith("/lab/tree/ja/01-failover.ipynb"), (tmp_path / "log").read_text()[-2000:]
+    assert answer.endswith("/lab/tree/ja/01-failover.ipynb"), (tmp_path / "log").read_text(encoding="utf-8")[-2000:]
     assert (tmp_path / "mine" / "ja" / "01-failover.ipynb").exists()
     assert '"disabledExtensions": ["@jupyterlab/apputils-extension:announcements"' in config  # nobody is offered news
 

@@ -26,7 +26,6 @@ def hint(exercise: str, slip: str, lang: str) -> str:
 
 
 @pytest.mark.browser
-@pytest.mark.slow
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_a_learner_goes_through_lesson_5(journey: Journey, lang: str) -> None:
     journey.lesson(LESSON, lang)

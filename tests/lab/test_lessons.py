@@ -1,14 +1,12 @@
 """The lessons: equal code in each language, no outputs kept; each runs from top to bottom, with crm and with pcs."""
 
 import json
-from pathlib import Path
 from typing import Any
 
-import nbformat
 import pytest
 
 from hasim.text import LANGUAGES
-from tests.support.lesson_runs import NOTEBOOKS, printed, run
+from tests.support.lesson_runs import NOTEBOOKS, LessonRunner, printed
 
 LESSONS = sorted(path.name for path in (NOTEBOOKS / "en").glob("*.ipynb"))
 
@@ -60,29 +58,15 @@ def test_lessons_are_shipped_without_outputs(lesson: str, lang: str) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("lang", LANGUAGES)
 @pytest.mark.parametrize("lesson", LESSONS)
-def test_every_lesson_runs_and_its_plots_match_the_tools(lesson: str, tmp_path: Path) -> None:
-    _goes_well(run("ja", lesson, tmp_path, verify_plots=True))
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("lesson", LESSONS)
-def test_every_lesson_ends_alike_with_crm_and_with_pcs(lesson: str, tmp_path: Path) -> None:
+def test_lesson_runs_with_the_same_results_in_crm_and_pcs(lesson: str, lang: str, lessons: LessonRunner) -> None:
+    """The "ja" run also compares the plots with the tools after every step."""
     answers = []
-    for folder in ("en", "en-pcs"):
-        notebook = run(folder, lesson, tmp_path)
-        _goes_well(notebook)
+    for edition in (lang, f"{lang}-pcs"):
+        notebook = lessons.run(edition, lesson)
         asked = [cell.id for cell in notebook.cells if cell.source.startswith("%%predict")]
         answers.append({cell: printed(notebook, cell).splitlines()[-1] for cell in asked})
     assert answers[0] == answers[1]
-    told = TOLD.get(lesson.removesuffix(".ipynb"), {})
+    told = TOLD.get(lesson.removesuffix(".ipynb"), {}) if lang == "en" else {}
     assert [] == [cell for cell, truth in told.items() if not answers[0][cell].endswith(f" runs on {truth}")]
-
-
-def _goes_well(notebook: nbformat.NotebookNode) -> None:
-    failed = [cell.id for cell in notebook.cells if any(o.output_type == "error" for o in cell.get("outputs", ()))]
-    assert failed == []
-    told = "".join(
-        o.get("text", "") for cell in notebook.cells for o in cell.get("outputs", ()) if o.get("name") == "stderr"
-    )
-    assert "Traceback" not in told

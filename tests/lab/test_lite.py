@@ -21,7 +21,7 @@ from scripts import browser, lite
 from tests.lab.test_dock import BACK, RESTART
 from tests.support import ROOT
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 HALF = "show"
 """The code cell of lesson 1 behind two failovers, their repair and a move that lays a trap."""
@@ -68,14 +68,14 @@ def _built_once(common: Path) -> Path:
     except FileExistsError:
         for _ in range(15 * 60):
             if done.exists():
-                assert done.read_text() == "", "the site could not be built"
+                assert done.read_text(encoding="utf-8") == "", "the site could not be built"
                 return site / "live"
             time.sleep(1)
         pytest.fail("the site was not built within 15 minutes")
     try:
         lite.build(site)
     except BaseException as error:
-        done.write_text(repr(error))
+        done.write_text(repr(error), encoding="utf-8")
         raise
     done.write_text("")
     return site / "live"

@@ -56,9 +56,9 @@ def build(monkeypatch: pytest.MonkeyPatch) -> Any:
 
 def test_libraries_come_from_pyodide_distribution(build: Any, tmp_path: Path) -> None:
     known = listed(build)
-    (tmp_path / build.LOCK).write_text(json.dumps({"packages": known}))
+    (tmp_path / build.LOCK).write_text(json.dumps({"packages": known}), encoding="utf-8")
     build.distribute(tmp_path, tmp_path / "wheels", SITE)
-    packages = json.loads((tmp_path / build.LOCK).read_text())["packages"]
+    packages = json.loads((tmp_path / build.LOCK).read_text(encoding="utf-8"))["packages"]
     elsewhere = {name: each for name, each in packages.items() if "://" in each["file_name"]}
     assert set(elsewhere) == {*BINARY, "networkx", "six"}
     for name, each in elsewhere.items():
@@ -75,7 +75,7 @@ def test_libraries_come_from_pyodide_distribution(build: Any, tmp_path: Path) ->
 def test_constraints_must_match_lock_file(build: Any, tmp_path: Path) -> None:
     known = listed(build)
     build.CONSTRAINTS = tmp_path / "constraints.txt"
-    build.CONSTRAINTS.write_text("".join(f"{name}==1\n" for name in (*BINARY, "networkx", "six")))
+    build.CONSTRAINTS.write_text("".join(f"{name}==1\n" for name in (*BINARY, "networkx", "six")), encoding="utf-8")
     build.check_constraints(known)
     known["pillow"]["version"] = "2"
     with pytest.raises(ValueError, match="pillow==2"):
@@ -93,7 +93,7 @@ def test_requirements_admit_pyodide_versions(build: Any) -> None:
 @pytest.mark.parametrize("text", ["other", "old old"])
 def test_patch_must_match_exactly_once(build: Any, tmp_path: Path, text: str) -> None:
     path = tmp_path / "index.html"
-    path.write_text(text)
+    path.write_text(text, encoding="utf-8")
     with pytest.raises(ValueError, match="expected one occurrence"):
         build.patch_file(path, "old", "new")
-    assert path.read_text() == text
+    assert path.read_text(encoding="utf-8") == text

@@ -12,7 +12,7 @@ from matplotlib.image import imread
 from scripts import browser, lite
 
 SITE = os.environ.get("HASIM_ONLINE_SITE", "")
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 
 def check_notebook_api(page: Any, lang: str) -> None:
@@ -32,7 +32,7 @@ def test_same_checks_pass_in_jupyterlab(journey: Any) -> None:
     check_notebook_api(journey.page, "ja")
 
 
-@pytest.mark.skipif(not SITE, reason="needs internet access and a built site in HASIM_ONLINE_SITE")
+@pytest.mark.skipif(not SITE, reason="not applicable: needs internet access and a built site in HASIM_ONLINE_SITE")
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_site_displays_plot(tmp_path: Path, lang: str) -> None:
     with lite.served(Path(SITE), isolated=False) as site, browser.page(tmp_path) as page:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import subprocess
 import sys
-from unittest.mock import patch
 
 import pytest
 
@@ -12,7 +11,8 @@ from hasim.lab import Board, live
 from hasim.session import Session
 from hasim.text import say
 from hasim.views.animation.outage import outage
-from tests.lab.seen import items
+from tests.lab.seen import items, request_plot
+from tests.support import ROOT
 
 
 def test_a_step_is_a_film_and_going_back_a_still(board: Board) -> None:
@@ -81,13 +81,6 @@ def test_while_visitors_miss_the_page_the_headline_says_so_after_a_look_and_afte
     assert (board.picture.shown["sentence"], board.picture.shown["words"]["hint"]) == ("", said)
 
 
-def request_plot(board: Board) -> dict[str, str]:
-    request = {"revision": board.picture.shown["plot"], "width": 550, "height": 200, "ratio": 1, "dark": False}
-    with patch.object(board.picture, "send") as send:
-        board.picture._handle_custom_msg({"plot": request}, [])
-    return dict(send.call_args.args[0])
-
-
 def test_plot_does_not_reveal_hidden_steps(board: Board) -> None:
     before = request_plot(board)
     board.hidden = True
@@ -104,7 +97,9 @@ from IPython.utils.capture import capture_output
 from hasim.export.report import report
 from hasim.lab.libraries import LIBRARIES, get_plot_status
 from hasim.lab.panels.table import PANELS
-from tests.lab.test_live import Board, Session, request_plot
+from hasim.lab import Board
+from hasim.session import Session
+from tests.lab.seen import request_plot
 
 shell = InteractiveShell.instance()
 board = shell.user_ns["board"] = Board(Session("tutorial"), autosave=False)
@@ -125,4 +120,4 @@ assert "httpd on node1: 0" in report(board.session)
 
 
 def test_board_works_without_plotting_libraries() -> None:
-    subprocess.run([sys.executable, "-c", WITHOUT_LIBRARIES], check=True)
+    subprocess.run([sys.executable, "-c", WITHOUT_LIBRARIES], check=True, cwd=ROOT)

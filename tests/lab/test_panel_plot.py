@@ -8,7 +8,7 @@ from scripts import browser
 from tests.lab.conftest import Journey
 from tests.support.lesson_runs import NOTEBOOKS
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 IS_VISIBLE = """() => {
   const find = (name) => [...document.querySelectorAll(name)].find((each) => each.offsetParent);

@@ -93,7 +93,7 @@ def test_the_short_test_tells_nothing_before_its_end(lang: str, folder: Path) ->
         page = test.widget.children[0].value
         assert page.count("✔") == (8 if moment == AFTER else 3)
     assert {"en": "Before the course it was 3.", "ja": "コース前の正解は 3 問でした。"}[lang] in page
-    grades = [grade("", path.read_text()) for path in sorted(folder.glob("short-test.*"))]
+    grades = [grade("", path.read_text(encoding="utf-8")) for path in sorted(folder.glob("short-test.*"))]
     assert sum(each.done for each in grades) == 11
     assert {each.exercise.partition("/")[0] for each in grades} == {BEFORE, AFTER}
     class_ = [Learner("hanako", tuple(grades)), Learner("taro", tuple(grades[:5]))]

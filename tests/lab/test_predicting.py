@@ -81,7 +81,6 @@ def test_a_cell_that_asks_again_has_not_run(start: Session, monkeypatch: pytest.
 
 
 @pytest.mark.browser
-@pytest.mark.slow
 def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(journey: Any) -> None:
     page, press = journey.page, journey.page.keyboard.press
     page.set_viewport_size({"width": 1280, "height": 720})
@@ -115,7 +114,6 @@ def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(journey: Any) -> N
 
 
 @pytest.mark.browser
-@pytest.mark.slow
 def test_shift_enter_goes_on_where_jupyterlab_lacks_the_extension(journey: Any) -> None:
     page = journey.page
     page.route("**/lab/extensions/hasim/**", lambda route: route.abort())

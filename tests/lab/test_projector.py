@@ -7,7 +7,7 @@ import pytest
 from hasim.lab.teaching.demos import names
 from scripts import browser
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 SIZES = ((1280, 720), (1920, 1080))
 SMALLEST = 0.02

@@ -6,7 +6,7 @@ import pytest
 
 from scripts.browser import BOARD
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 AT_THE_END = """([source]) => {
   const notebook = window.jupyterapp.shell.currentWidget.content;

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 SCRIPT = [
     {"note": {"en": "One web server, two machines.", "ja": "Web サーバが 1 つ、マシンが 2 台。"}},

@@ -48,7 +48,6 @@ def walk(journey: Journey, lang: str, name: str) -> list[str]:
 
 
 @pytest.mark.browser
-@pytest.mark.slow
 @pytest.mark.parametrize("name", LESSONS)
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_the_cluster_is_in_view_after_every_change(journey: Journey, lang: str, name: str) -> None:
@@ -57,7 +56,6 @@ def test_the_cluster_is_in_view_after_every_change(journey: Journey, lang: str, 
 
 
 @pytest.mark.browser
-@pytest.mark.slow
 def test_also_on_a_small_screen(journey: Journey) -> None:
     journey.page.set_viewport_size({"width": 1024, "height": 768})
     assert walk(journey, "en", LESSONS[0]) == []

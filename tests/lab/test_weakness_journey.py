@@ -8,7 +8,6 @@ from tests.lab.conftest import Journey
 
 
 @pytest.mark.browser
-@pytest.mark.slow
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_what_takes_it_down_is_found_and_played(journey: Journey, lang: str) -> None:
     journey.page.set_viewport_size({"width": 1280, "height": 720})

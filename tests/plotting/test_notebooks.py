@@ -24,6 +24,7 @@ def test_each_plot_displays_exactly_one_image(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("name", ["tour", "tour-ja"])
+@pytest.mark.slow
 def test_the_tour_reproduces_its_committed_outputs(name: str, tmp_path: Path) -> None:
     def summarize(notebook: nbformat.NotebookNode) -> list[object]:
         return [

@@ -125,10 +125,11 @@ def test_default_size_shows_a_large_cluster_in_full() -> None:
     assert min(float(text.get_fontsize()) for text in ax.texts) >= 8
 
 
+@pytest.mark.conformance
 @pytest.mark.parametrize("case", RECORDED[::6])
 def test_recorded_configurations_fit(case: str) -> None:
     if not decidable(recorded(case)):
-        pytest.skip("The configuration is not supported")
+        pytest.skip("not applicable: the configuration is not supported")
     assert find_defects(plot_small(recorded(case))) == []
 
 

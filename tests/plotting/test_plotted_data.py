@@ -1,6 +1,7 @@
 """The plots agree with the tools after every step of generated sessions. Lessons: ``tests/lab/test_lessons.py``."""
 
 import random
+from itertools import product
 
 import pytest
 
@@ -8,9 +9,12 @@ from tests import support
 from tests.support.plot_oracle import assert_plots_match
 from tests.support.random_inputs import begin
 
+SAMPLE, *OTHERS = product(["fenced 2.1", "tutorial 1.1", "rich 2.1"], support.seeds(2))
 
-@pytest.mark.parametrize("seed", support.seeds(2))
-@pytest.mark.parametrize("cluster", ["tutorial 1.1", "rich 2.1", "fenced 2.1"])
+
+@pytest.mark.parametrize(
+    ("cluster", "seed"), [SAMPLE, *(pytest.param(*case, marks=pytest.mark.slow) for case in OTHERS)]
+)
 def test_plots_match_the_tools_after_every_step(cluster: str, seed: int) -> None:
     session, rng = begin(cluster), random.Random(f"{cluster} {seed}")
     for kind in rng.sample(["fence", "reboot", "split", "cleanup", "power"], 5):

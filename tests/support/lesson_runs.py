@@ -4,6 +4,7 @@ import os
 from pathlib import Path
 
 import nbformat
+from filelock import FileLock
 from nbclient import NotebookClient
 
 NOTEBOOKS = Path(__file__).resolve().parents[2] / "notebooks"
@@ -12,19 +13,50 @@ OTHERS = ("exam", "practice", "short-test")
 LESSONS = {path.stem for path in NOTEBOOKS.glob("source/*.md") if path.stem.partition("-")[2] not in OTHERS}
 
 
-def run(lang: str, lesson: str, folder: Path, *, verify_plots: bool = False) -> nbformat.NotebookNode:
-    """The lesson with its outputs. CellExecutionError where a cell raises."""
-    place = folder / lang
-    place.mkdir()
-    notebook = nbformat.read(NOTEBOOKS / lang / lesson, as_version=4)
-    if verify_plots:
-        setup = f"import sys; sys.path.append({str(NOTEBOOKS.parent)!r})\n"
-        setup += "from tests.support.plot_oracle import NotebookVerifier; _verifier = NotebookVerifier(get_ipython())"
-        first, last = map(nbformat.v4.new_code_cell, (setup, "_verifier.verify()"))
-        notebook.cells = [first, *notebook.cells, last]
-    client = NotebookClient(notebook, timeout=300, kernel_name="python3", resources={"metadata": {"path": str(place)}})
-    client.execute(env=os.environ | {"HASIM_PREDICT": "off"})  # nobody is there to answer
-    return notebook
+SKIP_FIGURES = """\
+from hasim.lab import cell_output as _output
+_output.render_overview = lambda *_: _output.RenderedPlot(b"", "image/png", "", 1, 1)
+"""
+WATCH_STATES = f"""\
+import sys; sys.path.append({str(NOTEBOOKS.parent)!r})
+from tests.support.plot_oracle import NotebookVerifier; _verifier = NotebookVerifier(get_ipython())
+"""
+EDITIONS = {
+    "en": ("", ""),
+    "ja": (WATCH_STATES, "_verifier.verify()"),
+    "en-pcs": (SKIP_FIGURES, ""),
+    "ja-pcs": (SKIP_FIGURES, ""),
+}
+"""The code that runs before and after each edition. One edition per language renders the figures of its cells."""
+
+
+class LessonRunner:
+    """Run each edition of a lesson at most once, and share the outputs with other workers through `folder`."""
+
+    def __init__(self, folder: Path) -> None:
+        self._folder = folder
+
+    def run(self, edition: str, lesson: str) -> nbformat.NotebookNode:
+        """Return the lesson with its outputs. Fail if a cell raised an exception or printed a traceback."""
+        path = self._folder / Path(lesson).stem / edition / lesson
+        path.parent.mkdir(parents=True, exist_ok=True)
+        with FileLock(path.parent.with_suffix(".lock")):
+            if not path.exists():
+                nbformat.write(_execute(edition, lesson, path.parent), path)
+        notebook = nbformat.read(path, as_version=4)
+        for cell in notebook.cells:
+            for output in cell.get("outputs", ()):
+                assert output.output_type != "error", "\n".join([f"{path}, cell {cell.id}", *output.traceback])
+                assert output.get("name") != "stderr" or "Traceback" not in output.text, output.text
+        return notebook
+
+
+def _execute(edition: str, lesson: str, folder: Path) -> nbformat.NotebookNode:
+    notebook = nbformat.read(NOTEBOOKS / edition / lesson, as_version=4)
+    first, last = map(nbformat.v4.new_code_cell, EDITIONS[edition])
+    notebook.cells = [first, *notebook.cells, last]
+    client = NotebookClient(notebook, timeout=600, kernel_name="python3", allow_errors=True)
+    return client.execute(cwd=str(folder), env=os.environ | {"HASIM_PREDICT": "off"})  # Nobody is there to answer.
 
 
 def printed(notebook: nbformat.NotebookNode, cell: str) -> str:

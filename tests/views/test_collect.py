@@ -122,6 +122,7 @@ def test_unmanaged_resource(session: Session) -> None:
     assert "httpd is not managed" in describe_placement(build_cluster_view(session), "en")
 
 
+@pytest.mark.conformance
 def test_a_bare_configuration_shows_remote_nodes_and_failures() -> None:
     view = build_cluster_view(recorded("whitebox-fail1"))
     assert {node.name: node.kind for node in view.nodes if node.kind} == {"lxc1": "guest", "lxc2": "guest"}
@@ -142,11 +143,12 @@ def test_graph_edges_and_alt_text_match_running(name: str) -> None:
         assert f"{resource} runs " + (f"on {nodes[0]}" if nodes else "nowhere") in text
 
 
+@pytest.mark.conformance
 @pytest.mark.parametrize("case", RECORDED)
 def test_every_active_resource_of_a_configuration_is_in_the_sentence(case: str) -> None:
     cib = recorded(case)
     if not decidable(cib):
-        pytest.skip("hasim does not decide on it")
+        pytest.skip("not applicable: the configuration is not supported")
     cluster = unpack_cluster(cib, moment_of(cib))
     view, said = build_cluster_view(cib), describe_placement(build_cluster_view(cib), "en")
     resources = {resource.id: resource for resource in view.resources}

@@ -58,6 +58,7 @@ def test_rule_gets_an_edge_when_it_matches() -> None:
     assert graph.nodes["web"]["unmatched_rules"] == []
 
 
+@pytest.mark.conformance
 @pytest.mark.parametrize("case", RECORDED)
 def test_graph_matches_scheduler(case: str) -> None:
     cib, decision = load_case(case)

@@ -8,6 +8,7 @@ from tests.support.configurations import load_case
 from tests.support.scenarios import RECORDED, story
 
 
+@pytest.mark.conformance
 @pytest.mark.parametrize("case", RECORDED)
 def test_scores_are_final(case: str) -> None:
     cib, decision = load_case(case)

@@ -15,6 +15,7 @@ def read_states(graph: nx.DiGraph[int]) -> dict[str, str]:
     return {data["key"]: data["state"] for data in graph.nodes.values()}
 
 
+@pytest.mark.conformance
 @pytest.mark.parametrize("case", RECORDED)
 def test_simplification_preserves_actions_and_order(case: str) -> None:
     cib, decision = load_case(case)

@@ -106,9 +106,9 @@ def test_an_answer_is_in_the_autosave_and_is_graded(tmp_path: Path, monkeypatch:
     assert panel._answers is not None
     panel._answers.value = "nowhere"
     (file,) = tmp_path.glob("*.jsonl")
-    assert grade("hanako", file.read_text()).done
+    assert grade("hanako", file.read_text(encoding="utf-8")).done
     panel._answers.value = "node2"
-    assert "restarted-in-place" == grade("hanako", file.read_text()).misconception
+    assert "restarted-in-place" == grade("hanako", file.read_text(encoding="utf-8")).misconception
 
 
 @pytest.fixture
@@ -164,8 +164,8 @@ def test_a_session_that_cannot_be_played_to_its_end_has_no_verdict(folder: Path)
         panel.session.input(each)
     panel.check()
     (file,) = folder.glob("*.hasim.jsonl")
-    head, *rest = file.read_text().splitlines()
-    file.write_text("\n".join([head, *rest[:-1], '{"wait": "long"}', ""]))
+    head, *rest = file.read_text(encoding="utf-8").splitlines()
+    file.write_text("\n".join([head, *rest[:-1], '{"wait": "long"}', ""]), encoding="utf-8")
     assert cell("failover/bring-back").verdict is None
 
 

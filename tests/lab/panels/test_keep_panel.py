@@ -166,7 +166,7 @@ def test_what_is_no_configuration_is_said(board: Board, text: str, said: str) ->
 
 def test_bring_makes_a_board_below_the_box(tmp_path: Path) -> None:
     file = tmp_path / "my.xml"
-    file.write_text(OWN)
+    file.write_text(OWN, encoding="utf-8")
     for source in (file, str(file), OWN):
         made = bring(source, lang="ja")
         assert made.board is not None

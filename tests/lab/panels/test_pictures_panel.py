@@ -101,6 +101,7 @@ def test_a_large_picture_is_the_same_picture_larger(board: Board) -> None:
     assert alt(board) == said
 
 
+@pytest.mark.slow
 def test_only_the_last_pictures_are_kept(board: Board) -> None:
     for _ in range(MOST + 5):
         board.session.wait(1)
@@ -115,7 +116,6 @@ def test_a_link_carries_its_data() -> None:
 
 
 @pytest.mark.browser
-@pytest.mark.slow
 @pytest.mark.parametrize("where", ["lab", "voila"])
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_a_teacher_shows_every_picture_and_keeps_one(journey: Any, lang: str, where: str) -> None:

@@ -1,20 +1,16 @@
 """Lesson 1: the model does what its text tells."""
 
-from pathlib import Path
-
 import pytest
 
-from hasim.text import LANGUAGES
-from tests.support.lesson_runs import printed, run
+from tests.support.lesson_runs import LessonRunner, printed
 
 RUNS = {"en": "httpd runs on {}", "ja": "httpd は {} で動いています"}
 NOWHERE = {"en": "httpd runs nowhere", "ja": "httpd はどこでも動いていません"}
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("lang", LANGUAGES)
-def test_the_first_lesson_tells_the_story_that_its_text_tells(lang: str, tmp_path: Path) -> None:
-    notebook = run(lang, "01-failover.ipynb", tmp_path)
+@pytest.mark.parametrize("lang", ["en", pytest.param("ja", marks=pytest.mark.slow)])
+def test_the_first_lesson_tells_the_story_that_its_text_tells(lang: str, lessons: LessonRunner) -> None:
+    notebook = lessons.run(lang, "01-failover.ipynb")
     on_node2 = RUNS[lang].format("node2")
     assert on_node2 in printed(notebook, "kill-3")
     assert NOWHERE[lang] in printed(notebook, "kill-node2-3")

@@ -1,15 +1,13 @@
 """Lesson 2: the model does what its text tells."""
 
-from pathlib import Path
-
 import pytest
 
-from tests.support.lesson_runs import printed, run
+from tests.support.lesson_runs import LessonRunner, printed
 
 
 @pytest.mark.slow
-def test_the_cluster_of_lesson_1_comes_of_it(tmp_path: Path) -> None:
-    notebook = run("en", "02-building.ipynb", tmp_path)
+def test_the_cluster_of_lesson_1_comes_of_it(lessons: LessonRunner) -> None:
+    notebook = lessons.run("en", "02-building.ipynb")
     assert printed(notebook, "exclude").count(":exclude=") == 4
     assert printed(notebook, "install").count("Complete!") == 4
     assert printed(notebook, "fail-fast").count("softdog\n") == 2

@@ -1,15 +1,13 @@
 """Lesson 3: the model does what its text tells."""
 
-from pathlib import Path
-
 import pytest
 
-from tests.support.lesson_runs import printed, run
+from tests.support.lesson_runs import LessonRunner, printed
 
 
 @pytest.mark.slow
-def test_the_servers_lose_and_find_each_other(tmp_path: Path) -> None:
-    notebook = run("en", "03-installation.ipynb", tmp_path)
+def test_the_servers_lose_and_find_each_other(lessons: LessonRunner) -> None:
+    notebook = lessons.run("en", "03-installation.ipynb")
     assert "node1 sees no node online" in printed(notebook, "empty")
     empty = printed(notebook, "look-empty")
     assert "1 received" in empty

@@ -1,15 +1,13 @@
 """Lesson 4: the screens tell what its text tells."""
 
-from pathlib import Path
-
 import pytest
 
-from tests.support.lesson_runs import printed, run
+from tests.support.lesson_runs import LessonRunner, printed
 
 
 @pytest.mark.slow
-def test_the_screens_tell_what_the_text_tells(tmp_path: Path) -> None:
-    notebook = run("en", "04-screens.ipynb", tmp_path)
+def test_the_screens_tell_what_the_text_tells(lessons: LessonRunner) -> None:
+    notebook = lessons.run("en", "04-screens.ipynb")
     for part in ("Node Attributes:", "Migration Summary:", "Last change:", "partition with quorum"):
         assert part in printed(notebook, "screen")
     assert "vip runs on node1" in printed(notebook, "stop-httpd")

@@ -1,15 +1,13 @@
 """Lesson 5: the scores tell what its text tells."""
 
-from pathlib import Path
-
 import pytest
 
-from tests.support.lesson_runs import printed, run
+from tests.support.lesson_runs import LessonRunner, printed
 
 
 @pytest.mark.slow
-def test_the_scores_tell_what_the_text_tells(tmp_path: Path) -> None:
-    notebook = run("en", "05-scores.ipynb", tmp_path)
+def test_the_scores_tell_what_the_text_tells(lessons: LessonRunner) -> None:
+    notebook = lessons.run("en", "05-scores.ipynb")
     for cell, truth in {"location": "db runs on node3", "wish": "app runs on node2", "ban": "db runs on node1"}.items():
         assert truth in printed(notebook, cell)
     assert "app on node1: 100" in printed(notebook, "bill")

@@ -1,15 +1,13 @@
 """Lesson 6: the model does what its text tells."""
 
-from pathlib import Path
-
 import pytest
 
-from tests.support.lesson_runs import printed, run
+from tests.support.lesson_runs import LessonRunner, printed
 
 
 @pytest.mark.slow
-def test_order_and_colocation_do_what_the_text_tells(tmp_path: Path) -> None:
-    notebook = run("en", "06-together.ipynb", tmp_path)
+def test_order_and_colocation_do_what_the_text_tells(lessons: LessonRunner) -> None:
+    notebook = lessons.run("en", "06-together.ipynb")
     told = {
         "order": "app runs on node3",
         "stop-app": "db runs on node2",

@@ -1,15 +1,13 @@
 """Lesson 7: the model does what its text tells."""
 
-from pathlib import Path
-
 import pytest
 
-from tests.support.lesson_runs import printed, run
+from tests.support.lesson_runs import LessonRunner, printed
 
 
 @pytest.mark.slow
-def test_failures_lead_to_what_the_text_tells(tmp_path: Path) -> None:
-    notebook = run("en", "07-failures.ipynb", tmp_path)
+def test_failures_lead_to_what_the_text_tells(lessons: LessonRunner) -> None:
+    notebook = lessons.run("en", "07-failures.ipynb")
     assert "the fail count of httpd on node1 is 0" in printed(notebook, "wait")
     assert "httpd runs on node2" in printed(notebook, "kill-broken")
     assert "fail-count=1000000 " in printed(notebook, "after-broken")

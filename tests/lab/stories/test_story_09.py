@@ -1,15 +1,13 @@
 """Lesson 9: the model does what its text tells."""
 
-from pathlib import Path
-
 import pytest
 
-from tests.support.lesson_runs import printed, run
+from tests.support.lesson_runs import LessonRunner, printed
 
 
 @pytest.mark.slow
-def test_one_side_two_sides_and_none(tmp_path: Path) -> None:
-    notebook = run("en", "09-quorum.ipynb", tmp_path)
+def test_one_side_two_sides_and_none(lessons: LessonRunner) -> None:
+    notebook = lessons.run("en", "09-quorum.ipynb")
     told = {
         "cut": "vip runs on node1 and node2",
         "merge": "vip runs on node2",

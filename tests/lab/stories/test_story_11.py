@@ -1,15 +1,13 @@
 """Lesson 11: the model does what its text tells."""
 
-from pathlib import Path
-
 import pytest
 
-from tests.support.lesson_runs import printed, run
+from tests.support.lesson_runs import LessonRunner, printed
 
 
 @pytest.mark.slow
-def test_four_ways_to_keep_its_hands_off(tmp_path: Path) -> None:
-    notebook = run("en", "11-maintenance.ipynb", tmp_path)
+def test_four_ways_to_keep_its_hands_off(lessons: LessonRunner) -> None:
+    notebook = lessons.run("en", "11-maintenance.ipynb")
     told = {
         "online": "httpd runs on node2",
         "kill-unseen": "httpd runs nowhere",

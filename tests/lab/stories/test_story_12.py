@@ -1,15 +1,13 @@
 """Lesson 12: the model does what its text tells."""
 
-from pathlib import Path
-
 import pytest
 
-from tests.support.lesson_runs import printed, run
+from tests.support.lesson_runs import LessonRunner, printed
 
 
 @pytest.mark.slow
-def test_clones_and_a_pair_do_what_the_text_tells(tmp_path: Path) -> None:
-    notebook = run("en", "12-clones.ipynb", tmp_path)
+def test_clones_and_a_pair_do_what_the_text_tells(lessons: LessonRunner) -> None:
+    notebook = lessons.run("en", "12-clones.ipynb")
     told = {
         "standby": "worker runs on node1 and node3",  # the DC's entry came last, so its instance had the highest number
         "crash": "vip runs on node2",

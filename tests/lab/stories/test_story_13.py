@@ -1,15 +1,13 @@
 """Lesson 13: the model does what its text tells."""
 
-from pathlib import Path
-
 import pytest
 
-from tests.support.lesson_runs import printed, run
+from tests.support.lesson_runs import LessonRunner, printed
 
 
 @pytest.mark.slow
-def test_what_moves_leave_behind(tmp_path: Path) -> None:
-    notebook = run("en", "13-moving.ipynb", tmp_path)
+def test_what_moves_leave_behind(lessons: LessonRunner) -> None:
+    notebook = lessons.run("en", "13-moving.ipynb")
     told = {"cleanup": "on node2", "last-node": "nowhere", "lifetime": "on node1"}
     assert [] == [cell for cell, truth in told.items() if f"httpd runs {truth}" not in printed(notebook, cell)]
     assert "last node in the cluster" in printed(notebook, "ban")

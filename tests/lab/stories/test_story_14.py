@@ -1,13 +1,11 @@
 """Lesson 14: the model does what its text tells."""
 
-from pathlib import Path
-
 import pytest
 
-from tests.support.lesson_runs import printed, run
+from tests.support.lesson_runs import LessonRunner, printed
 
 
 @pytest.mark.slow
-def test_the_site_stays_where_it_went(tmp_path: Path) -> None:
-    notebook = run("en", "14-your-cluster.ipynb", tmp_path)
+def test_the_site_stays_where_it_went(lessons: LessonRunner) -> None:
+    notebook = lessons.run("en", "14-your-cluster.ipynb")
     assert "vip runs on beta" in printed(notebook, "alpha-dies")

@@ -16,7 +16,7 @@ from hasim.views.animation import Film
 from hasim.views.animation.cast import cast
 from hasim.views.cluster import CLONE, FENCE, ClusterView
 from tests.support.random_inputs import Data, begin
-from tests.views.animation.test_film import made, typed
+from tests.views.animation.films import made, typed
 
 RUNS: Final = (
     *("again.failure", "over.failure", "gone.failure", "started", "again", "over", "single", "double", "brain"),
