@@ -55,5 +55,5 @@ def shared() -> Callable[..., Path]:
 
 @pytest.fixture
 def real_program() -> Callable[[str], str]:
-    """`support.real_program`: the path of a real program, or a skip (a failure on CI)."""
+    """`support.real_program`: the path of a real program, or a skip."""
     return support.real_program

@@ -40,12 +40,14 @@ def harmless(lines: Iterable[str]) -> None:
     assert [name for name in names if not TOOLS.fullmatch(name)] == []
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("text", TEXTS)
 def test_the_verbs_of_the_board(text: str) -> None:
     words = dict.fromkeys(("target", "node", "name", "value", "lifetime", "operation"), text)
     harmless(line for _, command in TABLES for old in ("1.1", "2.1") for line in command.lines(words, old).values())
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("text", TEXTS)
 def test_the_remedies(text: str) -> None:
     constraint = Element("rsc_location", {"id": text, "rsc": text, "node": text, "score": "INFINITY"})
@@ -71,6 +73,7 @@ def test_the_remedies(text: str) -> None:
     harmless(line for each in changes for line in (each.crm, each.low))
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("text", TEXTS)
 def test_the_same_in_other_words(text: str) -> None:
     """The elements of one configuration, named by a stranger, come and go."""
@@ -98,6 +101,7 @@ def test_the_same_in_other_words(text: str) -> None:
         harmless(each.line for said in equivalents(before, after).values() for each in said)
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("text", TEXTS)
 def test_what_is_said_of_ones_own_cluster(text: str) -> None:
     rule = Element("expression", {"id": "e", "attribute": text, "operation": "defined"})

@@ -26,6 +26,7 @@ def ask(folder: Path, given: str, script: str = "") -> tuple[int, str, dict[str,
     return done.returncode, done.stdout, {each.name: each.read_text() for each in folder.iterdir()}
 
 
+@pytest.mark.differential
 def test_the_same_question_is_asked_once_wherever_it_is_asked(tmp_path: Path) -> None:
     first, second = ask(tmp_path / "one", "x\n"), ask(tmp_path / "another", "x\n")
     assert first[0] == second[0] == 3
@@ -35,17 +36,20 @@ def test_the_same_question_is_asked_once_wherever_it_is_asked(tmp_path: Path) ->
     assert second[2]["where"] == f"{tmp_path / 'another'}\n"
 
 
+@pytest.mark.differential
 def test_another_file_or_command_is_another_question(tmp_path: Path) -> None:
     said = [ask(tmp_path / "1", "x"), ask(tmp_path / "2", "y"), ask(tmp_path / "3", "x", "date +%N")]
     assert len({each[1].replace(str(tmp_path), "")[2:] for each in said}) == 3
 
 
+@pytest.mark.differential
 def test_what_is_forgotten_is_asked_anew(tmp_path: Path, memory: oracle_cache.Memory) -> None:
     first = ask(tmp_path / "1", "x", "date +%N")
     memory.forget()
     assert ask(tmp_path / "2", "x", "date +%N")[1] != first[1]
 
 
+@pytest.mark.differential
 def test_a_program_that_hangs_is_ended(tmp_path: Path) -> None:
     done = oracle_cache.run(["sleep", "60"], [tmp_path / "none"], {"PATH": "/usr/bin:/bin"}, timeout=0.1)
     assert done.returncode == oracle_cache.HUNG

@@ -1,20 +1,91 @@
-"""Sessions that were recorded on real clusters are played, and print and become what the real ones did."""
+"""Replay sessions recorded on real clusters and compare their outputs and states.
+
+An input line may have these additional keys:
+
+* ``state``: a subset of the resulting state, in which an empty mapping means "none";
+* ``contains``: strings that appear in the standard output or standard error;
+* ``expect``: the standard output, apart from `MASKS`;
+* ``lines``: the same in any order, without continuation backslashes.
+"""
 
 from __future__ import annotations
 
-import os
+import json
 import re
-import subprocess
-import sys
+from pathlib import Path
+from typing import Any
 
-from tests.support import ROOT, shared
+import pytest
+
+from tests.support import DATA, shared
+from tests.support.oracle import ours
+
+SESSIONS = sorted((DATA / "recorded-sessions").glob("*.session.jsonl"))
+CHECKS = {"state", "contains", "expect", "lines"}
+MASKS = {
+    r"(?m)^(Stack|Current DC|Last updated|Last change):.*": r"\1",
+    r"[A-Z][a-z]{2} [A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d \d{4}": "DATE",
+    r"\b(call|last-lrm-refresh|queued|exec)=\d+": r"\1",
+    r"dc-version=\S+": "dc-version",
+}
 
 
-def test_every_recorded_output_and_state_is_met() -> None:
-    command = [sys.executable, str(shared("tools", "play.py"))]
-    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, env=os.environ | {"PYTHONPATH": str(ROOT)})
-    told = re.search(r"sessions (\d+)  whole (\d+)  checks (\d+)  right (\d+)", done.stdout)
-    assert told is not None, done.stdout + done.stderr
-    sessions, whole, checks, right = map(int, told.groups())
-    assert (sessions, checks) == (whole, right), done.stdout
-    assert sessions > 0
+def read_lines(path: Path) -> list[dict[str, Any]]:
+    return [json.loads(line) for line in path.read_text(encoding="utf-8").splitlines()]
+
+
+def normalize(text: str) -> list[str]:
+    """Mask what varies between runs, including the order of the nodes in the migration summary."""
+    for pattern, replacement in MASKS.items():
+        text = re.sub(pattern, replacement, text)
+    block = r"\* Node .*\n(?:   .*\n)*"
+    text = re.sub(
+        rf"(?<=Migration Summary:\n)(?:{block})+",
+        lambda match: "".join(sorted(re.findall(block, match[0]))),
+        text + "\n",
+    )
+    return [line.rstrip() for line in text.expandtabs().splitlines() if line.strip()]
+
+
+def select(actual: Any, expected: Any) -> Any:
+    """Return the part of a state that `expected` describes."""
+    if expected and isinstance(expected, dict) and isinstance(actual, dict):
+        return {key: select(actual.get(key, {}), value) for key, value in expected.items()}
+    return actual
+
+
+def check_session(path: Path, folder: Path) -> None:
+    """Run ``hasim play`` on the inputs alone and check each result."""
+    lines = read_lines(path)
+    inputs = folder / path.name
+    stripped = [{key: value for key, value in line.items() if key not in CHECKS} for line in lines]
+    inputs.write_text("".join(json.dumps(line) + "\n" for line in stripped), encoding="utf-8")
+    results = json.loads(ours(["play", "--json", str(inputs)]).stdout)
+    for number, (line, result) in enumerate(zip(lines[1:], results, strict=True), 2):
+        where = f"{path.name}:{number}"
+        for key, expected in line.get("state", {}).items():
+            assert select(result[key], expected) == expected, where
+        for text in line.get("contains", ()):
+            assert text in result["stdout"] + result["stderr"], where
+        if "expect" in line:
+            assert normalize(result["stdout"]) == normalize(line["expect"]), where
+        if "lines" in line:
+            actual = sorted(text.rstrip(" \\") for text in normalize(result["stdout"]))
+            assert actual == sorted(text.rstrip(" \\") for text in normalize(line["lines"])), where
+
+
+@pytest.mark.parametrize("path", SESSIONS, ids=lambda path: path.name.partition(".")[0])
+def test_session_matches_recording(path: Path, tmp_path: Path) -> None:
+    check_session(path, tmp_path)
+
+
+def test_number_of_recorded_checks() -> None:
+    """The README quotes these numbers."""
+    checks = sum(len(CHECKS & line.keys()) for path in SESSIONS for line in read_lines(path))
+    assert (len(SESSIONS), checks) == (23, 166)
+
+
+@pytest.mark.conformance
+@pytest.mark.unpublished
+def test_screens_match_article(tmp_path: Path) -> None:
+    check_session(shared("tutorial", "tutorial.session.jsonl"), tmp_path)

@@ -7,7 +7,6 @@ import pytest
 from hasim.check import Check
 from hasim.intake import take
 
-distributed = pytest.importorskip("distributed")
 CLUSTER = """\
 node 1: a
 node 2: b
@@ -16,7 +15,9 @@ property stonith-enabled=false no-quorum-policy=ignore
 """
 
 
+@pytest.mark.packaging
 def test_a_dask_cluster_finds_the_same() -> None:
+    distributed = pytest.importorskip("distributed")
     alone = Check(take(CLUSTER).session())
     list(alone.run(lambda: alone.search.tried < 24, 2))
     with (

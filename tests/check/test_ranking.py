@@ -3,7 +3,7 @@
 from hasim.check.checking import Check
 from hasim.check.ranking import worst
 from hasim.intake import take
-from tests.check.test_trial import DATA
+from tests.check.configurations import DATA
 
 ALONE = """\
 node 1: a

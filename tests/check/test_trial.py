@@ -21,13 +21,8 @@ from hasim.pacemaker.settle import LIMIT
 from hasim.pacemaker.world import Stage, World
 from hasim.session.inputs import Input
 from hasim.session.steps import play
+from tests.check.configurations import DATA
 
-DATA = """\
-node 1: a
-node 2: b
-primitive disk Filesystem params device=/dev/sdb1 directory=/srv fstype=xfs op monitor interval=20s
-property stonith-enabled=false no-quorum-policy=ignore
-"""
 FENCED_WITHOUT_QUORUM = """\
 node 1: node1
 node 2: node2
@@ -196,6 +191,7 @@ for event in (*faults(worlds.start), *small_faults(worlds.start)):
 """
 
 
+@pytest.mark.slow
 def test_equal_worlds_are_equal_in_other_processes() -> None:
     """Each of them may order its sets in another way."""
     told = []

@@ -62,6 +62,7 @@ def test_what_is_looked_up_is_what_is_played(monkeypatch: pytest.MonkeyPatch) ->
         assert looked_up[cause] == pytest.approx(seconds, rel=0.15, abs=60), cause
 
 
+@pytest.mark.slow
 def test_the_same_seed_gives_the_same_years() -> None:
     one, other = (availability(Session("tutorial"), 5, BUSY, seed=7) for _ in range(2))
     assert one == other

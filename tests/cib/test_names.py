@@ -17,6 +17,7 @@ NAMES = ("web", "_x", "a.b-c_1", "ウェブ", "a·b", "é", "1web", "-x", ".x", 
 SCHEMAS = ("pacemaker-3.9", "pacemaker-2.10", "pacemaker-1.2")
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("schema", SCHEMAS)
 def test_the_real_schemas_take_and_refuse_the_same(tmp_path: Path, schema: str) -> None:
     real_program("crm_verify")

@@ -28,6 +28,7 @@ def test_writing_and_reading_gives_the_same(element: Element) -> None:
     assert element == parse_xml(write_xml(element))
 
 
+@pytest.mark.conformance
 @pytest.mark.parametrize("path", recordings("pacemaker-cts/xml", "*.xml")[::7], ids=lambda path: path.stem)
 def test_recorded_configurations_survive(path: Path) -> None:
     cib = Cib.parse(path.read_bytes())

@@ -48,6 +48,7 @@ def test_nothing_goes_back_behind_the_start(exercise: Exercise) -> None:
     assert session.world == session.origin
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("task", TASKS, ids=ids)
 def test_other_ways_that_are_as_right_are_accepted(task: Task) -> None:
     ways = CASES[task.name].also_right
@@ -75,6 +76,7 @@ DISASTERS: Mapping[str, Inputs] = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("disaster", DISASTERS)
 @pytest.mark.parametrize("task", TASKS, ids=ids)
 def test_no_state_is_too_bad_to_be_judged(task: Task, disaster: str) -> None:

@@ -26,6 +26,7 @@ def session(*inputs: object) -> str:
     return begun + "".join(json.dumps(each) + "\n" for each in inputs)
 
 
+@pytest.mark.slow
 def test_a_hostile_session_costs_its_own_grade_alone(tmp_path: Path) -> None:
     loop = "for a in $(seq 999); do for b in $(seq 999); do crm_mon -1; done; done"
     double = "x=aaaaaaaaaaaaaaaa; for i in $(seq 18); do x=$x$x; done"

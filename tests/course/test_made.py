@@ -7,7 +7,7 @@ from hasim.course.made import played
 from hasim.course.made.flaws import FLAWS, flaw
 from tests.course.solutions.x_weak_spot import REPAIRS, solution
 
-NUMBERS = range(1, len(FLAWS) + 1)
+NUMBERS = [1, *(pytest.param(number, marks=pytest.mark.slow) for number in range(2, len(FLAWS) + 1))]
 
 
 @pytest.mark.parametrize("number", NUMBERS)

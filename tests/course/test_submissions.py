@@ -40,7 +40,7 @@ def test_homes_are_a_learner_each_and_nobody_is_missing(tmp_path: Path) -> None:
     assert [each.learner for each in submissions(filled[:1])] == ["hanako", "jiro"]
 
 
-@pytest.mark.skipif(not hasattr(os, "geteuid") or os.geteuid() == 0, reason="root may read everything")
+@pytest.mark.skipif(not hasattr(os, "geteuid") or os.geteuid() == 0, reason="not applicable: root or Windows")
 def test_a_folder_that_cannot_be_read_is_a_remark(tmp_path: Path) -> None:
     put(tmp_path / "hanako" / "a.jsonl")
     (tmp_path / "hanako").chmod(0)

@@ -47,6 +47,7 @@ def check(program: str, cib: Cib, path: Path) -> None:
         assert differences(cib, theirs, our_answer(path)) == {}, path.read_text()
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("kind", KINDS)
 def test_the_real_program_says_the_same(kind: str, simulator: str, tmp_path: Path) -> None:
     @often(100)
@@ -156,6 +157,7 @@ class LivingCluster(RuleBasedStateMachine):
         return Cib.parse(text)
 
 
+@pytest.mark.differential
 def test_a_living_cluster(simulator: str, tmp_path: Path) -> None:
     LivingCluster.program, LivingCluster.folder = simulator, tmp_path
     machine = LivingCluster.TestCase

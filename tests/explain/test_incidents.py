@@ -1,40 +1,126 @@
-"""Situations that administrators reported: the answers hold what is true, and nothing else."""
+"""Replay typical incidents and check the placement, the explanations and the remedies.
+
+Each incident is a configuration (``.crm``, ``.xml`` or a ``.pcs`` script) and an ``.expect`` file, whose comment gives
+the source of the expected values. Its other lines are steps (`Incident.run_step`); ``|`` separates alternatives.
+"""
 
 from __future__ import annotations
 
-import importlib.util
+import re
+from contextlib import suppress
+from functools import cached_property
 from pathlib import Path
-from typing import Any
 
 import pytest
 
-from hasim.intake import Mode, take
-from tests.support import RECORDINGS, recordings
-
-TOOL = RECORDINGS / "tools" / "incidents.py"
-ASKED = ("why", "whynot", "filewhy", "filewhynot", "remedy", "noremedy")
+from hasim import Session
+from tests.support import DATA
+from tests.support.oracle import ours
 
 
-def tool() -> Any:
-    """The program that plays the recordings."""
-    spec = importlib.util.spec_from_file_location("incidents", TOOL)
-    assert spec is not None
-    assert spec.loader is not None
-    module = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(module)
-    return module
+def get_headline(answer: object) -> str:
+    """Return the beginning of an explanation, which must name the cause."""
+    return str(answer).strip().partition("\n")[0][:300]
 
 
-@pytest.mark.parametrize("path", recordings("incidents", "*.expect"), ids=lambda path: path.stem)
-def test_what_is_asked_is_answered(path: Path) -> None:
-    case = tool().Case(path)
-    if not path.with_suffix(".pcs").exists() and take(case.taken).mode is not Mode.LIVE:
-        pytest.skip("this configuration is only decided about")
-    wrong = []
-    for line in case.lines:
-        found = case.check(line) if line.partition(" ")[0] not in ("mon", "file") else None
-        if line.partition(" ")[0] in ASKED and found is not None:
-            wrong.append((line, found))
-        if found is not None and line.startswith(("do", "fault", "off")) and not str(found).startswith("not quiet"):
-            pytest.skip(f"the situation is not reached: {line}: {found}")
-    assert wrong == []
+def check_output(output: str, expected: str) -> None:
+    """Check that the output contains a text, or does not if the text starts with ``!``."""
+    assert (" ".join(expected.lstrip("!").split()) in " ".join(output.split())) != expected.startswith("!"), output
+
+
+class Incident:
+    """An interpreter of the steps in an ``.expect`` file."""
+
+    def __init__(self, path: Path) -> None:
+        (self.source,) = set(path.parent.glob(f"{path.stem}.*")) - {path}
+        self.configuration = self.source.read_text(encoding="utf-8")
+        self.operations: list[tuple[str, str]] = []
+        self.quiet = False
+
+    @cached_property
+    def session(self) -> Session:
+        session = Session.from_config(self.configuration.encode())
+        session.settle()
+        return session
+
+    def run_crm_mon(self) -> str:
+        node = next(node for node in self.session.nodes if self.session.view(node))
+        return self.session.run(node, "crm_mon -1rA").stdout
+
+    def run_command(self, node: str, command: str) -> None:
+        start = len(self.session.records())
+        result = self.session.run(node, command)
+        assert result.exit == 0, result.stderr
+        self.session.settle()
+        details = [record.details for record in self.session.records()[start:] if record.kind == "operation"]
+        self.operations = [(each["resource"], each["operation"]) for each in details]
+        assert not (self.quiet and {"start", "stop"} & {operation for _, operation in self.operations})
+
+    def explain(self, resource: str, from_file: bool) -> str:
+        if from_file:
+            return get_headline(ours(["why", str(self.source), resource]).stdout)
+        answers = []
+        for name in (resource, *(f"{resource}:{number}" for number in range(3))):
+            with suppress(KeyError):
+                answers.append(get_headline(self.session.why(name)))
+        return "\n".join(answers)
+
+    def run_step(self, line: str) -> None:
+        head, _, argument = line.partition(": ")
+        match head.split():
+            case ["nodes", *nodes]:
+                session = Session("two-servers", nodes=nodes)
+                session.write(nodes[0], "/root/script", self.configuration)
+                session.run(nodes[0], "bash /root/script; pcs property set stonith-enabled=false")
+                self.configuration = session.run(nodes[0], "cibadmin -Q").stdout
+            case ["do", node]:
+                self.run_command(node, argument)
+            case ["fault", kind, node, *host]:
+                self.session.fault(kind, node=node, **({"host": host[0]} if host else {}))
+                self.session.settle()
+            case ["off", *nodes]:
+                for node in nodes:
+                    self.session.fault("power-off", node=node)
+                self.session.settle()
+            case ["wait", seconds]:
+                self.session.wait(float(seconds))
+                self.session.settle()
+            case ["quiet"]:
+                self.quiet = True
+            case _:
+                self.check(line)
+
+    def check(self, line: str) -> None:
+        head, _, argument = line.partition(": ")
+        choices = [choice.strip() for choice in argument.split("|")]
+        match head.split():
+            case ["runs", resource]:
+                assert sorted(self.session.running().get(resource) or ["-"]) in [sorted(c.split()) for c in choices]
+            case ["role", _, node]:
+                assert re.search(rf"{argument.capitalize()}[^\[\n]*\[[^\]]*\b{re.escape(node)}\b", self.run_crm_mon())
+            case ["why" | "whynot" | "filewhy" | "filewhynot" as verb, resource]:
+                text = self.explain(resource, verb.startswith("file"))
+                assert text
+                assert any(choice in text for choice in choices) != verb.endswith("not"), text
+            case ["remedy" | "noremedy" as verb, *target]:
+                offers = [str(offer) for offer in self.session.remedies(*target)]
+                text = "; ".join(offers[:2] if verb == "remedy" else offers)
+                assert any(choice in text for choice in choices) == (verb == "remedy"), text
+            case ["mon", *_]:
+                check_output(self.run_crm_mon(), line.removeprefix("mon "))
+            case ["file", *options]:
+                output = ours(["crm_simulate", "-x", str(self.source), *options, "-S"]).stdout
+                check_output(output[output.index("Transition Summary") :], argument)
+            case ["order", first, first_operation, "<", then, then_operation]:
+                assert self.operations.index((first, first_operation)) < self.operations.index((then, then_operation))
+            case _:
+                pytest.fail(f"unknown step: {line}")
+
+
+@pytest.mark.parametrize("path", sorted((DATA / "incidents").glob("*.expect")), ids=lambda path: path.stem)
+def test_incident(path: Path) -> None:
+    incident = Incident(path)
+    for line in path.read_text(encoding="utf-8").splitlines():
+        if line and not line.startswith("#"):
+            print(line)  # shows the failing step in the report
+            incident.run_step(line)

@@ -48,10 +48,9 @@ def proven(judge: Judge) -> float:
     return amiss["true"] / max(sum(amiss.values()), 1)
 
 
+@pytest.mark.conformance
 def test_answers_about_recorded_clusters_are_true() -> None:
     documents = recordings("pacemaker-cts", "xml/*.xml")[::SHARE]
-    if not documents:
-        pytest.skip("the recorded cases are absent")
     judge = Judge()
     for path in documents:
         try:
@@ -63,11 +62,10 @@ def test_answers_about_recorded_clusters_are_true() -> None:
     assert proven(judge) > LEAST
 
 
+@pytest.mark.conformance
 def test_whatever_is_amiss_has_a_cause() -> None:
     """Of the recorded troubles, hasim has nothing to say about one in a hundred at most."""
     documents = [path for path in recordings("pacemaker-cts", "xml/*.xml") if path.stat().st_size < LARGE]
-    if not documents:
-        pytest.skip("the recorded cases are absent")
     asked, unknown = 0, []
     for path in documents:
         try:
@@ -82,6 +80,7 @@ def test_whatever_is_amiss_has_a_cause() -> None:
     assert len(unknown) <= asked / 100, unknown
 
 
+@pytest.mark.slow
 def test_answers_about_drawn_clusters_are_true() -> None:
     judge = Judge()
 
@@ -95,6 +94,7 @@ def test_answers_about_drawn_clusters_are_true() -> None:
     assert proven(judge) > LEAST
 
 
+@pytest.mark.differential
 def test_the_real_program_agrees(tmp_path: Path) -> None:
     real_program("crm_simulate")
     documents = recordings("pacemaker-cts", "xml/*.xml")[:: SHARE * 3]

@@ -39,6 +39,8 @@ def failover() -> Incident:
     return incident(reversed(inputs(session)))
 
 
+@pytest.mark.conformance
+@pytest.mark.unpublished
 def test_each_decision_is_the_recorded_one(shared: Callable[..., Path]) -> None:
     root = shared("real-cluster")
     paths = [path for path in sorted(root.rglob("*")) if is_input(path.name)]

@@ -76,6 +76,7 @@ def played(lines: list[str], begin: str) -> str:
     return files.read("/cib.xml")
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("name", [*SEQUENCES, *SECTIONS])
 def test_what_the_real_pcs_shows_becomes_the_same_configuration(real: Real, name: str) -> None:
     lines, begin = (SEQUENCES[name], BASE) if name in SEQUENCES else (SECTIONS[name], STARTED)
@@ -84,7 +85,7 @@ def test_what_the_real_pcs_shows_becomes_the_same_configuration(real: Real, name
     same(real.run("config").out, Cib.parse(cib))
 
 
-@pytest.mark.slow
+@pytest.mark.differential
 @pytest.mark.parametrize("seed", seeds(60))
 def test_drawn_configurations_become_the_same(real: Real, seed: int) -> None:
     cib = played(drawn_sequence(seed), STARTED)

@@ -138,6 +138,7 @@ def test_an_id_that_no_schema_allows_is_refused(text: str, schema: str) -> None:
 RECORDED = [path for path in recordings("pacemaker-cts/xml", "*.xml") if b"passw" in path.read_bytes()]
 
 
+@pytest.mark.conformance
 @pytest.mark.skipif(not RECORDED, reason="Pacemaker's suite is absent")
 def test_without_passwords_the_same_is_decided() -> None:
     for path in RECORDED:

@@ -198,7 +198,7 @@ def test_the_forecast_a_dead_node_moves_what_ran_there() -> None:
     assert any("a" in line for line in found.actions)
 
 
-@pytest.mark.slow
+@pytest.mark.conformance
 @pytest.mark.skipif(not CASES, reason="Pacemaker's suite is absent")
 @pytest.mark.parametrize("first", range(len(LIVE)))
 def test_every_configuration_of_the_suite_becomes_something(first: int) -> None:
@@ -233,7 +233,8 @@ UNREADABLE = 18
 """Texts that crm prints and cannot read itself, such as nodes with ids of the time of Heartbeat."""
 
 
-@pytest.mark.slow
+@pytest.mark.conformance
+@pytest.mark.unpublished
 @pytest.mark.skipif(not SHOWN, reason="what crm printed is absent")
 def test_what_crm_shows_of_them_becomes_the_same() -> None:
     refused = {}

@@ -11,6 +11,8 @@ import subprocess
 import time
 from pathlib import Path
 
+import pytest
+
 from hasim.tools.runner import Result
 from tests import support
 from tests.linux.drawn_lines import FILES, Draw
@@ -57,6 +59,7 @@ def timed(line: str) -> Result:
     return result
 
 
+@pytest.mark.differential
 def test_drawn_lines_do_what_bash_does(tmp_path: Path) -> None:
     draw, wrong, refused = Draw(support.SEED), [], 0
     for number in range(COUNT):
@@ -76,6 +79,7 @@ def test_drawn_lines_do_what_bash_does(tmp_path: Path) -> None:
     assert refused < COUNT / 20
 
 
+@pytest.mark.differential
 def test_the_messages_are_bashs_too(tmp_path: Path) -> None:
     """But for the program's name and the number of the line, which a login shell does not say."""
     for number, line in enumerate(

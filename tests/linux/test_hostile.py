@@ -94,6 +94,7 @@ def test_depth_is_bounded(name: str, cib_file: Path) -> None:
     assert "nested deeper" in ours(["crm_simulate", "-x", str(cib_file), "-S"]).stderr
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("name", sorted(SAME - set(NOT_SAME)))
 def test_tolerates_what_the_real_program_tolerates(name: str, cib_file: Path) -> None:
     program = real_program("crm_simulate")
@@ -114,6 +115,7 @@ def test_spoilt_clusters(cib_file: Path) -> None:
     spoil()
 
 
+@pytest.mark.conformance
 def test_spoilt_suite(cib_file: Path) -> None:
     """The regression suite's inputs hold what drawn clusters do not: bundles, guests, tickets, rules, dates."""
     files = [

@@ -137,6 +137,7 @@ def real_bash(line: str, folder: Path) -> tuple[str, int]:
     return done.stdout, done.returncode
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("line", LINES)
 def test_a_line_does_what_bash_does(line: str, tmp_path: Path) -> None:
     """Standard output and exit status agree with the real shell's."""

@@ -7,8 +7,8 @@ import pytest
 from hasim.linux.mounts import Mount, mounted, mounts
 from hasim.pacemaker import Stage, World
 from hasim.tools.runner import Result, run_line
-from tests.pacemaker.agents.test_storage_agents import BASE, FS, shared_disk
 from tests.support.clusters import after, commit, servers
+from tests.support.storage import BASE, FS, shared_disk
 
 
 @pytest.fixture(scope="module")

@@ -88,6 +88,7 @@ TYPED = {
 }  # fmt: skip
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize(("option", "pattern"), [(name, one) for name, (_, found) in TYPED.items() for one in found])
 def test_finds_what_the_real_grep_finds(option: str, pattern: str) -> None:
     program = [real_program("grep"), option, "-on", "--", pattern]

@@ -155,6 +155,7 @@ LINES = [
 ]
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("line", LINES)
 def test_a_program_writes_what_the_real_one_writes(line: str, tmp_path: Path) -> None:
     """Standard output and exit status agree with the real programs'."""

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import os
 import re
-import shutil
 from dataclasses import fields
 from datetime import UTC, datetime
 from hashlib import sha256
@@ -30,7 +29,7 @@ from hasim.pacemaker.view import View, view
 from hasim.pacemaker.world import Stage
 from hasim.session import Session, Step
 from hasim.tools.working_set import working_set
-from tests.support import ON_CI, SEED, oracle_cache, real_program
+from tests.support import SEED, oracle_cache, real_program
 from tests.support.random_inputs import begin, concrete, inputs, worlds
 
 INPUTS = int(os.environ.get("HASIM_INPUTS", 3_000))
@@ -241,18 +240,19 @@ def walk(number: int, inputs_wanted: int) -> None:
 
 
 @pytest.fixture
-def outside(tmp_path: Path) -> None:
-    """Lets real programs judge each run's last world, where they are installed."""
-    there = ON_CI or all(shutil.which(name) for name in ("crm_verify", "crm_simulate"))
-    Cluster.outside = tmp_path if there else None
+def outside(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Check the final state of each run with the real programs."""
+    real_program("crm_verify")
+    real_program("crm_simulate")
+    monkeypatch.setattr(Cluster, "outside", tmp_path)
 
 
-@pytest.mark.usefixtures("outside")
+@pytest.mark.slow
 def test_a_few_hundred_random_inputs() -> None:
     walk(SHARES, 300)
 
 
-@pytest.mark.slow
+@pytest.mark.differential
 @pytest.mark.usefixtures("outside")
 @pytest.mark.parametrize("share", range(SHARES))
 def test_thousands_of_random_inputs(share: int) -> None:

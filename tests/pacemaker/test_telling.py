@@ -11,12 +11,12 @@ import hasim.pacemaker
 from hasim import Session
 from hasim.linux.world import Record
 from hasim.pacemaker.telling import kind_text, kinds, retold, told
-from tests.support import recordings
+from tests.support import DATA
 from tests.support.clusters import after, commit, fault, servers
 from tests.support.japanese import english_in
 
 KILL = "kill -9 $(cat /etc/httpd/run/httpd.pid)"
-SESSIONS = [*recordings("real-cluster", "*.session.jsonl"), *recordings("tutorial", "*.session.jsonl")]
+SESSIONS = sorted((DATA / "recorded-sessions").glob("*.session.jsonl"))
 FENCED = """\
 property no-quorum-policy=ignore stonith-enabled=true stonith-timeout=20s
 primitive d ocf:pacemaker:Dummy op monitor interval=10s
@@ -81,6 +81,7 @@ def test_fencing_is_told_in_both_languages() -> None:
     check([*world.records, *broken.records])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", SESSIONS, ids=lambda path: path.stem)
 def test_recorded_sessions_are_told_in_both_languages(path: Path) -> None:
     check(Session.loads(path.read_text()).records())

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from hasim.session import Session
 from hasim.session.inputs import read_input
 from hasim.session.steps import play
@@ -18,6 +20,7 @@ def test_a_seed_makes_one_session() -> None:
     assert [len(make(seed)[0]["nodes"]) for seed in (1, 2)] == [3, 2]
 
 
+@pytest.mark.slow
 def test_the_simulation_plays_random_sessions_to_their_end() -> None:
     for seed in seeds(8, first=1):
         head, *lines = make(seed)

@@ -12,6 +12,7 @@ from scripts import RECORDINGS as RECORDINGS
 from scripts import ROOT as ROOT
 
 ON_CI = os.environ.get("CI") == "true"
+DATA = ROOT / "tests" / "data"
 SEED = 1
 """What drawn tests draw from: always this one, unless `pytest --hypothesis-seed=N` sets it (tests/conftest.py)."""
 SELF_CONTAINED = False
@@ -39,8 +40,9 @@ def shared(*parts: str) -> Path:
 
 
 def recordings(folder: str, pattern: str) -> list[Path]:
-    """Recorded files to parametrise a test with; an empty list where the folder is absent."""
-    _check_tier(folder)
+    """List recorded files. If the folder is absent, skip the running test or, during collection, return none."""
+    if "PYTEST_CURRENT_TEST" in os.environ:
+        shared(folder)
     return sorted((RECORDINGS / folder).glob(pattern))
 
 

@@ -20,6 +20,7 @@ def read_by_bash(line: str) -> list[str]:
     return done.stdout.decode().split("\0")[:-1]
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("text", TEXTS)
 def test_a_terminal_has_nothing_to_act_on(text: str) -> None:
     real_program("bash")
@@ -28,6 +29,7 @@ def test_a_terminal_has_nothing_to_act_on(text: str) -> None:
     assert read_by_bash(line) == ["crm", text]
 
 
+@pytest.mark.differential
 @settings(max_examples=40, deadline=None)
 @given(st.lists(st.text(st.characters(exclude_characters="\0", exclude_categories=["Cs"])), min_size=1, max_size=5))
 def test_any_words_arrive_as_they_are(words: list[str]) -> None:

@@ -18,6 +18,7 @@ def test_the_page_is_up_to_date() -> None:
     assert PAGE.read_text(encoding="utf-8") == page()
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("name", [each.name for each in tools() if each.manner is not Manner.SCRIPT])
 def test_every_option_of_the_real_tool_is_known(name: str) -> None:
     """Supported or refused, but none is called unknown that the real tool's help lists."""

@@ -61,6 +61,7 @@ def test_commands_make_the_change_in_hasim(seed: int) -> None:
             assert same_meaning(played(BASE, lines), after), (language, lines)
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("language", Language)
 @pytest.mark.parametrize("seed", seeds(12, first=200))
 def test_commands_make_the_change_in_the_real_tools(language: Language, seed: int, tmp_path: Path) -> None:

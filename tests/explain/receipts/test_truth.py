@@ -49,12 +49,15 @@ class Judge:
 
     path: Path
     tally: Counter[tuple[str, str]] = field(default_factory=Counter)
+    outputs: dict[str, str] = field(default_factory=dict)
 
     def scores(self, cib: Cib) -> dict[tuple[str, str], int]:
         """(resource, node) -> the last score that the real program prints."""
-        self.path.write_text(cib.text())
-        lines = real("crm_simulate", ["-x", str(self.path), "-sQ"]).stdout.splitlines()
-        found = (SCORE.search(line) for line in lines)
+        text = cib.text()
+        if text not in self.outputs:  # many lines name the same constraint
+            self.path.write_text(text)
+            self.outputs[text] = real("crm_simulate", ["-x", str(self.path), "-sQ"]).stdout
+        found = (SCORE.search(line) for line in self.outputs[text].splitlines())
         return {(each[1], each[2]): parse_score(each[3]) for each in found if each is not None}
 
     def document(self, cib: Cib, now: int, chosen: Iterable[tuple[str, str]] | None = None) -> None:
@@ -136,6 +139,7 @@ def judge(tmp_path: Path) -> Judge:
     return Judge(tmp_path / "cib.xml")
 
 
+@pytest.mark.differential
 def test_receipts_of_clusters_written_by_hand_are_true(judge: Judge) -> None:
     for cib in corpus().values():
         judge.document(cib.with_root_attributes({"execution-date": str(NOW)}), NOW)
@@ -145,6 +149,7 @@ def test_receipts_of_clusters_written_by_hand_are_true(judge: Judge) -> None:
     assert judge.tally["", "other version"] < 5
 
 
+@pytest.mark.differential
 def test_receipts_of_drawn_clusters_are_true(judge: Judge) -> None:
     @often(60)
     @given(clusters(Features(max_nodes=4, max_resources=4)), st.randoms(use_true_random=False))
@@ -157,11 +162,10 @@ def test_receipts_of_drawn_clusters_are_true(judge: Judge) -> None:
     assert right(judge.tally) >= max(100, 0.85 * lines), judge.tally
 
 
-@pytest.mark.slow
+@pytest.mark.differential
+@pytest.mark.unpublished
 def test_receipts_of_recorded_clusters_are_true(judge: Judge) -> None:
     recorded = [*recordings("real-cluster", "*/cib.xml"), *recordings("pacemaker-cts", "xml/*.xml")[::9]]
-    if not recorded:
-        pytest.skip("the recorded clusters are absent")
     chance = random.Random(1)
     for path in recorded:
         cib = Cib.parse(path.read_text())

@@ -51,6 +51,7 @@ def differs_by_name(simulator: str, path: Path) -> bool:
     return theirs is None or (theirs != mine and differences(Cib.parse(path.read_text()), theirs, mine) == {})
 
 
+@pytest.mark.differential
 def test_offers_for_drawn_clusters_are_true(simulator: str, tmp_path: Path) -> None:
     asked = offered = 0
     path = tmp_path / "cib.xml"
@@ -77,6 +78,7 @@ def test_offers_for_drawn_clusters_are_true(simulator: str, tmp_path: Path) -> N
     assert offered > asked / 2
 
 
+@pytest.mark.differential
 @pytest.mark.usefixtures("simulator")
 def test_offers_for_recorded_cases_are_true(tmp_path: Path) -> None:
     """Of cases on which the real program at hand, which may be older, agrees to begin with."""

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import pytest
+
 from hasim.explain.whatif import ways
 from tests.support.scheduler_inputs import NOW, cib, collective, primitive
 
 
+@pytest.mark.slow
 def test_a_large_cluster_is_searched_only_so_far_and_that_is_said() -> None:
     nodes = [f"n{number}" for number in range(32)]
     groups, running = "", {}

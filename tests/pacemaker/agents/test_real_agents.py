@@ -7,6 +7,7 @@ import pytest
 from tests.pacemaker.agents.real_agents import CASES, ROOT, Case, real, simulated
 
 
+@pytest.mark.differential
 @pytest.mark.skipif(not (ROOT / "resource.d" / "heartbeat").is_dir(), reason="the package resource-agents is not here")
 @pytest.mark.parametrize("case", CASES, ids=str)
 def test_an_action_ends_as_that_of_the_real_agent(case: Case) -> None:

@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 from hasim.linux.mounts import mounts
-from hasim.linux.storage.making import format_device
 from hasim.pacemaker import Stage, World, running, views
 from tests.support.clusters import after, commit, fault, kill_daemon, servers, wait
+from tests.support.storage import BASE, FS, shared_disk
 
-BASE = "property stonith-enabled=false no-quorum-policy=ignore\n"
-FS = "primitive fs ocf:heartbeat:Filesystem params device=/dev/sdb1 directory=/mnt fstype=xfs op monitor interval=20s"
 PG = """\
 primitive pg ocf:heartbeat:pgsql params rep_mode=sync node_list="node1 node2" \\
     op monitor interval=10s role=Master op monitor interval=11s role=Slave
@@ -20,11 +18,6 @@ primitive drbd ocf:linbit:drbd params drbd_resource=r0 \\
 clone ms drbd meta promotable=true notify=true
 """
 RESOURCE = "resource r0 {\n device /dev/drbd0;\n disk /dev/sdb1;\n}\n"
-
-
-def shared_disk(stage: Stage) -> None:
-    """Make a file system on the disk that all machines share."""
-    format_device(stage, stage.nodes[0], "/dev/sdb1", "xfs")
 
 
 def data_directories(stage: Stage) -> None:

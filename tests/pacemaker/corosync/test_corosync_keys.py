@@ -138,6 +138,7 @@ def objection(text: str) -> tuple[str, int]:
     return "", 0
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("line", BROKEN)
 def test_corosync_itself_refuses_the_same(line: str, tmp_path: Path) -> None:
     """`corosync -t` checks a file; it needs an address of this host in the nodelist."""

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shutil
 import subprocess
 from collections.abc import Mapping
 from pathlib import Path
@@ -28,6 +27,8 @@ def entries(cib: Cib) -> dict[tuple[str, str], Mapping[str, str]]:
     return found
 
 
+@pytest.mark.conformance
+@pytest.mark.unpublished
 def test_after_the_failover_the_histories_are_those_recorded() -> None:
     """Operations, ids, exit statuses, digests and all."""
     recorded = Cib.parse(shared("real-cluster", "13-kill-httpd-node1-3-failover", "cib.xml").read_text())
@@ -49,6 +50,7 @@ WORLDS = {
 }
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("name", WORLDS)
 def test_the_real_tools_accept_the_cib_and_want_nothing(name: str, tmp_path: Path) -> None:
     real_program("crm_verify")
@@ -59,8 +61,7 @@ def test_the_real_tools_accept_the_cib_and_want_nothing(name: str, tmp_path: Pat
     path.write_text(cib.text())
     verify = subprocess.run(["crm_verify", "-x", path], capture_output=True, text=True, check=False)
     assert (verify.returncode, verify.stderr) == (0, "")
-    if shutil.which("crm_simulate") is None:
-        pytest.skip("the program crm_simulate is absent")
+    real_program("crm_simulate")
     simulate = subprocess.run(["crm_simulate", "-S", "-x", path], capture_output=True, text=True, check=False)
     wanted = simulate.stdout.partition("Transition Summary:")[2].partition("Revised Cluster Status:")[0]
     assert wanted.split() == ["Executing", "Cluster", "Transition:"]

@@ -9,7 +9,7 @@ import pytest
 
 from docs.generators.timelines import COURSES, SETTLE, Course
 from hasim.session import Session
-from tests.support import shared
+from tests.support import DATA
 
 LOGS = ("/var/log/pacemaker/pacemaker.log", "/var/log/cluster/corosync.log")
 LINE = re.compile(r"\[ *\d+\] \((?P<function>\w+)\) \t(?P<text>.*)|corosync (?P<corosync>notice .*)")
@@ -78,7 +78,7 @@ def written(course: Course) -> str:
 
 @pytest.mark.parametrize("course", [c for c in COURSES if c.step in STEPS], ids=lambda course: course.step)
 def test_every_recorded_notice_is_written(course: Course) -> None:
-    folder = next(shared("real-cluster").glob(f"{course.step}-*"))
-    recorded = list(masked((folder / "timeline.txt").read_text()))
+    (path,) = (DATA / "timelines").glob(f"{course.step}-*")
+    recorded = list(masked(path.read_text()))
     assert recorded
     assert sorted(STEPS[course.step]) == sorted(set(recorded) - set(masked(written(course))))

@@ -11,7 +11,7 @@ import pytest
 from docs.generators import timelines
 from docs.generators.timelines import COURSES, Course
 from hasim.pacemaker import World
-from tests.support import ROOT, shared
+from tests.support import DATA, ROOT
 from tests.support.clusters import CONF, Deed, after, commit, fault, kill_daemon, kill_httpd, tutorial, write
 
 LINE = re.compile(
@@ -23,7 +23,7 @@ Operation = tuple[str, str, str]
 def recorded(step: str) -> tuple[list[Operation], float]:
     """The starts and stops of a recorded step, in order, and the seconds from the first to the last."""
     times, operations = [], []
-    for line in shared("real-cluster", step, "timeline.txt").read_text().splitlines():
+    for line in (DATA / "timelines" / f"{step}.txt").read_text().splitlines():
         if match := LINE.match(line):
             times.append(datetime.strptime(match[1], "%H:%M:%S.%f"))
             operations.append((match[2], match[3], match[4]))

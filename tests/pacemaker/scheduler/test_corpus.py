@@ -23,6 +23,7 @@ def test_decides_what_was_recorded(case: Path) -> None:
     assert parse(run.stdout, "").differences(recorded) == {}
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("case", CORPUS, ids=lambda case: case.stem)
 def test_the_record_is_what_the_real_program_says(case: Path) -> None:
     run = real(real_program("crm_simulate"), ["-S", "-x", str(case)])

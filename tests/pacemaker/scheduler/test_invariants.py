@@ -7,6 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
 from hypothesis import assume, given
 from hypothesis import strategies as st
 
@@ -48,6 +49,7 @@ def test_reading_and_writing_the_cib_changes_nothing(cib: Cib) -> None:
     assert report(schedule(Cib.parse(cib.text()), NOW)) == report(schedule(cib, NOW))
 
 
+@pytest.mark.slow
 def test_the_order_of_hashes_does_not_matter(tmp_path: Path) -> None:
     @often(12)
     @given(clusters())
@@ -75,6 +77,7 @@ def test_the_order_of_hashes_does_not_matter(tmp_path: Path) -> None:
     assert b"transition_graph" in said.pop()
 
 
+@pytest.mark.slow
 @often(120)
 @given(clusters())
 def test_other_node_names_give_the_same_decision_under_other_names(cib: Cib) -> None:
@@ -94,6 +97,7 @@ def _renamed(element: Element, names: dict[str, str]) -> Element:
     return element.with_attributes(changes).with_children(_renamed(child, names) for child in element.children)
 
 
+@pytest.mark.slow
 @often(120)
 @given(clusters(Features(options=False, meta=False)))
 def test_an_unrelated_resource_changes_no_score(cib: Cib) -> None:
@@ -186,6 +190,7 @@ def test_clones_keep_their_limits(cib: Cib) -> None:
                     assert here <= clone.clone_node_max, cib.text()
 
 
+@pytest.mark.slow
 @often(120)
 @given(st.data())
 def test_a_played_transition_leaves_nothing_to_do(data: st.DataObject) -> None:

@@ -31,10 +31,12 @@ def decided(case: Path) -> Cluster:
     return cluster
 
 
+@pytest.mark.conformance
 def test_the_suite_is_there() -> None:
     assert shared("pacemaker-cts", "xml").is_dir()
 
 
+@pytest.mark.conformance
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.stem)
 def test_score_lines_and_their_causes(case: Path) -> None:
     cluster = decided(case)

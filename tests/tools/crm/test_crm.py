@@ -36,6 +36,8 @@ def recorded(step: str) -> tuple[int, str, str]:
     return status, *(ANSI.sub("", (folder / f"{name}.txt").read_text()) for name in ("stdout", "stderr"))
 
 
+@pytest.mark.conformance
+@pytest.mark.unpublished
 @pytest.mark.parametrize(
     ("line", "step"),
     [
@@ -67,6 +69,8 @@ def test_erase_is_refused_while_resources_run(cluster):
     assert "group web vip httpd" in crm(cluster, "configure show")[1]
 
 
+@pytest.mark.conformance
+@pytest.mark.unpublished
 def test_erase_in_standby_says_what_it_said_on_the_recorded_cluster(cluster):
     for node in ("node1", "node2"):
         crm(cluster, f"node standby {node}")

@@ -49,17 +49,20 @@ def differences(played: Iterator[Comparison]) -> str:
     return "\n".join(str(each) for each in played if not each.crashed and not each.alike)
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("name", LINES)
 def test_lines_do_and_say_what_the_real_ones_do(name, tmp_path):
     assert differences(play(CIB, together(single_calls(LINES[name])), tmp_path)) == ""
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("name", SEQUENCES)
 def test_crm_does_and_says_what_the_real_one_does(name, tmp_path):
     calls = [Call(call.arguments, call.stdin) for call in SEQUENCES[name]]
     assert differences(play(CIB, together(calls), tmp_path)) == ""
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("seed", seeds(8, first=1))
 def test_generated_statements_have_the_same_effect(seed, tmp_path):
     assert differences(play(CIB, [Call(("-f", "-"), Author(seed).text())], tmp_path)) == ""
@@ -87,6 +90,8 @@ def test_every_kind_of_command_is_played():
     assert sum(count.values()) >= 800
 
 
+@pytest.mark.differential
+@pytest.mark.unpublished
 @pytest.mark.parametrize("seed", seeds(4, first=1))
 def test_commands_made_up_for_a_recorded_cib(seed, tmp_path):
     """A sample of what ``python -m tests.tools.crm.crm_wide`` plays by the thousand."""

@@ -147,6 +147,7 @@ def made(request, tmp_path_factory):
     return request.param, folder, home
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("line", LINES)
 def test_a_question_is_answered_as_the_real_one_does(line, made):
     dialect, folder, home = made
@@ -154,6 +155,7 @@ def test_a_question_is_answered_as_the_real_one_does(line, made):
     assert _simulations_apart(mine) == _simulations_apart(theirs)
 
 
+@pytest.mark.differential
 def test_settings_last_as_long_as_a_run(made):
     dialect, folder, home = made
     (tmp := home / "lines.crm").write_text(TOGETHER)

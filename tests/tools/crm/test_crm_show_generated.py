@@ -13,6 +13,7 @@ from tests.support.schema_cibs import draw, schemas
 CALLS = (Call(("configure", "show")), Call(("configure", "show", "xml")))
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("schema", schemas())
 def test_show_says_what_the_real_one_says(schema, tmp_path):
     """Elements and attributes as the schema allows them, sparse and dense."""
@@ -32,6 +33,7 @@ def test_show_says_what_the_real_one_says(schema, tmp_path):
     assert "\n".join(map(str, wrong)) == ""
 
 
+@pytest.mark.differential
 def test_the_server_says_what_the_program_says(tmp_path):
     """The real crm is started once for all these tests; what that answers is what a fresh start answers."""
     import subprocess

@@ -24,6 +24,7 @@ def test_monitors_of_two_roles_have_their_own_advice():
     assert stateful.advised("monitor", "interval", "Master") is None
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("name", ["ocf:heartbeat:apache", "ocf:heartbeat:IPaddr2", "ocf:pacemaker:ping"])
 def test_the_articles_agents_say_so_themselves(name):
     program = real_program("crm_resource")

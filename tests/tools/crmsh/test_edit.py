@@ -185,6 +185,8 @@ def test_a_text_is_loaded_whole_or_not_at_all():
     assert draft.cib is before
 
 
+@pytest.mark.conformance
+@pytest.mark.unpublished
 @pytest.mark.parametrize("path", recordings("peer", "xml/*.xml")[::8], ids=lambda path: path.stem)
 def test_an_edit_leaves_all_other_objects_alone(path):
     """Of a hundred configurations: one more primitive, nothing else in the document is another object."""

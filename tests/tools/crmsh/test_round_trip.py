@@ -12,11 +12,8 @@ from hasim.tools.crmsh.load import METHODS, load
 from hasim.tools.crmsh.schema import Schema
 from hasim.tools.crmsh.tidy import alike, as_crm_stores, tidy
 from hasim.tools.crmsh.writing.show import show
-from tests.support import ON_CI, recordings, seeds
-from tests.support.schema_cibs import SCHEMAS, draw, schemas
-
-if ON_CI:
-    assert SCHEMAS.is_dir(), "Pacemaker's schemas are needed on CI"
+from tests.support import recordings, seeds
+from tests.support.schema_cibs import draw, schemas
 
 DRAWN = [(schema, seed) for schema in schemas() for seed in seeds(2)]
 RECORDED = recordings("peer", "xml/*.xml")
@@ -54,12 +51,15 @@ def check(cib: Cib, methods: tuple[str, ...] = METHODS) -> None:
         assert alike(tidy(cib.configuration), tidy(draft.cib.configuration)), method
 
 
+@pytest.mark.differential
 @pytest.mark.skipif(not DRAWN, reason="Pacemaker's schemas are not installed")
 @pytest.mark.parametrize(("schema", "seed"), DRAWN)
 def test_a_drawn_configuration_comes_back(schema, seed):
     check(read(draw(schema, seed, plain=True)))
 
 
+@pytest.mark.conformance
+@pytest.mark.unpublished
 @pytest.mark.skipif(not RECORDED, reason="no recorded CIBs")
 @pytest.mark.parametrize("first", range(4))
 def test_every_recorded_configuration_comes_back(first):

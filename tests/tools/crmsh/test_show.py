@@ -32,6 +32,8 @@ def read(name: str) -> Cib:
     return Cib.parse(shared("peer", "xml", f"{name}.xml").read_text())
 
 
+@pytest.mark.conformance
+@pytest.mark.unpublished
 @pytest.mark.skipif(not CASES, reason=f"no recorded screens below {RECORDINGS.name}")
 def test_every_configuration_is_shown_as_crmsh_shows_it():
     """All of the scheduler's regression suite."""
@@ -43,6 +45,8 @@ def test_every_configuration_is_shown_as_crmsh_shows_it():
     assert wrong == []
 
 
+@pytest.mark.conformance
+@pytest.mark.unpublished
 @pytest.mark.skipif(not CASES, reason=f"no recorded screens below {RECORDINGS.name}")
 @pytest.mark.parametrize("first", range(4))
 def test_what_is_shown_can_be_read_again(first):
@@ -62,6 +66,8 @@ def test_what_is_shown_can_be_read_again(first):
     assert different in ([], ["shutdown-lock-expiration"])  # a comment inside an XML object loses its white space
 
 
+@pytest.mark.conformance
+@pytest.mark.unpublished
 def test_recorded_cluster_is_shown_as_it_was():
     for step in ("23-configure-show", "08-config-location", "n2-standby-node2"):
         folder = shared("real-cluster", step)

@@ -69,6 +69,7 @@ SEQUENCES = {
 }
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("name", SEQUENCES)
 def test_sequence_as_in_the_real_programs(name: str, tmp_path: Path) -> None:
     file = tmp_path / "cib.xml"

@@ -63,6 +63,7 @@ SEQUENCES = {
 }
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("name", SEQUENCES)
 def test_sequence_as_in_the_real_program(name: str, tmp_path: Path) -> None:
     file = tmp_path / "cib.xml"

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 
+import pytest
+
 from hasim.cib import Dialect
 from hasim.pacemaker import Stage, World
 from hasim.tools.runner import Result, run_line
@@ -22,6 +24,8 @@ def masked(text: str) -> list[str]:
     return re.sub(r"^(Ring ID: +\w+)\.\w+$", r"\1", text, flags=re.MULTILINE).splitlines()
 
 
+@pytest.mark.conformance
+@pytest.mark.unpublished
 def test_quorumtool_of_two_nodes_as_recorded() -> None:
     recorded = shared("real-cluster", "00-fresh", "quorumtool.txt").read_text()
     answer = say(servers(), "corosync-quorumtool -s")
@@ -29,6 +33,8 @@ def test_quorumtool_of_two_nodes_as_recorded() -> None:
     assert answer.exit == 0
 
 
+@pytest.mark.conformance
+@pytest.mark.unpublished
 def test_quorumtool_of_a_node_booted_alone_as_recorded() -> None:
     recorded = shared("real-cluster", "m1-cold-start-one-node-stop-policy", "quorumtool.txt").read_text()
     off = [fault("power-off", node="node1"), fault("power-off", node="node2"), fault("power-on", node="node1")]

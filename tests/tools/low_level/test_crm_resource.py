@@ -106,6 +106,7 @@ SEQUENCES = {
 }
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("name", SEQUENCES)
 def test_sequence_as_in_the_real_program(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     file = tmp_path / "cib.xml"

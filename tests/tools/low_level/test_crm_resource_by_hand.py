@@ -10,7 +10,7 @@ import pytest
 
 from hasim import Session
 from tests.support import real_program
-from tests.tools.low_level.test_tools_differential import ENVIRONMENT
+from tests.tools.runner import ENVIRONMENT
 
 CIB = """\
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0">
@@ -40,6 +40,7 @@ LINES = (
 )
 
 
+@pytest.mark.differential
 def test_an_agent_says_what_the_real_one_says(tmp_path: Path) -> None:
     """The real Dummy keeps its state in a file of the test, and leaves nothing behind."""
     text = CIB.format(folder=tmp_path)

@@ -67,6 +67,7 @@ CASES = {
 }
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("name", CASES)
 @pytest.mark.parametrize("arguments", [("-p",), ("-V", "-p"), ("-VV", "-p")])
 def test_it_says_what_the_real_one_says(name, arguments):
@@ -85,6 +86,8 @@ def test_what_is_no_configuration_is_not_checked():
     assert err.startswith("crm_verify: This tool can only check complete configurations")
 
 
+@pytest.mark.conformance
+@pytest.mark.unpublished
 def test_no_configuration_of_the_suite_is_refused_wrongly():
     """These are all accepted by the real program."""
     wrong = []

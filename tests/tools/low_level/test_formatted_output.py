@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 
 from hasim import Session
-from tests.support import ON_CI, real_program
-from tests.tools.low_level.test_stonith_admin import cluster
+from tests.support import real_program
+from tests.tools.low_level.fenced_cluster import cluster
 
 SCHEMA = Path("/usr/share/pacemaker/api/api-result-2.25.rng")
 CHECKER = """\
@@ -40,7 +40,7 @@ LINES = (
 def faults(texts: list[str]) -> list[str]:
     """What the real tools' schema finds wrong with each document."""
     if not SCHEMA.exists():
-        (pytest.fail if ON_CI else pytest.skip)("the schema of formatted output is absent")
+        pytest.skip("the schema of formatted output is absent")
     real_program("crm")  # which brings the library that can check
     command = ["/usr/bin/python3", "-c", CHECKER, str(SCHEMA)]
     done = subprocess.run(command, input=json.dumps(texts), capture_output=True, text=True, check=True)
@@ -54,6 +54,7 @@ def documents(session: Session, *lines: str) -> list[str]:
     return [session.run("node1", f"{line} --output-as=xml").stdout for line in lines]
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize(("make", "lines"), [(lambda: Session("tutorial"), LINES), (cluster, FENCING)])
 def test_a_document_is_as_the_schema_has_it(make: Callable[[], Session], lines: tuple[str, ...]) -> None:
     """But for crmadmin -N, where the real tool does not keep to it itself."""

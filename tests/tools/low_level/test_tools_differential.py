@@ -3,43 +3,20 @@
 from __future__ import annotations
 
 import os
-import re
 import shlex
-import socket
-import time
 from collections import Counter
 from pathlib import Path
 
 import pytest
 
-from hasim.cib import CibError, parse_xml
-from hasim.linux.programs.context import Context
-from hasim.linux.programs.registry import run_program
-from hasim.tools.filehost import CibFile, MemoryFiles
 from tests.support import oracle_cache, real_program, seeds
 from tests.tools.low_level.tool_differences import DIFFERENCES, Outcome, accepted
 from tests.tools.low_level.tool_generator import draw
-from tests.tools.low_level.tool_sequences import PATCH, cib, other_cib, sequences
+from tests.tools.low_level.tool_sequences import sequences
+from tests.tools.runner import ENVIRONMENT, FILES, PATH, Ours, document, level
 
 SEQUENCES = sequences()
 DRAWN = int(os.environ.get("HASIM_EXAMPLES", "40"))
-FILES = {"cib.xml": cib(), "other.xml": other_cib(), "patch.xml": PATCH}
-PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
-ENVIRONMENT = {"TZ": "UTC", "LC_ALL": "C.UTF-8", "USER": "root", "HOME": "/root", "HOSTNAME": socket.gethostname()}
-
-
-def level(text: str) -> str:
-    """Without the time of day, and without what the XML checker and assertions of the real programs write."""
-    text = re.sub(r"(?m)^( *\d+ [< ].*|.*validity error.*| *\d+ |\(log_assertion_as\).*)\n", "", text)
-    text = re.sub(r'(Last updated: |last_update time="|last-granted=["\']).*?(?=["\'\n])', r"\1", text)
-    return re.sub(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(Z| \+00:00)", "DATE", text)
-
-
-def document(text: str) -> object:
-    try:
-        return parse_xml(level(text))
-    except CibError:
-        return text
 
 
 def real(folder: Path, line: str) -> Outcome:
@@ -49,27 +26,6 @@ def real(folder: Path, line: str) -> Outcome:
     environment = {**ENVIRONMENT, "CIB_file": str(file), "CIB_shadow_dir": str(folder), "PATH": PATH}
     done = oracle_cache.run([name, *arguments], [folder], environment, folder=folder)
     return Outcome(done.returncode, level(done.stdout), level(done.stderr), document(file.read_text()))
-
-
-class Ours:
-    """hasim's programs on the same files, in memory."""
-
-    def __init__(self, folder: Path) -> None:
-        self.folder = folder
-        self.files = MemoryFiles({f"{folder}/{name}": text for name, text in FILES.items()})
-        self.access = CibFile(FILES["cib.xml"])
-
-    def run(self, line: str) -> Outcome:
-        name, *arguments = shlex.split(line)
-        out: list[str] = []
-        err: list[str] = []
-        context = Context(
-            *(out.append, err.append, self.files, self.access, time.time),
-            environment={**ENVIRONMENT, "CIB_shadow_dir": str(self.folder)},
-            cwd=str(self.folder),
-        )
-        status = run_program(context, name, arguments)
-        return Outcome(status, level("".join(out)), level("".join(err)), document(self.access.text))
 
 
 def play(sequence: list[str], tmp_path: Path) -> None:
@@ -85,11 +41,13 @@ def play(sequence: list[str], tmp_path: Path) -> None:
             break  # from here on the two work on different CIBs
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("sequence", SEQUENCES)
 def test_a_sequence_is_the_same(sequence: str, tmp_path: Path) -> None:
     play(sequence.split("; "), tmp_path)
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("seed", seeds(DRAWN))
 def test_a_drawn_sequence_is_the_same(seed: int, tmp_path: Path) -> None:
     """`HASIM_EXAMPLES=500` draws that many."""

@@ -36,16 +36,19 @@ def same(real: Real, lines: list[str], cib: str = BASE) -> None:
         assert mine.corosync == theirs.corosync, line
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("name", SEQUENCES)
 def test_every_verb_does_and_says_the_same(real: Real, name: str) -> None:
     same(real, [line for line in SEQUENCES[name].split("\n") if line])
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("name", SECTIONS)
 def test_verbs_used_less_do_and_say_the_same(real: Real, name: str) -> None:
     same(real, [line for line in SECTIONS[name].split("\n") if line], STARTED)
 
 
+@pytest.mark.differential
 def test_older_schemas_have_older_names_of_roles(real: Real) -> None:
     lines = [
         "resource create s ocf:pacemaker:Stateful op monitor interval=7 role=Promoted promotable",
@@ -61,7 +64,7 @@ def test_older_schemas_have_older_names_of_roles(real: Real) -> None:
     same(real, lines, STARTED.replace("pacemaker-3.9", "pacemaker-3.0"))
 
 
-@pytest.mark.slow
+@pytest.mark.differential
 @pytest.mark.parametrize("seed", seeds(120))
 def test_drawn_commands_do_and_say_the_same(real: Real, seed: int) -> None:
     same(real, drawn_sequence(seed), STARTED)

@@ -119,7 +119,8 @@ def _screen(cib: Path) -> list[str] | None:
         return None
 
 
-@pytest.mark.skipif(not RECORDINGS.exists(), reason="reference recordings are absent")
+@pytest.mark.conformance
+@pytest.mark.unpublished
 def test_recorded_screens_of_2_1_5() -> None:
     """Every CIB gives the real program's screen."""
     recorded = {path.stem: _comparable(path.read_text()) for path in recordings("peer", "mon/*.txt")}
@@ -135,8 +136,9 @@ def _without_attributes(text: str) -> list[str]:
     return _comparable(re.sub(r"Node Attributes:\n(  .*\n)*", "", text))
 
 
+@pytest.mark.conformance
+@pytest.mark.unpublished
 @pytest.mark.parametrize("options", ["-1", "-Af1", "-Afr1"])
-@pytest.mark.skipif(not RECORDINGS.exists(), reason="reference recordings are absent")
 def test_recorded_screens_of_a_real_cluster(options: str) -> None:
     steps = [
         path for path in recordings("real-cluster", "*/cib.xml") if (path.parent / f"crm_mon_{options}.txt").exists()
@@ -176,6 +178,7 @@ OPTIONS = [
 ]
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("options", OPTIONS)
 @pytest.mark.parametrize("healthy", [True, False], ids=["healthy", "failed"])
 def test_options_as_in_the_real_program(options: str, healthy: bool, tmp_path: Path) -> None:

@@ -22,6 +22,7 @@ def _compare(path: Path, way: str, turn: int) -> str:
     return f"crm_mon {line} on {path.name}\n{found}" if found else ""
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("way", WAYS)
 def test_the_projects_own_clusters(way: str) -> None:
     """Each way of showing is tried on six clusters of the corpus, another six each."""
@@ -30,6 +31,8 @@ def test_the_projects_own_clusters(way: str) -> None:
     assert [found for turn, path in enumerate(chosen) if (found := _compare(path, way, turn))] == []
 
 
+@pytest.mark.differential
+@pytest.mark.unpublished
 @pytest.mark.parametrize("first", seeds(40)[::10])
 def test_changed_clusters(first: int, tmp_path: Path) -> None:
     """Clusters changed by chance; `python -m tests.tools.screens.screen_sweep` goes on with as many as one likes."""
@@ -39,7 +42,8 @@ def test_changed_clusters(first: int, tmp_path: Path) -> None:
     assert "\n".join(map(str, found)) == ""
 
 
-@pytest.mark.slow
+@pytest.mark.differential
+@pytest.mark.unpublished
 @pytest.mark.skipif(not PEERS, reason="reference recordings are absent")
 @pytest.mark.parametrize("way", WAYS)
 def test_recorded_clusters(way: str) -> None:

@@ -148,6 +148,8 @@ def test_the_same_input_gives_the_same_bytes_under_any_hash_seed() -> None:
     assert len(outputs) == 1
 
 
+@pytest.mark.conformance
+@pytest.mark.unpublished
 @pytest.mark.parametrize("case", recordings("real-cluster", "*/pe/*.xml"), ids=lambda case: case.stem)
 def test_the_decisions_of_a_real_cluster(case: Path) -> None:
     recorded = case.with_name(case.stem + ".simulate.txt").read_text().splitlines()

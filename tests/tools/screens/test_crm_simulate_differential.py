@@ -20,7 +20,7 @@ import pytest
 from hasim.cib import Element, parse_xml
 from tests.support import oracle_cache, real_program, shared
 from tests.tools.low_level import tool_sequences
-from tests.tools.low_level.test_tools_differential import ENVIRONMENT, PATH, Ours, level
+from tests.tools.runner import ENVIRONMENT, PATH, Ours, level
 
 SHORT = {"fc": "fail-count", "lf": "last-failure"}
 PAIRS = {f"status-1-{short}": f"status-1-{name}-httpd.monitor_10000" for short, name in SHORT.items()}
@@ -95,6 +95,7 @@ def on_file(line: str, cib_text: str, folder: Path) -> tuple[subprocess.Complete
     return done, ours
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("mode", MODES)
 @pytest.mark.parametrize("change", CHANGES)
 def test_a_situation_is_the_same(change: str, mode: str, tmp_path: Path) -> None:
@@ -128,6 +129,7 @@ ONLY_SCORES = ("-s", "-U", "-d")
 """Where scores are told, or (-d) the next word is taken for a node."""
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("change", [each for each in CHANGES if each not in ONLY_SCORES])
 def test_a_document_is_the_same(change: str, tmp_path: Path) -> None:
     theirs, mine = both(f"crm_simulate -x cib.xml -S -A -c --output-as=xml {change}", cib(), tmp_path)
@@ -141,6 +143,7 @@ CASES = (
 """Cases that both generations decide alike: with fencing, remote nodes, and nodes that are lost."""
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("name", CASES)
 def test_the_document_of_a_case_is_the_same(name: str, tmp_path: Path) -> None:
     text = shared("pacemaker-cts", "xml", f"{name}.xml").read_text()
@@ -158,6 +161,7 @@ def told(text: str) -> Counter[tuple[str, ...]]:
 AMOUNTS = ("capacity", "utilization")
 
 
+@pytest.mark.differential
 @pytest.mark.parametrize("options", ["-s", "-U", "-s -U", "-s -U -Q -d node1"])
 def test_scores_are_told_of_the_same(options: str, tmp_path: Path) -> None:
     theirs, mine = both(f"crm_simulate -x cib.xml --output-as=xml {options}", cib(), tmp_path)

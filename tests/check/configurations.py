@@ -1,0 +1,10 @@
+"""A configuration that several tests of ``hasim check`` use."""
+
+from __future__ import annotations
+
+DATA = """\
+node 1: a
+node 2: b
+primitive disk Filesystem params device=/dev/sdb1 directory=/srv fstype=xfs op monitor interval=20s
+property stonith-enabled=false no-quorum-policy=ignore
+"""

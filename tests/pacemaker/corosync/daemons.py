@@ -1,0 +1,22 @@
+"""Corosync daemons with given quorum options and members."""
+
+from __future__ import annotations
+
+from hasim.cib import Dialect
+from hasim.pacemaker.corosync.conf import understand
+from hasim.pacemaker.corosync.votequorum import counted
+from hasim.pacemaker.stack import Corosync, Seen
+
+
+def daemon(options: str, count: int = 3) -> Corosync:
+    nodes = "".join(f"node {{\n name: n{i}\n nodeid: {i}\n ring0_addr: 10.0.0.{i}\n}}\n" for i in range(1, count + 1))
+    text = (
+        f"totem {{\nversion: 2\n}}\nnodelist {{\n{nodes}}}\nquorum {{\nprovider: corosync_votequorum\n{options}\n}}\n"
+    )
+    conf = understand(text, Dialect.V2_1)
+    seen = {f"n{i}": Seen(f"n{i}", i, True) for i in range(1, count + 1)}
+    return Corosync(1, conf, 1, waiting=conf.wait_for_all, seen=seen)
+
+
+def members(corosync: Corosync, *numbers: int) -> Corosync:
+    return counted(corosync, tuple(f"n{i}" for i in numbers), list(numbers))

@@ -1,0 +1,14 @@
+"""A file system on a shared disk."""
+
+from __future__ import annotations
+
+from hasim.linux.storage.making import format_device
+from hasim.pacemaker import Stage
+
+BASE = "property stonith-enabled=false no-quorum-policy=ignore\n"
+FS = "primitive fs ocf:heartbeat:Filesystem params device=/dev/sdb1 directory=/mnt fstype=xfs op monitor interval=20s"
+
+
+def shared_disk(stage: Stage) -> None:
+    """Make a file system on the disk that all machines share."""
+    format_device(stage, stage.nodes[0], "/dev/sdb1", "xfs")

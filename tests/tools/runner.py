@@ -1,0 +1,55 @@
+"""Run hasim's low-level tools on files in memory and normalize their output."""
+
+from __future__ import annotations
+
+import re
+import shlex
+import socket
+import time
+from pathlib import Path
+
+from hasim.cib import CibError, parse_xml
+from hasim.linux.programs.context import Context
+from hasim.linux.programs.registry import run_program
+from hasim.tools.filehost import CibFile, MemoryFiles
+from tests.tools.low_level.tool_differences import Outcome
+from tests.tools.low_level.tool_sequences import PATCH, cib, other_cib
+
+FILES = {"cib.xml": cib(), "other.xml": other_cib(), "patch.xml": PATCH}
+PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
+ENVIRONMENT = {"TZ": "UTC", "LC_ALL": "C.UTF-8", "USER": "root", "HOME": "/root", "HOSTNAME": socket.gethostname()}
+
+
+def level(text: str) -> str:
+    """Without the time of day, and without what the XML checker and assertions of the real programs write."""
+    text = re.sub(r"(?m)^( *\d+ [< ].*|.*validity error.*| *\d+ |\(log_assertion_as\).*)\n", "", text)
+    text = re.sub(r'(Last updated: |last_update time="|last-granted=["\']).*?(?=["\'\n])', r"\1", text)
+    return re.sub(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(Z| \+00:00)", "DATE", text)
+
+
+def document(text: str) -> object:
+    try:
+        return parse_xml(level(text))
+    except CibError:
+        return text
+
+
+class Ours:
+    """hasim's programs on the same files, in memory."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+        self.files = MemoryFiles({f"{folder}/{name}": text for name, text in FILES.items()})
+        self.access = CibFile(FILES["cib.xml"])
+
+    def run(self, line: str) -> Outcome:
+        name, *arguments = shlex.split(line)
+        out: list[str] = []
+        err: list[str] = []
+        context = Context(
+            *(out.append, err.append, self.files, self.access, time.time),
+            environment={**ENVIRONMENT, "CIB_shadow_dir": str(self.folder)},
+            cwd=str(self.folder),
+        )
+        status = run_program(context, name, arguments)
+        return Outcome(status, level("".join(out)), level("".join(err)), document(self.access.text))
