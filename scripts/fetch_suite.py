@@ -1,9 +1,9 @@
-"""Fetch Pacemaker's scheduler regression suite, which is not a part of hasim, for the tests that need it.
+"""Download Pacemaker's scheduler regression suite at a pinned commit.
 
-    python -m scripts.fetch_suite                # the cases that hasim is known to decide as Pacemaker does
-    python -m scripts.fetch_suite --all          # every case
+    python -m scripts.fetch_suite          # the cases listed in tests/data/conformance.json
+    python -m scripts.fetch_suite --all    # every case
 
-The cases go to where the tests look for recordings (`tests/support.py`); they are under Pacemaker's own licence.
+The files keep Pacemaker's license and are written to the reference folder (see CONTRIBUTING.md).
 """
 
 from __future__ import annotations
@@ -17,11 +17,12 @@ from collections.abc import Collection, Iterator
 from pathlib import Path, PurePosixPath
 from urllib.request import urlopen
 
-from scripts import RECORDINGS
-from tests.support.conformance import ratchet
+from scripts import RECORDINGS, ROOT
 
-VERSION = "Pacemaker-3.0.1"
-SOURCE = "https://github.com/ClusterLabs/pacemaker/archive/refs/tags/{}.tar.gz"
+COMMIT = "16e74fc4da93a08514e1ec320fa9530b6c3d9fd5"  # Pacemaker 3.0.1
+SOURCE = "https://github.com/ClusterLabs/pacemaker/archive/{}.tar.gz"
+NEWER_CASES = frozenset({"promotable-colocation-with-node-attribute"})
+"""Cases that were added to Pacemaker after `COMMIT`."""
 KINDS = ("xml", "summary", "scores", "exp", "dot")
 """Folders of the suite: the input, and what is expected as text, scores and transition."""
 ARGUMENTS = re.compile(r'SchedulerTest\("([^"]+)",[^\n]*(\[[^][\n]*\])\)')
@@ -31,7 +32,8 @@ ARGUMENTS = re.compile(r'SchedulerTest\("([^"]+)",[^\n]*(\[[^][\n]*\])\)')
 def fetch(address: str, folder: Path, wanted: Collection[str] = ()) -> int:
     """Put the cases of a release's archive into a folder, all or those wanted; how many there were."""
     count, arguments = 0, {}
-    with urlopen(address) as answer, tarfile.open(fileobj=io.BytesIO(answer.read())) as archive:
+    folder.mkdir(parents=True, exist_ok=True)
+    with urlopen(address, timeout=120) as answer, tarfile.open(fileobj=io.BytesIO(answer.read())) as archive:
         for path, text in _files(archive):
             if path.match("cts/cts-scheduler.in"):
                 found = ARGUMENTS.findall(text.decode())
@@ -52,15 +54,34 @@ def _files(archive: tarfile.TarFile) -> Iterator[tuple[PurePosixPath, bytes]]:
             yield PurePosixPath(member.name), content.read()
 
 
+def list_known_cases() -> set[str]:
+    """Return the cases on which hasim is known to agree with Pacemaker."""
+    results = json.loads((ROOT / "tests" / "data" / "conformance.json").read_text(encoding="utf-8"))
+    return {name for names in results.values() for name in names}
+
+
+def find_missing_cases(folder: Path) -> list[str]:
+    """Return the known cases of the pinned commit for which `folder` lacks a file."""
+    required = sorted(list_known_cases() - NEWER_CASES)
+    return [name for name in required if not all((folder / kind / f"{name}.{kind}").exists() for kind in KINDS)]
+
+
 def main() -> None:
-    """The command line."""
+    """Download the suite unless it is already there, and fail if it is incomplete."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--all", action="store_true", help="also the cases of which it is not known")
-    parser.add_argument("--version", default=VERSION, help=f"a tag of Pacemaker's repository (default {VERSION})")
+    parser.add_argument("--all", action="store_true", help="include the cases that have not been verified")
+    parser.add_argument("--url", default=SOURCE.format(COMMIT), help="the source archive (default: %(default)s)")
     options = parser.parse_args()
     folder = RECORDINGS / "pacemaker-cts"
-    wanted = () if options.all else {name for names in ratchet().values() for name in names}
-    count = fetch(SOURCE.format(options.version), folder, wanted)
+    if not options.all and not find_missing_cases(folder):
+        print(f"The suite is already in {folder}")
+        return
+    try:
+        count = fetch(options.url, folder, () if options.all else list_known_cases())
+    except (OSError, tarfile.TarError) as error:
+        parser.exit(1, f"Could not fetch {options.url}: {error}\n")
+    if missing := find_missing_cases(folder):
+        parser.exit(1, f"The archive lacks {len(missing)} required cases, such as {missing[0]}\n")
     print(f"{count} cases in {folder}")
 
 

@@ -28,7 +28,7 @@ jobs:
       - run: python -m pip install -c tests/constraints.txt -e ".[dev]"
       - run: python docs/build.py --live site
       - name: Check that plots appear in a browser
-        run: python -m pytest tests/lab/test_lite_smoke.py
+        run: python -m pytest --tier browser --strict-skips tests/lab/test_lite_smoke.py
         env:
           HASIM_ONLINE_SITE: site
       - uses: actions/upload-pages-artifact@v4
@@ -45,8 +45,8 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: "3.11"
-      - run: python -m pip install -c binder/lite/constraints.txt -e . pytest pytest-xdist hypothesis
-      - run: python -m pytest -n auto tests/plotting
+      - run: python -m pip install -c binder/lite/constraints.txt -e ".[test]"
+      - run: python -m pytest -n auto --tier default --tier slow tests/plotting
 
   publish:
     needs: [build, pyodide-versions]

@@ -21,7 +21,7 @@ from hasim.text import say
 from hasim.views.history import crop_to_recent
 
 _WIDTH = 7.2 * 72
-_PAD = 6
+_PAD = 6.0
 
 
 def plot_overview(

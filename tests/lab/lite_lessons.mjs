@@ -6,7 +6,7 @@ import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 
 const [site, lang] = [resolve(process.argv[2]), process.argv[3]];
-const folder = join(site, "static", "pyodide") + "/";
+const folder = `${join(site, "static", "pyodide")}/`;
 const { loadPyodide } = await import(pathToFileURL(join(folder, "start.mjs")));
 const silent = { stdout: () => {}, stderr: () => {} };
 const python = await loadPyodide({ indexURL: folder, packageBaseUrl: folder, packageCacheDir: folder, ...silent });

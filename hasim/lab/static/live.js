@@ -138,7 +138,8 @@ function network(scene, words) {
     if (index) made.append(link(scene, scene.sides[index - 1].at(-1), side[0]));
     const line = make("div", `hs-side ${scene.sides.length > 1 ? `s${index % 4}` : ""}`);
     line.append(letter(scene, side[0]));
-    side.forEach((name, at) => line.append(...(at ? [link(scene, side[at - 1], name)] : []), make("span", "", name)));
+    for (const [at, name] of side.entries())
+      line.append(...(at ? [link(scene, side[at - 1], name)] : []), make("span", "", name));
     made.append(line);
   });
   for (const [one, other] of scene.broken)
@@ -173,7 +174,7 @@ function picture(scene, words) {
   for (const host of scene.hosts) {
     const made = make("div", `hs-host ${host.down ? "down" : ""}`);
     made.dataset.host = host.name;
-    made.append(icon("gateway"), make("span", "", `${host.gateway ? words.gateway + " " : ""}${host.name}`));
+    made.append(icon("gateway"), make("span", "", `${host.gateway ? `${words.gateway} ` : ""}${host.name}`));
     const lost = many(scene) && !host.down ? scene.sides.flat().filter((name) => host.lost.includes(name)) : [];
     if (lost.length) made.append(make("span", "hs-away", `✂ ${lost.join(", ")}`));
     hosts.append(choosable(made, host.pick, host.name));
@@ -415,7 +416,10 @@ function render({ model, el }) {
   let resizing = 0, observed = null, geometry = "";
   const sizes = new ResizeObserver(() => {
     const panel = root.closest(".hasim-dock");
-    if (panel && panel !== observed) for (const each of [observed = panel, panel.firstChild, el.parentElement]) sizes.observe(each);
+    if (panel && panel !== observed) {
+      observed = panel;
+      for (const each of [panel, panel.firstChild, el.parentElement]) sizes.observe(each);
+    }
     const previous = geometry;
     geometry = [large(), root.clientWidth, panel?.clientHeight, root.getBoundingClientRect().top + panel?.scrollTop].join();
     if (large()) {

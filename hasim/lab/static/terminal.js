@@ -54,26 +54,31 @@ function render({ model, el }) {
     if (text.trim()) model.send({ run: text });
   };
 
+  /** Run `action` if `applies`; the result says whether the key was consumed. */
+  const handle = (applies, action) => {
+    if (applies) action();
+    return applies;
+  };
   const keys = {
-    Enter: (event) => !event.shiftKey && (run(), true),
-    ArrowUp: () => !input.value.slice(0, input.selectionStart).includes("\n") && (recall(-1), true),
-    ArrowDown: () => !input.value.slice(input.selectionEnd).includes("\n") && (recall(1), true),
+    Enter: (event) => handle(!event.shiftKey, run),
+    ArrowUp: () => handle(!input.value.slice(0, input.selectionStart).includes("\n"), () => recall(-1)),
+    ArrowDown: () => handle(!input.value.slice(input.selectionEnd).includes("\n"), () => recall(1)),
     Tab: (event) => {
       if (event.shiftKey || !input.value.trim()) return false;
       model.send({ complete: input.value, at: input.selectionStart });
       return true;
     },
-    Escape: () => (input.blur(), true),
+    Escape: () => handle(true, () => input.blur()),
   };
   const control = {
-    l: () => (model.send({ clear: true }), true),
-    u: () => (put(input.value.slice(input.selectionStart), 0), true),
-    c: () => input.selectionStart === input.selectionEnd && (put(""), forget(), true),
+    l: () => handle(true, () => model.send({ clear: true })),
+    u: () => handle(true, () => put(input.value.slice(input.selectionStart), 0)),
+    c: () => handle(input.selectionStart === input.selectionEnd, () => { put(""); forget(); }),
   };
   input.addEventListener("keydown", (event) => {
     if (event.isComposing) return; // Enter confirms Japanese characters, it does not run the line
     const found = event.ctrlKey && !event.altKey && !event.metaKey ? control[event.key.toLowerCase()] : keys[event.key];
-    if (found && found(event)) event.preventDefault();
+    if (found?.(event)) event.preventDefault();
     event.stopPropagation();
   });
   input.addEventListener("input", grow);

@@ -4,6 +4,7 @@ const PLOT_DELAY = 300; // ms without a change or a click before the kernel is a
 const MIN_PLOT_WIDTH = 400; // px; a narrower panel scales the image down
 
 /** Keep `element` up to date. A new image replaces the old one once it is decoded and the animation has ended. */
+// biome-ignore lint/correctness/noUnusedVariables: called by live.js
 function connectPlot(model, element, isPlaying) {
   let wanted = "", pending = null, ready = null, timer = 0;
   let box = { width: 0, height: 0 }; // cached, because measuring would force a layout before the first frame

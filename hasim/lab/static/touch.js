@@ -136,7 +136,7 @@ function initialize({ model }) {
   }
 
   function onKey(event) {
-    if (menu && menu.box.contains(event.target)) return inMenu(event);
+    if (menu?.box.contains(event.target)) return inMenu(event);
     if (event.ctrlKey || event.altKey || event.metaKey || event.isComposing) return;
     const target = event.target instanceof Element ? event.target : null;
     // The focused picture was just replaced, or the Board fills the window.

@@ -1,35 +1,23 @@
-"""Pacemaker's own regression suite: what was right once stays right, and nothing is wrong in silence.
+"""hasim agrees with Pacemaker's scheduler regression suite, or rejects a case as unsupported.
 
-The suite is looked for in ``HASIM_CTS``, else beside the reference recordings. ``HASIM_RATCHET=write`` records anew
-what is right.
+The suite is in ``HASIM_CTS``, or else in the reference folder (``python -m scripts.fetch_suite``).
 """
 
-from __future__ import annotations
-
-import json
-import os
 from pathlib import Path
 
 import pytest
 
-from tests.support.conformance import RATCHET, TIERS, Verdict, cases, judge, ratchet
+from scripts.fetch_suite import NEWER_CASES, list_known_cases
+from tests.support.conformance import TIERS, cases, judge
 
-CASES = cases()
-_verdicts: dict[str, Verdict] = {}
-
-
-@pytest.mark.parametrize("name", CASES)
-def test_what_was_right_stays_right(name: str, tmp_path: Path) -> None:
-    _verdicts[name] = judge(name, tmp_path)
-    kept = {tier for tier, names in ratchet().items() if name in names}
-    assert kept <= _verdicts[name].right
+pytestmark = pytest.mark.conformance
+KNOWN, PRESENT = list_known_cases(), set(cases())
 
 
-@pytest.mark.skipif(not CASES, reason="the regression suite is absent")
-def test_no_case_is_wrong_without_a_refusal() -> None:
-    judged = {name: verdict for name, verdict in _verdicts.items() if not verdict.refused}
-    if os.environ.get("HASIM_RATCHET") == "write":
-        kept = {tier: sorted(name for name, verdict in judged.items() if tier in verdict.right) for tier in TIERS}
-        RATCHET.write_text(json.dumps(kept, indent=1) + "\n")
-    wrong = {name: sorted(set(TIERS) - verdict.right) for name, verdict in judged.items() if len(verdict.right) < 6}
-    assert wrong == {}
+@pytest.mark.parametrize("name", sorted(PRESENT | (KNOWN - NEWER_CASES)))
+def test_regression_case(name: str, tmp_path: Path) -> None:
+    if name not in PRESENT:
+        pytest.skip("the regression suite is missing or incomplete: run python -m scripts.fetch_suite")
+    verdict = judge(name, tmp_path)
+    if name in KNOWN or not verdict.refused:
+        assert verdict.right == set(TIERS)

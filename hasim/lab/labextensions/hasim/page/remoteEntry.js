@@ -7,7 +7,8 @@
     const newest = Object.keys(shared[name]).sort((a, b) => a.localeCompare(b, undefined, { numeric: true })).pop();
     return (await shared[name][newest].get())();
   };
-  (window._JUPYTERLAB ??= {}).hasim = {
+  window._JUPYTERLAB ??= {};
+  window._JUPYTERLAB.hasim = {
     init(scope) { shared = scope; },
     async get() {
       const beside = (name) => import(new URL(`${name}${new URL(here).search}`, here));
