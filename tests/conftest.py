@@ -13,6 +13,7 @@ from hypothesis.internal.conjecture import providers
 
 from tests import support
 from tests.support import oracle_cache
+from tests.support.snapshots import DigestFile
 from tests.support.strategies import MORE
 
 # No time limits: they would judge the machine and what else runs there. No memory of earlier runs on this machine.
@@ -22,6 +23,10 @@ settings.load_profile("hasim")
 # Hypothesis also draws numbers and texts that it finds in the modules loaded so far. Those depend on what ran before in
 # the same process, and change with hasim; without them a seed always draws the same.
 providers.HypothesisProvider._local_constants = providers.Constants()  # type: ignore[assignment]
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.getgroup("hasim").addoption("--update-snapshots", action="store_true", help="rewrite tests/data/snapshots")
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -57,3 +62,10 @@ def shared() -> Callable[..., Path]:
 def real_program() -> Callable[[str], str]:
     """`support.real_program`: the path of a real program, or a skip."""
     return support.real_program
+
+
+@pytest.fixture
+def snapshot(request: pytest.FixtureRequest) -> DigestFile:
+    """The digests of a test named ``test_NAME_snapshot``, in ``tests/data/snapshots/NAME.txt``."""
+    name = request.node.name.removeprefix("test_").removesuffix("_snapshot")
+    return DigestFile(support.DATA / "snapshots" / f"{name}.txt", request.config.getoption("--update-snapshots"))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import bz2
 import json
+import sys
 from pathlib import Path
 
 import pytest
@@ -146,6 +147,7 @@ def test_a_class_is_graded(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -
     assert main(["grade"]) == 64
 
 
+@pytest.mark.skipif(sys.platform == "win32", reason="not applicable: Windows has no POSIX file modes")
 def test_what_is_written_is_as_private_as_what_it_comes_from(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     cib, session = tmp_path / "cib.xml", tmp_path / "mine.jsonl"
     cib.write_text(Cib.empty().text())

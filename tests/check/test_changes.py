@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from functools import cache
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -31,6 +32,7 @@ location web-net web rule -inf: not_defined pingd or pingd lte 0
 """
 
 
+@cache
 def comparison(old: str, new: str) -> Comparison:
     return compared(*sides(take(old), take(new), "en"), lambda done, of: None)
 

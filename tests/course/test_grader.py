@@ -1,6 +1,7 @@
 """Each session is graded in a process of its own: whatever one does, the others get their grades."""
 
 import json
+import sys
 from pathlib import Path
 
 import pytest
@@ -27,6 +28,7 @@ def session(*inputs: object) -> str:
 
 
 @pytest.mark.slow
+@pytest.mark.skipif(sys.platform == "win32", reason="not applicable: Windows has no CPU time limits")
 def test_a_hostile_session_costs_its_own_grade_alone(tmp_path: Path) -> None:
     loop = "for a in $(seq 999); do for b in $(seq 999); do crm_mon -1; done; done"
     double = "x=aaaaaaaaaaaaaaaa; for i in $(seq 18); do x=$x$x; done"

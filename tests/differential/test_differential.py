@@ -7,6 +7,8 @@ same few hundred.
 from __future__ import annotations
 
 import re
+import tarfile
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -15,9 +17,10 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, rule
 
 from hasim.cib import Cib, Element
-from tests.support import real_program
+from tests.support import DATA, real_program
 from tests.support.known_differences import DIFFERENCES, differences
 from tests.support.oracle import our_answer, real, real_answer, real_version
+from tests.support.snapshots import DigestFile
 from tests.support.strategies import NOW, Features, clusters, name_value_set, often
 
 KINDS = {
@@ -163,3 +166,25 @@ def test_a_living_cluster(simulator: str, tmp_path: Path) -> None:
     machine = LivingCluster.TestCase
     machine.settings = settings(often(15), stateful_step_count=6, phases=(Phase.explicit, Phase.generate))
     machine("runTest").runTest()
+
+
+def read_stored_cibs() -> Iterator[tuple[str, bytes]]:
+    """Yield 30 samples of each of `KINDS`. They are stored because other versions of Hypothesis draw other ones."""
+    with tarfile.open(DATA / "generated-cibs.tar.xz") as archive:
+        for member in archive:
+            yield member.name, archive.extractfile(member).read()
+
+
+@pytest.mark.differential
+def test_stored_cibs_match_real_program(simulator: str, tmp_path: Path) -> None:
+    for name, data in read_stored_cibs():
+        check(simulator, Cib.parse(data), tmp_path / name)
+
+
+def test_scheduler_snapshot(snapshot: DigestFile, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def simulate(data: bytes) -> object:
+        (tmp_path / "cib.xml").write_bytes(data)
+        return our_answer(tmp_path / "cib.xml")
+
+    monkeypatch.setenv("TZ", "UTC")
+    snapshot.check((name, simulate(data)) for name, data in read_stored_cibs())

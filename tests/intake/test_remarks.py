@@ -47,7 +47,7 @@ def test_other_programs_are_told_too(tmp_path: Path, capsys: pytest.CaptureFixtu
     old.write_text(SCRIPT)
     new.write_text(f"{SCRIPT}{MISSING} absent\n")
     for files, count in ([new], 1), ([old, new], 1), ([old], 0):
-        words = ["check", *map(str, files), "--format"]
+        words = ["check", *map(str, files), *(["--seconds", "0"] if len(files) == 1 else []), "--format"]
         main([*words, "json"])
         told = json.loads(capsys.readouterr().out)["remarks"]
         assert sum(f"{MISSING} absent" in line for line in told) == count

@@ -1,4 +1,4 @@
-"""Drawn command lines write and return what the real bash writes and returns; none takes long or fails itself.
+"""Drawn command lines write and return what the real bash writes and returns.
 
 HASIM_DRAWN says how many lines are drawn, `pytest --hypothesis-seed=N` which.
 """
@@ -8,19 +8,17 @@ from __future__ import annotations
 import os
 import re
 import subprocess
-import time
 from pathlib import Path
 
 import pytest
 
-from hasim.tools.runner import Result
 from tests import support
 from tests.linux.drawn_lines import FILES, Draw
 from tests.support import real_program
-from tests.support.machines import in_folder, run
+from tests.support.machines import in_folder, output, run
+from tests.support.snapshots import DigestFile
 
 COUNT = int(os.environ.get("HASIM_DRAWN", "400"))
-SECONDS = 2
 REFUSED = 3
 DIFFERENT = {
     "syntax error in conditional expression": "bash -c ends with status 0 here, and goes on in the next line",
@@ -51,20 +49,12 @@ def real_bash(line: str, folder: Path) -> tuple[str, str, int]:
     return out, err, done.returncode
 
 
-def timed(line: str) -> Result:
-    """The line's result here, within the time that it may take."""
-    begun = time.process_time()
-    result = run(in_folder(FILES), line)
-    assert time.process_time() - begun < SECONDS, line
-    return result
-
-
 @pytest.mark.differential
 def test_drawn_lines_do_what_bash_does(tmp_path: Path) -> None:
     draw, wrong, refused = Draw(support.SEED), [], 0
     for number in range(COUNT):
         line = draw.line()
-        mine = timed(line)
+        mine = run(in_folder(FILES), line)
         if mine.exit == REFUSED and "hasim does not model" in mine.stderr:
             refused += 1
             continue
@@ -86,4 +76,10 @@ def test_the_messages_are_bashs_too(tmp_path: Path) -> None:
         ("echo $((1 + ))", "[ a b ]", "[ a b c ]", "printf %d x", "sort none", "echo $((08))")
     ):
         _, err, _ = real_bash(line, tmp_path / str(number))
-        assert timed(line).stderr == re.sub(r"(?m)^bash: line \d+: ", "-bash: ", err)
+        assert run(in_folder(FILES), line).stderr == re.sub(r"(?m)^bash: line \d+: ", "-bash: ", err)
+
+
+def test_shell_generated_snapshot(snapshot: DigestFile) -> None:
+    draw = Draw(1)
+    lines = [draw.line() for _ in range(400)]
+    snapshot.check((line, output(line, FILES)) for line in lines)

@@ -11,6 +11,7 @@ from hasim.linux.shell.parser import parse
 from hasim.linux.shell.words import ShellSyntaxError
 from tests.support import real_program
 from tests.support.machines import output, run, stage
+from tests.support.snapshots import DigestFile
 
 FILES = {
     "hosts": "127.0.0.1 localhost\n192.168.0.201 node1\n192.168.0.202 node2\n",
@@ -220,3 +221,7 @@ def test_a_script_with_a_first_line_runs() -> None:
     run(bench, "chmod +x s.sh")
     result = run(bench, "./s.sh a b; echo $? $PWD")
     assert "./s.sh got a of 2\n5 /root\n" == result.stdout
+
+
+def test_shell_snapshot(snapshot: DigestFile) -> None:
+    snapshot.check((line, output(line, FILES)) for line in LINES)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 import subprocess
-import time
 
 import pytest
 from hypothesis import given, settings
@@ -109,10 +108,10 @@ def test_awk_has_escapes_in_brackets() -> None:
 
 @pytest.mark.parametrize("grammar", [Grammar(), EGREP, AWK])
 def test_no_pattern_takes_long(grammar: Grammar) -> None:
-    begun = time.process_time()
-    assert compile_pattern("(a+)+$x", grammar).search("a" * 20_000) is None
-    assert compile_pattern("(a|a)*b", grammar).search("a" * 20_000) is None
-    assert time.process_time() - begun < 2
+    work: list[int] = []
+    assert compile_pattern("(a+)+$x", grammar, count=work.append).search("a" * 20_000) is None
+    assert compile_pattern("(a|a)*b", grammar, count=work.append).search("a" * 20_000) is None
+    assert 0 < sum(work) < 100 * 20_000  # linear in the length of the text
 
 
 def test_the_work_is_counted() -> None:

@@ -9,6 +9,7 @@ import pytest
 
 from tests.support import real_program
 from tests.support.machines import in_folder, output, run
+from tests.support.snapshots import DigestFile
 
 FILES = {
     "repo": "[base]\nname=CentOS-$releasever - Base\nenabled=1\n"
@@ -179,3 +180,7 @@ def test_vi_is_refused_with_a_way_out() -> None:
 def test_tail_f_prints_one_screen() -> None:
     """A program without an end prints what there is and stops."""
     assert "x\ny\n" == run(in_folder({"log": "x\ny\n"}), "tail -f log").stdout
+
+
+def test_text_programs_snapshot(snapshot: DigestFile) -> None:
+    snapshot.check((line, output(line, FILES)) for line in LINES)

@@ -11,7 +11,6 @@ import pytest
 from scripts import RECORDINGS as RECORDINGS
 from scripts import ROOT as ROOT
 
-ON_CI = os.environ.get("CI") == "true"
 DATA = ROOT / "tests" / "data"
 SEED = 1
 """What drawn tests draw from: always this one, unless `pytest --hypothesis-seed=N` sets it (tests/conftest.py)."""

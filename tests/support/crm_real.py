@@ -10,7 +10,7 @@ import subprocess
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from functools import cache, cached_property
-from pathlib import Path
+from pathlib import Path, PurePath
 
 from hasim.cib import Cib, Unsupported
 from hasim.linux.programs.context import Context
@@ -31,7 +31,7 @@ class Said:
     stderr: str
 
 
-def environment(folder: Path) -> dict[str, str]:
+def environment(folder: PurePath) -> dict[str, str]:
     """What leads the real tools and ours to files in `folder` and nowhere else."""
     return {"CIB_shadow_dir": str(folder), "COROSYNC_MAIN_CONFIG_FILE": str(folder / "corosync.conf")}
 
@@ -84,7 +84,7 @@ def real_crm() -> RealCrm:
 class OurCrm:
     """hasim's crm on a CIB in memory, with the same working directory."""
 
-    def __init__(self, text: str, folder: Path) -> None:
+    def __init__(self, text: str, folder: PurePath) -> None:
         self.cluster = CibFile(text)
         self.files = MemoryFiles()
         self.folder = folder

@@ -6,7 +6,8 @@ import re
 import shlex
 import socket
 import time
-from pathlib import Path
+from functools import lru_cache
+from pathlib import PurePath, PurePosixPath
 
 from hasim.cib import CibError, parse_xml
 from hasim.linux.programs.context import Context
@@ -16,6 +17,7 @@ from tests.tools.low_level.tool_differences import Outcome
 from tests.tools.low_level.tool_sequences import PATCH, cib, other_cib
 
 FILES = {"cib.xml": cib(), "other.xml": other_cib(), "patch.xml": PATCH}
+HOME = PurePosixPath("/root")
 PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
 ENVIRONMENT = {"TZ": "UTC", "LC_ALL": "C.UTF-8", "USER": "root", "HOME": "/root", "HOSTNAME": socket.gethostname()}
 
@@ -27,6 +29,7 @@ def level(text: str) -> str:
     return re.sub(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(Z| \+00:00)", "DATE", text)
 
 
+@lru_cache(maxsize=16)  # most commands leave the CIB unchanged
 def document(text: str) -> object:
     try:
         return parse_xml(level(text))
@@ -35,9 +38,11 @@ def document(text: str) -> object:
 
 
 class Ours:
-    """hasim's programs on the same files, in memory."""
+    """hasim's programs on the same files, in memory. Without a real folder, the time and host name are fixed."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: PurePath = HOME) -> None:
+        self.clock = (lambda: 1_790_000_000.0) if folder is HOME else time.time
+        self.environment = ENVIRONMENT | {"HOSTNAME": "localhost"} if folder is HOME else ENVIRONMENT
         self.folder = folder
         self.files = MemoryFiles({f"{folder}/{name}": text for name, text in FILES.items()})
         self.access = CibFile(FILES["cib.xml"])
@@ -47,8 +52,8 @@ class Ours:
         out: list[str] = []
         err: list[str] = []
         context = Context(
-            *(out.append, err.append, self.files, self.access, time.time),
-            environment={**ENVIRONMENT, "CIB_shadow_dir": str(self.folder)},
+            *(out.append, err.append, self.files, self.access, self.clock),
+            environment={**self.environment, "CIB_shadow_dir": str(self.folder)},
             cwd=str(self.folder),
         )
         status = run_program(context, name, arguments)

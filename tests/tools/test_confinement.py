@@ -121,8 +121,8 @@ def test_the_checks_see_what_they_look_for(tmp_path: Path) -> None:
     path.write_text("import os\nfrom subprocess import run\nopen('x')\n")
     assert ["os", "subprocess", "open"] == reaches(path)
     start = SCRIPT.index("stage = Stage")
-    script = (
-        SCRIPT[:start] + "open('/etc/hostname').close()\nimport socket\nsocket.socket().close()\nprint(len(seen))\n"
+    script = SCRIPT[:start] + "open(sys.argv[1]).close()\nimport socket\nsocket.socket().close()\nprint(len(seen))\n"
+    done = subprocess.run(
+        [sys.executable, "-c", script, str(path.rename(tmp_path / "data"))], capture_output=True, text=True, timeout=120
     )
-    done = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, timeout=120)
     assert int(done.stdout) >= 2

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import time
+import cProfile
 
 import pytest
 from hypothesis import given
@@ -15,16 +15,11 @@ from tests.support.strategies import NOW, Features, clusters, often
 
 @often(150)
 @given(clusters())
-def test_the_causes_of_every_score_add_up(cib: Cib) -> None:
-    for record in schedule(cib, NOW, explain=True).scores:
-        assert sum_of(record.causes) == record.score, (record, cib.text())
-
-
-@often(150)
-@given(clusters())
-def test_explaining_changes_nothing(cib: Cib) -> None:
+def test_causes_add_up_and_change_nothing(cib: Cib) -> None:
     plain, explained = schedule(cib, NOW), schedule(cib, NOW, explain=True)
     assert [record.text() for record in plain.scores] == [record.text() for record in explained.scores]
+    for record in explained.scores:
+        assert sum_of(record.causes) == record.score, (record, cib.text())
     assert plain.graph == explained.graph
     assert plain.summary == explained.summary
 
@@ -37,7 +32,7 @@ def test_who_does_not_ask_gets_no_causes(cib: Cib) -> None:
 
 @pytest.mark.slow
 def test_explaining_costs_little() -> None:
-    """At most three times the time of a plain decision, however unlucky the machine: it is about 1.1 times."""
+    """Explaining takes less than three times as many function calls as a plain decision."""
     cibs: list[Cib] = []
 
     @often(60)
@@ -46,15 +41,11 @@ def test_explaining_costs_little() -> None:
         cibs.append(cib)
 
     collect()
-    plain = explained = float("inf")
-    for _ in range(5):
-        plain = min(plain, _seconds(cibs, explain=False))
-        explained = min(explained, _seconds(cibs, explain=True))
-    assert explained < 3 * plain
+    assert count_calls(cibs, explain=True) < 3 * count_calls(cibs, explain=False)
 
 
-def _seconds(cibs: list[Cib], *, explain: bool) -> float:
-    begun = time.perf_counter()
-    for cib in cibs:
-        schedule(cib, NOW, explain=explain)
-    return time.perf_counter() - begun
+def count_calls(cibs: list[Cib], *, explain: bool) -> int:
+    with cProfile.Profile() as profile:
+        for cib in cibs:
+            schedule(cib, NOW, explain=explain)
+    return sum(entry.callcount for entry in profile.getstats())

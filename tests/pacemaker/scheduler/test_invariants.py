@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
+import tempfile
 from pathlib import Path
 
 import pytest
@@ -39,14 +40,10 @@ def placement(decision: Decision) -> dict[str, tuple[str, Role]]:
 
 @often(120)
 @given(clusters())
-def test_the_same_input_gives_the_same_decision(cib: Cib) -> None:
-    assert report(schedule(cib, NOW)) == report(schedule(cib, NOW))
-
-
-@often(120)
-@given(clusters())
-def test_reading_and_writing_the_cib_changes_nothing(cib: Cib) -> None:
-    assert report(schedule(Cib.parse(cib.text()), NOW)) == report(schedule(cib, NOW))
+def test_decision_is_repeatable_and_survives_serialization(cib: Cib) -> None:
+    expected = report(schedule(cib, NOW))
+    assert report(schedule(cib, NOW)) == expected
+    assert report(schedule(Cib.parse(cib.text()), NOW)) == expected
 
 
 @pytest.mark.slow
@@ -206,7 +203,7 @@ def _played(cib: Cib | None) -> Cib | None:
     """The CIB after its transition; None where that blocks itself."""
     if cib is None:
         return None
-    folder = Path(os.environ.get("TMPDIR", "/tmp"))
+    folder = Path(tempfile.gettempdir())
     before, after = folder / f"hasim-{os.getpid()}.xml", folder / f"hasim-{os.getpid()}-after.xml"
     before.write_text(cib.text())
     run = ours(["crm_simulate", "-x", str(before), "-S", "-O", str(after)])

@@ -5,12 +5,14 @@ from __future__ import annotations
 import shlex
 from collections import Counter
 from collections.abc import Iterable, Iterator
+from pathlib import PurePosixPath
 
 import pytest
 
 from hasim.tools.crmsh.reading.words import logical_lines
 from tests.support import seeds, shared
-from tests.support.crm_real import Call, Comparison, play
+from tests.support.crm_real import Call, Comparison, OurCrm, play
+from tests.support.snapshots import DigestFile
 from tests.tools.crm.crm_author import Author
 from tests.tools.crm.crm_lines import LINES
 from tests.tools.crm.crm_sequences import CIB, SEQUENCES
@@ -98,3 +100,22 @@ def test_commands_made_up_for_a_recorded_cib(seed, tmp_path):
     shared("peer")
     wrong = [each for each in found(seed, tmp_path) if kind(each) in ("different", "refused")]
     assert "\n".join(map(str, wrong)) == ""
+
+
+def run_sequences(sequences: Iterable[Iterable[Call]]) -> Iterator[tuple[str, object]]:
+    for calls in sequences:
+        crm = OurCrm(CIB, PurePosixPath("/root"))
+        for call in together(calls):
+            yield " ".join((*call.arguments, call.stdin)), (crm.run(call.arguments, call.stdin), crm.cluster.text)
+
+
+def test_crm_lines_snapshot(snapshot: DigestFile) -> None:
+    snapshot.check(run_sequences(map(single_calls, LINES.values())))
+
+
+def test_crm_sequences_snapshot(snapshot: DigestFile) -> None:
+    snapshot.check(run_sequences(SEQUENCES.values()))
+
+
+def test_crm_generated_snapshot(snapshot: DigestFile) -> None:
+    snapshot.check(run_sequences([Call(("-f", "-"), Author(seed).text())] for seed in range(1, 9)))

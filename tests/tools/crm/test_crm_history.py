@@ -13,6 +13,7 @@ from hasim.cli import main
 from hasim.session import Session
 from tests.support import real_program
 from tests.support.crm_real import real_crm
+from tests.support.snapshots import DigestFile
 
 LINES = """\
 history info
@@ -185,3 +186,7 @@ def test_a_file_has_no_history(tmp_path, monkeypatch) -> None:
     (tmp_path / "x.xml").write_text(session("2.1").run("node2", "cibadmin -Q").stdout)
     monkeypatch.setenv("CIB_file", str(tmp_path / "x.xml"))
     assert main(["crm", "history", "events"]) == 3
+
+
+def test_crm_history_snapshot(snapshot: DigestFile) -> None:
+    snapshot.check((line, ours(dialect, line, Path("/no-report"))) for dialect in ("1.1", "2.1") for line in LINES)

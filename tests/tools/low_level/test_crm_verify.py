@@ -12,6 +12,7 @@ from hasim.tools.filehost import CibFile, MemoryFiles
 from hasim.tools.low_level.crm_verify import crm_verify
 from hasim.tools.low_level.verification import verify_configuration
 from tests.support import real_program, recordings
+from tests.support.snapshots import DigestFile
 
 PLAIN = """\
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.8" epoch="1" num_updates="0" admin_epoch="0" have-quorum="1">
@@ -96,3 +97,7 @@ def test_no_configuration_of_the_suite_is_refused_wrongly():
         if any("did not pass schema" in line for line in lines):
             wrong.append((path.stem, lines))
     assert wrong == []
+
+
+def test_crm_verify_snapshot(snapshot: DigestFile) -> None:
+    snapshot.check((name, [run(cib, *flags, "-p") for flags in ([], ["-V"], ["-VV"])]) for name, cib in CASES.items())

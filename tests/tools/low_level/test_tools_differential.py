@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from tests.support import oracle_cache, real_program, seeds
+from tests.support.snapshots import DigestFile
 from tests.tools.low_level.tool_differences import DIFFERENCES, Outcome, accepted
 from tests.tools.low_level.tool_generator import draw
 from tests.tools.low_level.tool_sequences import sequences
@@ -71,3 +72,7 @@ def test_how_many(capsys: pytest.CaptureFixture[str]) -> None:
 def test_differences_are_few_and_named() -> None:
     names = [difference.name for difference in DIFFERENCES]
     assert len(names) == len(set(names)) <= 12
+
+
+def test_low_level_tools_snapshot(snapshot: DigestFile) -> None:
+    snapshot.check((sequence, list(map(Ours().run, sequence.split("; ")))) for sequence in SEQUENCES)

@@ -5,7 +5,7 @@ Help texts are hasim's own and are left out. Both work on `-f cib.xml`, in a fol
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 import pytest
 
@@ -15,6 +15,7 @@ from tests.support.pcs_author import STARTED, drawn_sequence
 from tests.support.pcs_real import Real, ours
 from tests.support.pcs_sequences import BASE, SEQUENCES
 from tests.support.pcs_sequences_sections import SECTIONS
+from tests.support.snapshots import DigestFile
 
 
 @pytest.fixture(scope="module")
@@ -68,3 +69,21 @@ def test_older_schemas_have_older_names_of_roles(real: Real) -> None:
 @pytest.mark.parametrize("seed", seeds(120))
 def test_drawn_commands_do_and_say_the_same(real: Real, seed: int) -> None:
     same(real, drawn_sequence(seed), STARTED)
+
+
+def run_sequences(sequences: Iterable[list[str]], cib: str) -> Iterator[tuple[str, object]]:
+    for lines in sequences:
+        files = MemoryFiles({"/cib.xml": cib})
+        yield from ((line, ours(files, line)) for line in lines if line)
+
+
+def test_pcs_verbs_snapshot(snapshot: DigestFile) -> None:
+    snapshot.check(run_sequences(map(str.splitlines, SEQUENCES.values()), BASE))
+
+
+def test_pcs_sections_snapshot(snapshot: DigestFile) -> None:
+    snapshot.check(run_sequences(map(str.splitlines, SECTIONS.values()), STARTED))
+
+
+def test_pcs_generated_snapshot(snapshot: DigestFile) -> None:
+    snapshot.check(run_sequences(map(drawn_sequence, range(120)), STARTED))

@@ -10,6 +10,7 @@ import pytest
 from hasim.cib import Dialect, Unsupported
 from hasim.tools.filehost import CibFile
 from tests.support import RECORDINGS, recordings
+from tests.support.snapshots import DigestFile
 from tests.tools.low_level.tools import NOW, LiveFile, compare_with_real, run, tutorial_cib
 
 FAILED_AT = NOW - 300
@@ -197,3 +198,8 @@ def test_since_2_1_6_the_launcher_stands_beside_the_stack() -> None:
 def test_what_is_not_modelled_is_refused(line: str) -> None:
     with pytest.raises(Unsupported):
         run(line, tutorial_cib())
+
+
+def test_crm_mon_failures_snapshot(snapshot: DigestFile) -> None:
+    cib = tutorial_cib(httpd_runs=False, failures=3, failed_at=FAILED_AT)
+    snapshot.check((options, run(f"crm_mon {options}", cib)) for options in OPTIONS)

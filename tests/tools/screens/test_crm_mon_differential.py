@@ -2,17 +2,22 @@
 
 from __future__ import annotations
 
-from itertools import islice
 from pathlib import Path
 
 import pytest
 
 from tests.support import ROOT, real_program, recordings, seeds
+from tests.support.snapshots import DigestFile
+from tests.tools.low_level.tools import run
 from tests.tools.screens.crm_mon_real import WAYS, named, screen_difference
 from tests.tools.screens.screen_sweep import differences
 
 CIBS = sorted((ROOT / "tests" / "corpus").glob("*.xml"))
 PEERS = recordings("peer", "xml/*.xml")
+
+
+def choose_cibs(way: str) -> list[Path]:
+    return [*CIBS, *CIBS][WAYS.index(way) % len(CIBS) :: 7][:6]
 
 
 def _compare(path: Path, way: str, turn: int) -> str:
@@ -26,8 +31,7 @@ def _compare(path: Path, way: str, turn: int) -> str:
 @pytest.mark.parametrize("way", WAYS)
 def test_the_projects_own_clusters(way: str) -> None:
     """Each way of showing is tried on six clusters of the corpus, another six each."""
-    first = WAYS.index(way) % len(CIBS)
-    chosen = islice([*CIBS, *CIBS][first::7], 6)
+    chosen = choose_cibs(way)
     assert [found for turn, path in enumerate(chosen) if (found := _compare(path, way, turn))] == []
 
 
@@ -51,3 +55,11 @@ def test_recorded_clusters(way: str) -> None:
     number = WAYS.index(way)
     chosen = PEERS[number % 20 :: 20]
     assert [found for turn, path in enumerate(chosen, number) if (found := _compare(path, way, turn))] == []
+
+
+def test_crm_mon_snapshot(snapshot: DigestFile) -> None:
+    def show(way: str) -> object:
+        texts = [path.read_text() for path in choose_cibs(way)]
+        return [run(f"crm_mon {named(way, text, turn)}", text) for turn, text in enumerate(texts)]
+
+    snapshot.check((way, show(way)) for way in WAYS)

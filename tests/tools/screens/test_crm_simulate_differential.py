@@ -13,14 +13,15 @@ import subprocess
 from collections import Counter
 from collections.abc import Iterator
 from datetime import datetime
-from pathlib import Path
+from pathlib import Path, PurePath
 
 import pytest
 
 from hasim.cib import Element, parse_xml
 from tests.support import oracle_cache, real_program, shared
+from tests.support.snapshots import DigestFile
 from tests.tools.low_level import tool_sequences
-from tests.tools.runner import ENVIRONMENT, PATH, Ours, level
+from tests.tools.runner import ENVIRONMENT, HOME, PATH, Ours, level
 
 SHORT = {"fc": "fail-count", "lf": "last-failure"}
 PAIRS = {f"status-1-{short}": f"status-1-{name}-httpd.monitor_10000" for short, name in SHORT.items()}
@@ -78,7 +79,7 @@ def read(path: Path) -> str | None:
     return path.read_text() if path.exists() else None
 
 
-def ours_in(files: Ours, path: Path) -> str | None:
+def ours_in(files: Ours, path: PurePath) -> str | None:
     try:
         return files.files.read(str(path))
     except OSError:
@@ -169,21 +170,32 @@ def test_scores_are_told_of_the_same(options: str, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("change", ["-d nosuch", "-f nosuch", "-i vip_monitor_0@nosuch=0"])
-def test_an_unknown_node_is_refused_where_the_real_one_aborts(change: str, tmp_path: Path) -> None:
-    ours = Ours(tmp_path)
-    ours.files.write(f"{tmp_path}/cib.xml", cib())
+def test_an_unknown_node_is_refused_where_the_real_one_aborts(change: str) -> None:
+    ours = Ours()
+    ours.files.write(f"{HOME}/cib.xml", cib())
     assert ours.run(f"crm_simulate -x cib.xml -S {change}").status == 105
 
 
-def test_quorum_has_its_effect_though_2_1_5_forgets_it(tmp_path: Path) -> None:
-    ours = Ours(tmp_path)
-    ours.files.write(f"{tmp_path}/cib.xml", cib())
+def test_quorum_has_its_effect_though_2_1_5_forgets_it() -> None:
+    ours = Ours()
+    ours.files.write(f"{HOME}/cib.xml", cib())
     assert ours.run("crm_simulate -x cib.xml -q false -I out.xml -Q").status == 0
-    assert 'have-quorum="false"' in ours.files.read(f"{tmp_path}/out.xml")
+    assert 'have-quorum="false"' in ours.files.read(f"{HOME}/out.xml")
 
 
-def test_output_goes_where_it_is_sent(tmp_path: Path) -> None:
-    ours = Ours(tmp_path)
-    said = ours.run(f"crm_simulate -L --output-to={tmp_path}/said.txt")
+def test_output_goes_where_it_is_sent() -> None:
+    ours = Ours()
+    said = ours.run(f"crm_simulate -L --output-to={HOME}/said.txt")
     assert (said.status, said.out) == (0, "")
-    assert "Current cluster status" in ours.files.read(f"{tmp_path}/said.txt")
+    assert "Current cluster status" in ours.files.read(f"{HOME}/said.txt")
+
+
+def test_crm_simulate_snapshot(snapshot: DigestFile) -> None:
+    def simulate(options: str) -> object:
+        ours = Ours()
+        ours.files.write(f"{HOME}/cib.xml", cib())
+        result = ours.run(f"crm_simulate -x cib.xml {options}")
+        return result.status, result.out, ours_in(ours, HOME / "out.xml")
+
+    lines = [f"{mode} {change}" for mode in (*MODES[1:3], "-S -A -c --output-as=xml") for change in CHANGES]
+    snapshot.check((line, simulate(line)) for line in lines)

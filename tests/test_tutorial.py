@@ -1,0 +1,62 @@
+"""The scenario of the article from beginning to end: install, configure, fail over, clean up, move and unmove."""
+
+from hasim import Session
+from hasim.cib import Dialect
+from hasim.session.scenarios.files import SERVER_STATUS, TUTORIAL, corosync_conf
+
+ADDRESSES = {"node1": "192.168.0.201", "node2": "192.168.0.202"}
+EXCLUDE = "exclude=pacemaker* corosync* resource-agents* crmsh* cluster-glue* libqb* fence-agents* pcs*"
+KILL = "kill -9 $(cat /etc/httpd/run/httpd.pid)"
+STEPS = [
+    # (node, command, node of vip, node of httpd, fail counts of httpd on node1 and node2)
+    ("node1", "crm node standby node2", "node1", "node1", (0, 0)),
+    ("node1", "crm node online node2", "node1", "node1", (0, 0)),
+    ("node1", KILL, "node1", "node1", (1, 0)),
+    ("node1", KILL, "node1", "node1", (2, 0)),
+    ("node1", KILL, "node2", "node2", (3, 0)),
+    ("node2", KILL, "node2", "node2", (3, 1)),
+    ("node2", KILL, "node2", "node2", (3, 2)),
+    ("node2", KILL, "node2", None, (3, 3)),
+    ("node1", "crm resource cleanup httpd node2", "node2", "node2", (3, 0)),
+    ("node1", "crm resource cleanup httpd node1", "node2", "node2", (0, 0)),
+    ("node1", "crm resource move web node1 force", "node1", "node1", (0, 0)),
+    ("node1", KILL, "node1", "node1", (1, 0)),
+    ("node1", KILL, "node1", "node1", (2, 0)),
+    ("node1", KILL, "node1", None, (3, 0)),  # the forced move has banned node2
+    ("node1", "crm resource unmove web", "node2", "node2", (3, 0)),
+]
+
+
+def run(session: Session, node: str, command: str) -> str:
+    result = session.run(node, command)
+    assert result.exit == 0, (command, result.stderr)
+    session.settle()
+    return result.stdout
+
+
+def test_from_bare_servers_to_unmove() -> None:
+    session = Session("bare", dialect="1.1")
+    assert session.run("node1", "crm_mon -1").exit == 127
+    for node in ADDRESSES:
+        run(session, node, rf"sed -i -E '/^\[(base|updates)\]/a {EXCLUDE}' /etc/yum.repos.d/CentOS-Base.repo")
+        run(session, node, "yum -y install pacemaker-repo-1.1.21-1.1.el7.x86_64.rpm && yum -y install pacemaker-all")
+        session.write(node, "/etc/corosync/corosync.conf", corosync_conf(Dialect.V1_1, ADDRESSES))
+        session.write(node, "/etc/httpd/conf.d/server-status.conf", SERVER_STATUS)
+        run(session, node, "echo PidFile /var/run/httpd/httpd.pid >> /etc/httpd/conf/httpd.conf")
+        run(session, node, "systemctl restart httpd")
+    run(session, "node1", "corosync-keygen -l && scp /etc/corosync/authkey node2:/etc/corosync/authkey")
+    for node in ADDRESSES:
+        run(session, node, "systemctl start pacemaker")
+    assert "Online: [ node1 node2 ]" in run(session, "node1", "crm_mon -1")
+
+    for statement in TUTORIAL.replace("\\\n", "").splitlines():
+        run(session, "node1", f"crm configure {statement}")
+    assert session.running()["ping"] == ["node1", "node2"]
+
+    for node, command, vip, httpd, counts in STEPS:
+        run(session, node, command)
+        running, failures = session.running(), session.view().failcounts.get("httpd", {})
+        assert (running["vip"], running["httpd"]) == ([vip], [httpd] if httpd else []), command
+        assert tuple(failures.get(name, 0) for name in ADDRESSES) == counts, command
+        assert (session.run("node1", "curl -s http://192.168.0.203/").exit == 0) == bool(httpd), command
+    assert "cli-" not in run(session, "node1", "crm configure show")
