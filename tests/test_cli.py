@@ -64,7 +64,7 @@ def test_a_broken_cib_file_is_named(
     monkeypatch.setenv("CIB_file", str(file))
     assert 78 == main(["crm_mon", "-1"])
     assert "not well-formed" in only_line(capsys)
-    assert "<cib><configuration>" == file.read_text()
+    assert "<cib><configuration>" == file.read_text(encoding="utf-8")
 
 
 def test_an_unknown_dialect_is_named(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
@@ -77,7 +77,7 @@ def test_what_is_not_modelled_is_refused_by_name(capsys: pytest.CaptureFixture[s
     empty = Cib.empty()
     cib = empty.with_section(empty.resources.with_child(BUNDLE)).text()
     file = tmp_path / "session.jsonl"
-    file.write_text(json.dumps({"hasim": 1, "scenario": "two-servers", "cib": cib}) + "\n")
+    file.write_text(json.dumps({"hasim": 1, "scenario": "two-servers", "cib": cib}) + "\n", encoding="utf-8")
     assert 3 == main(["play", "--json", str(file)])
     error = only_line(capsys)
     assert "more than 24 instances of bundles" in error
@@ -112,7 +112,7 @@ def test_a_bad_session_file_is_named(
     text: str, reason: str, capsys: pytest.CaptureFixture[str], tmp_path: Path
 ) -> None:
     file = tmp_path / "bad.jsonl"
-    file.write_text(text)
+    file.write_text(text, encoding="utf-8")
     assert main(["play", "--json", str(file)]) in (65, 78)
     assert reason in only_line(capsys)
 
@@ -120,7 +120,7 @@ def test_a_bad_session_file_is_named(
 def test_play_prints_an_object_for_each_input(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
     file = tmp_path / "session.jsonl"
     rows = [{"hasim": 1, "scenario": "two-servers"}, {"at": "node1", "run": "echo hello"}, {"wait": 2.5}]
-    file.write_text("".join(json.dumps(row) + "\n" for row in rows))
+    file.write_text("".join(json.dumps(row) + "\n" for row in rows), encoding="utf-8")
     assert 0 == main(["play", "--json", str(file)])
     echo, wait = json.loads(capsys.readouterr().out)
     assert ("hello\n", "", 0) == (echo["stdout"], echo["stderr"], echo["exit"])
@@ -132,7 +132,9 @@ def test_play_prints_an_object_for_each_input(capsys: pytest.CaptureFixture[str]
 def test_a_class_is_graded(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     task = find("failover/bring-back")
     (tmp_path / "class" / "hanako").mkdir(parents=True)
-    (tmp_path / "class" / "hanako" / "one.jsonl").write_text(task.start.session("en", task.name).dumps())
+    (tmp_path / "class" / "hanako" / "one.jsonl").write_text(
+        task.start.session("en", task.name).dumps(), encoding="utf-8"
+    )
     (tmp_path / "class" / "taro.jsonl").write_text("nonsense")
     assert main(["grade", str(tmp_path / "class")]) == 0
     text = capsys.readouterr().out
@@ -150,14 +152,14 @@ def test_a_class_is_graded(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -
 @pytest.mark.skipif(sys.platform == "win32", reason="not applicable: Windows has no POSIX file modes")
 def test_what_is_written_is_as_private_as_what_it_comes_from(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     cib, session = tmp_path / "cib.xml", tmp_path / "mine.jsonl"
-    cib.write_text(Cib.empty().text())
+    cib.write_text(Cib.empty().text(), encoding="utf-8")
     session.write_text('{"hasim": 1, "scenario": "bare"}\n')
     for path in (cib, session):
         path.chmod(0o600)
     monkeypatch.setenv("CIB_file", str(cib))
     assert main(["crm_attribute", "--name", "x", "--update", "y"]) == 0
     assert main(["report", str(session)]) == 0
-    assert 'name="x"' in cib.read_text()
+    assert 'name="x"' in cib.read_text(encoding="utf-8")
     assert {path.stat().st_mode & 0o777 for path in tmp_path.iterdir()} == {0o600}
 
 
@@ -177,7 +179,7 @@ def test_no_session_steers_the_terminal(tmp_path: Path, capsys: pytest.CaptureFi
         {"at": "node1", "run": "printf '\\033]0;x\\007a\\tb\\n'"},
         {"wait": "\x1b"},
     ]
-    file.write_text("".join(json.dumps(line) + "\n" for line in lines))
+    file.write_text("".join(json.dumps(line) + "\n" for line in lines), encoding="utf-8")
     assert main(["play", str(file)]) == 65
     done = capsys.readouterr()
     assert "\\x1b]0;x\\x07a\tb\n" in done.out

@@ -29,7 +29,10 @@ def drawn() -> list[tuple[int, str]]:
 def test_what_else_is_loaded_does_not_matter(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     before = drawn()
     path = tmp_path / "loaded_meanwhile.py"
-    path.write_text("\n".join(f"number_{each} = {each}\ntext_{each} = 'text {each}'" for each in range(9000, 9100)))
+    path.write_text(
+        "\n".join(f"number_{each} = {each}\ntext_{each} = 'text {each}'" for each in range(9000, 9100)),
+        encoding="utf-8",
+    )
     spec = spec_from_file_location(path.stem, path)
     assert spec is not None
     monkeypatch.setitem(sys.modules, path.stem, module_from_spec(spec))

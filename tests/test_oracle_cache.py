@@ -20,10 +20,10 @@ def memory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> oracle_cache.Memo
 def ask(folder: Path, given: str, script: str = "") -> tuple[int, str, dict[str, str]]:
     """Have a shell work in a folder with one file: its exit status, its words, and the files afterwards."""
     folder.mkdir()
-    (folder / "given").write_text(given)
+    (folder / "given").write_text(given, encoding="utf-8")
     line = script or 'cat given; pwd; date +%N; date +%N > "$PWD/made"; echo "$PWD" > where; rm given; exit 3'
     done = oracle_cache.run(["sh", "-c", line], [folder], {"PATH": "/usr/bin:/bin"}, folder=folder)
-    return done.returncode, done.stdout, {each.name: each.read_text() for each in folder.iterdir()}
+    return done.returncode, done.stdout, {each.name: each.read_text(encoding="utf-8") for each in folder.iterdir()}
 
 
 @pytest.mark.differential

@@ -63,7 +63,7 @@ def _base_system() -> Iterator[Spec]:
     """The programs of the base system, whose options stand in calls of ``getopt``."""
     folder = Path(hasim.linux.programs.__file__).parent
     for path in sorted(folder.rglob("*.py")):
-        yield from _in_module(ast.parse(path.read_text()))
+        yield from _in_module(ast.parse(path.read_text(encoding="utf-8")))
 
 
 def _in_module(tree: ast.Module) -> Iterator[Spec]:
@@ -124,7 +124,7 @@ def unread_by_pcs() -> set[str]:
     """The options that some command of pcs takes and no code of it ever asks for."""
     read: set[str] = set()
     for path in Path(hasim.tools.pcs.__file__).parent.rglob("*.py"):
-        tree = ast.parse(path.read_text())
+        tree = ast.parse(path.read_text(encoding="utf-8"))
         defined: set[int] = set()
         for node in ast.walk(tree):
             if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id in ("command", "Option"):

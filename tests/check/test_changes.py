@@ -96,8 +96,8 @@ def test_a_service_that_no_longer_starts_is_worse() -> None:
 
 def test_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     old, new, folder = tmp_path / "old.crm", tmp_path / "new.crm", tmp_path / "found"
-    old.write_text(OLD)
-    new.write_text(BANNED)
+    old.write_text(OLD, encoding="utf-8")
+    new.write_text(BANNED, encoding="utf-8")
     assert main(["check", str(old), str(new), "--save", str(folder)]) == 1
     printed = capsys.readouterr().out
     assert printed.startswith("This change makes 2 things worse and ")
@@ -117,8 +117,8 @@ def test_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None
 
 def test_it_fits_on_a_terminal_in_japanese(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     old, new = tmp_path / "old.crm", tmp_path / "new.crm"
-    old.write_text(OLD)
-    new.write_text(BANNED)
+    old.write_text(OLD, encoding="utf-8")
+    new.write_text(BANNED, encoding="utf-8")
     main(["check", str(old), str(new), "--lang", "ja"])
     assert max(width(line) for line in capsys.readouterr().out.splitlines()) <= WIDTH
 

@@ -38,7 +38,7 @@ property stonith-enabled=false no-quorum-policy=ignore
 @pytest.fixture
 def given(tmp_path: Path) -> str:
     path = tmp_path / "cluster.crm"
-    path.write_text(ONE_SERVICE)
+    path.write_text(ONE_SERVICE, encoding="utf-8")
     return str(path)
 
 
@@ -49,10 +49,10 @@ def test_a_single_fault_that_is_enough_fails_the_check_and_can_be_accepted(
     told = json.loads(capsys.readouterr().out)
     assert "cut:a:b vip=twice" in told["accepted"]
     baseline = tmp_path / "accepted.json"
-    baseline.write_text(json.dumps(told))
+    baseline.write_text(json.dumps(told), encoding="utf-8")
     assert main(["check", given, "--seconds", "0", "--baseline", str(baseline)]) == 0
     told["accepted"].remove("cut:a:b vip=twice")
-    baseline.write_text(json.dumps(told))
+    baseline.write_text(json.dumps(told), encoding="utf-8")
     capsys.readouterr()
     assert main(["check", given, "--seconds", "0", "--baseline", str(baseline), "--format", "junit"]) == 1
     suite = ElementTree.fromstring(capsys.readouterr().out)[0]
@@ -88,7 +88,7 @@ def test_no_line_begins_with_what_closes_a_sentence() -> None:
 
 def test_what_cannot_run_here_is_asked_of_the_scheduler(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     path = tmp_path / "many.crm"
-    path.write_text(TOO_MANY)
+    path.write_text(TOO_MANY, encoding="utf-8")
     assert main(["check", str(path), "--format", "json"]) == 1
     told = json.loads(capsys.readouterr().out)
     rows = {row["key"]: row["services"]["pinned"]["outcome"] for row in told["table"]}
@@ -136,7 +136,7 @@ def test_the_loss_of_a_remote_node_moves_what_runs_there(fencing: str) -> None:
 def test_a_service_that_never_ran_is_named_with_the_cause(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """Without a fence device the cluster starts nothing: that is said, and not that no fault takes a service down."""
     path = tmp_path / "cluster.crm"
-    path.write_text(ONE_SERVICE.replace("stonith-enabled=false", "stonith-enabled=true"))
+    path.write_text(ONE_SERVICE.replace("stonith-enabled=false", "stonith-enabled=true"), encoding="utf-8")
     assert main(["check", str(path), "--seconds", "0"]) == 1
     told = " ".join(capsys.readouterr().out.split())
     assert "Not checked, because it runs nowhere to begin with: vip." in told
@@ -146,7 +146,7 @@ def test_a_service_that_never_ran_is_named_with_the_cause(tmp_path: Path, capsys
     assert ElementTree.fromstring(capsys.readouterr().out)[0].get("failures") == "1"
     main(["check", str(path), "--seconds", "0", "--format", "json"])
     baseline = tmp_path / "accepted.json"
-    baseline.write_text(capsys.readouterr().out)
+    baseline.write_text(capsys.readouterr().out, encoding="utf-8")
     assert main(["check", str(path), "--seconds", "0", "--baseline", str(baseline)]) == 0
 
 
@@ -154,7 +154,7 @@ def test_what_helps_a_service_that_never_ran_was_tried(tmp_path: Path, capsys: p
     path = tmp_path / "cluster.crm"
     volumes = "primitive volumes LVM-activate params vgname=vg vg_access_mode=system_id\n"
     files = "primitive files Filesystem params device=/dev/vg/data directory=/srv fstype=xfs\n"
-    path.write_text(f"{ONE_SERVICE}{volumes}{files}colocation together inf: files volumes\n")
+    path.write_text(f"{ONE_SERVICE}{volumes}{files}colocation together inf: files volumes\n", encoding="utf-8")
     assert main(["check", str(path), "--seconds", "0"]) == 1
     told = " ".join(capsys.readouterr().out.split())
     assert "What helps (tried): let files start only where volumes is" in told

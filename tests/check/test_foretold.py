@@ -25,6 +25,6 @@ def test_all_of_them_were_played() -> None:
 @pytest.mark.parametrize("name", RECORDED)
 def test_it_ends_as_foretold(name: str) -> None:
     foretold = [json.loads(line) for line in played(*PLAYS[name]).splitlines()]
-    recorded = [json.loads(line) for line in RECORDED[name].read_text().splitlines()]
+    recorded = [json.loads(line) for line in RECORDED[name].read_text(encoding="utf-8").splitlines()]
     assert _inputs(recorded) == _inputs(foretold)
     assert foretold[-1]["state"]["running"].items() <= recorded[-1]["state"]["running"].items()

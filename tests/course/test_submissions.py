@@ -10,7 +10,7 @@ from hasim.course.submissions import Submission, exercise_of, submissions
 
 def put(path: Path, text: str = "") -> Path:
     path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text(text)
+    path.write_text(text, encoding="utf-8")
     return path
 
 

@@ -44,7 +44,7 @@ def test_a_class_is_shown(tmp_path: Path, capsys: pytest.CaptureFixture[str]) ->
     home = tmp_path / "hanako" / "hasim-lessons"
     home.mkdir(parents=True)
     file = home / "03-screens.ab12.hasim.jsonl"
-    file.write_text(saved("", 0, "crm_mon -1").text + '{"at": "node1", "ru')
+    file.write_text(saved("", 0, "crm_mon -1").text + '{"at": "node1", "ru', encoding="utf-8")
     os.utime(file, (time.time() - 600,) * 2)
     assert main(["class", str(tmp_path)]) == 0
     _, first, second = capsys.readouterr().out.splitlines()

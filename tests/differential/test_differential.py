@@ -44,10 +44,10 @@ def simulator() -> str:
 
 def check(program: str, cib: Cib, path: Path) -> None:
     """Both say the same about `cib`, which is written to `path`."""
-    path.write_text(cib.text())
+    path.write_text(cib.text(), encoding="utf-8")
     theirs = real_answer(program, path)
     if theirs is not None:
-        assert differences(cib, theirs, our_answer(path)) == {}, path.read_text()
+        assert differences(cib, theirs, our_answer(path)) == {}, path.read_text(encoding="utf-8")
 
 
 @pytest.mark.differential
@@ -138,7 +138,7 @@ class LivingCluster(RuleBasedStateMachine):
         if not self.program or not self.cib.nodes.children:
             return
         path = self.folder / "living.xml"
-        path.write_text(self.cib.text())
+        path.write_text(self.cib.text(), encoding="utf-8")
         if self.injections:
             injected = real(self.program, ["-x", str(path), *self.injections, "-I", str(path)])
             self.injections = []
@@ -153,7 +153,7 @@ class LivingCluster(RuleBasedStateMachine):
 
     def _read(self, path: Path) -> Cib:
         """What the real program wrote, with the host's time of day replaced by the cluster's."""
-        cib = Cib.parse(path.read_text())
+        cib = Cib.parse(path.read_text(encoding="utf-8"))
         now = cib.root.get("execution-date") or str(NOW)
         wall_clock = re.compile(r'(last-rc-change|value)="(\d{10})"')
         text = wall_clock.sub(lambda found: f'{found[1]}="{min(found[2], now)}"', cib.text())

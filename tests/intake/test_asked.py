@@ -22,7 +22,7 @@ def broken(tmp_path_factory: pytest.TempPathFactory) -> Path:
         session.run("node1", FAILED)
         session.settle()
     path = tmp_path_factory.mktemp("asked") / "cib.xml"
-    path.write_text(session.run("node1", "cibadmin -Q").stdout)
+    path.write_text(session.run("node1", "cibadmin -Q").stdout, encoding="utf-8")
     return path
 
 

@@ -21,7 +21,7 @@ def test_commands_that_failed_are_named_on_standard_error(
     command: list[str], lang: str, word: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     path = tmp_path / "cluster.sh"
-    path.write_text(f"{SCRIPT}{MISSING} absent\n")
+    path.write_text(f"{SCRIPT}{MISSING} absent\n", encoding="utf-8")
     main([*command, str(path), "--lang", lang])
     first, second, *rest = capsys.readouterr().err.splitlines()
     assert first.startswith(f"{path}: ")
@@ -44,8 +44,8 @@ def test_a_configuration_that_is_all_there_needs_no_remark() -> None:
 
 def test_other_programs_are_told_too(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     old, new = tmp_path / "old.sh", tmp_path / "new.sh"
-    old.write_text(SCRIPT)
-    new.write_text(f"{SCRIPT}{MISSING} absent\n")
+    old.write_text(SCRIPT, encoding="utf-8")
+    new.write_text(f"{SCRIPT}{MISSING} absent\n", encoding="utf-8")
     for files, count in ([new], 1), ([old, new], 1), ([old], 0):
         words = ["check", *map(str, files), *(["--seconds", "0"] if len(files) == 1 else []), "--format"]
         main([*words, "json"])

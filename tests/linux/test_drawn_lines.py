@@ -33,7 +33,7 @@ def real_bash(line: str, folder: Path) -> tuple[str, str, int]:
     """What the real shell writes to its two streams, and its status, in a folder with the same files."""
     folder.mkdir()
     for name, text in FILES.items():
-        (folder / name).write_text(text)
+        (folder / name).write_text(text, encoding="utf-8")
     environment = {"PATH": os.environ["PATH"], "HOME": "/root", "LC_ALL": "C"}
     done = subprocess.run(
         ["bash", "-c", line],

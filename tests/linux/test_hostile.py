@@ -122,7 +122,7 @@ def test_spoilt_suite(cib_file: Path) -> None:
         pytest.skip("reference recordings are absent: pacemaker-cts")
 
     @often(60)
-    @given(mutated(st.sampled_from(files).map(lambda path: Cib.parse(path.read_text()))))
+    @given(mutated(st.sampled_from(files).map(lambda path: Cib.parse(path.read_text(encoding="utf-8")))))
     def spoil(cib: Cib) -> None:
         cib_file.write_text(cib.text(), encoding="utf-8")
         run_all(cib_file)

@@ -133,7 +133,7 @@ LINES = [
 def real_bash(line: str, folder: Path) -> tuple[str, int]:
     """What the real bash writes and returns for a line, in a folder with the same files."""
     for name, text in FILES.items():
-        (folder / name).write_text(text)
+        (folder / name).write_text(text, encoding="utf-8")
     done = subprocess.run([real_program("bash"), "-c", line], cwd=folder, capture_output=True, text=True, timeout=20)
     return done.stdout, done.returncode
 

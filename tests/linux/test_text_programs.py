@@ -161,7 +161,7 @@ LINES = [
 def test_a_program_writes_what_the_real_one_writes(line: str, tmp_path: Path) -> None:
     """Standard output and exit status agree with the real programs'."""
     for name, text in FILES.items():
-        (tmp_path / name).write_text(text)
+        (tmp_path / name).write_text(text, encoding="utf-8")
     environment = {"LC_ALL": "C", "PATH": "/usr/bin:/bin"}
     done = subprocess.run(
         [real_program("bash"), "-c", line], cwd=tmp_path, capture_output=True, text=True, env=environment, timeout=20

@@ -176,11 +176,11 @@ class Cluster(RuleBasedStateMachine):
         """The real programs accept the CIB and want nothing."""
         cib, file, graph = self.session.cib(dc), folder / "cib.xml", folder / "graph.xml"
         assert cib is not None
-        file.write_text(cib.text())
+        file.write_text(cib.text(), encoding="utf-8")
         now = datetime.fromtimestamp(int(self.session.world.now), UTC).strftime("%Y-%m-%d %H:%M:%SZ")
         real(["crm_verify", "-x", str(file)])
         real(["crm_simulate", "-x", str(file), "-G", str(graph), "-t", now])
-        wanted = re.findall("<(?:rsc_op|crm_event) .*", graph.read_text())
+        wanted = re.findall("<(?:rsc_op|crm_event) .*", graph.read_text(encoding="utf-8"))
         watched = _watched_in_part(working_set(cib, int(self.session.world.now), Dialect.V2_1))
         known = {f'operation="{EXPIRY}"', *(f'operation_key="{name}_monitor_' for name in watched)}
         assert [] == [action for action in wanted if not any(text in action for text in known)]

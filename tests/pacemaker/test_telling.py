@@ -84,7 +84,7 @@ def test_fencing_is_told_in_both_languages() -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("path", SESSIONS, ids=lambda path: path.stem)
 def test_recorded_sessions_are_told_in_both_languages(path: Path) -> None:
-    check(Session.loads(path.read_text()).records())
+    check(Session.loads(path.read_text(encoding="utf-8")).records())
 
 
 def test_the_table_of_events_is_in_the_language_of_the_session() -> None:

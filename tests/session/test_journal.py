@@ -25,7 +25,7 @@ def test_the_file_is_a_session_file_that_play_replays(tmp_path: Path, capsys: py
     for name in ("node1", "node2"):
         session.run(name, "hostname")
         file.keep(kept(session))
-    assert Path(file.path).read_text() == session.dumps()
+    assert Path(file.path).read_text(encoding="utf-8") == session.dumps()
     assert main(["play", file.path]) == 0
     assert "node2" in capsys.readouterr().out
 
@@ -138,7 +138,7 @@ def test_an_earlier_session_is_set_aside_once(tmp_path: Path) -> None:
     assert [file.set_aside(), file.set_aside()] == [str(tmp_path / "n.c.earlier-1.hasim.jsonl")] * 2
     Path(file.path).write_text("two\n")
     assert file.set_aside() == str(tmp_path / "n.c.earlier-2.hasim.jsonl")
-    assert (tmp_path / "n.c.earlier-1.hasim.jsonl").read_text() == "one\n"
+    assert (tmp_path / "n.c.earlier-1.hasim.jsonl").read_text(encoding="utf-8") == "one\n"
 
 
 def test_who_finds_the_file_changed_writes_nothing_there(tmp_path: Path) -> None:

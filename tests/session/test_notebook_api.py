@@ -24,7 +24,7 @@ display: Callable[[object], str] = pretty.pretty
 @pytest.mark.parametrize("text", [CRM, PCS, f"node 2: a\n{CRM}"])
 def test_from_config_accepts_text_bytes_and_paths(text: str, tmp_path: Path) -> None:
     path = tmp_path / "config"
-    path.write_text(text)
+    path.write_text(text, encoding="utf-8")
     for source in (text, text.encode(), path):
         session = Session.from_config(source, nodes=["a", "b", "c"])
         assert (session.nodes, session.running(), session.history) == (("a", "b", "c"), {"app": ["c"]}, ())

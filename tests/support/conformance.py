@@ -34,13 +34,13 @@ def cases() -> list[str]:
 
 def ratchet() -> dict[str, list[str]]:
     """Tier -> the cases that must stay right."""
-    kept: dict[str, list[str]] = json.loads(RATCHET.read_text())
+    kept: dict[str, list[str]] = json.loads(RATCHET.read_text(encoding="utf-8"))
     return kept
 
 
 def judge(name: str, workdir: Path) -> Verdict:
     """Run one case as the suite does and compare with what it expects."""
-    arguments = json.loads((SUITE / "args.json").read_text()) if (SUITE / "args.json").exists() else {}
+    arguments = json.loads((SUITE / "args.json").read_text(encoding="utf-8")) if (SUITE / "args.json").exists() else {}
     given = ["crm_simulate", "-x", str(SUITE / "xml" / f"{name}.xml"), *arguments.get(name, [])]
     report = ours([*given, "-S"])
     if report.exit == REFUSED:
@@ -49,15 +49,16 @@ def judge(name: str, workdir: Path) -> Verdict:
     scores = ours([*given, "-sSQ", "-G", str(graph)])
     if report.exit or scores.exit:
         return Verdict()
-    expected = _without_validation((SUITE / "summary" / f"{name}.summary").read_text())
+    expected = _without_validation((SUITE / "summary" / f"{name}.summary").read_text(encoding="utf-8"))
     want, got = _sections(expected), _sections(report.stdout)
     found = {
         "transition": sorted(want["Transition Summary:"]) == sorted(got["Transition Summary:"]),
         "actions": sorted(want["Executing Cluster Transition:"]) == sorted(got["Executing Cluster Transition:"]),
         "status": want["Revised Cluster Status:"] == got["Revised Cluster Status:"],
         "summary": _words(expected) == _words(report.stdout),
-        "scores": _lines(scores.stdout) == _lines((SUITE / "scores" / f"{name}.scores").read_text()),
-        "graph": _graph(graph.read_text()) == _graph((SUITE / "exp" / f"{name}.exp").read_text()),
+        "scores": _lines(scores.stdout) == _lines((SUITE / "scores" / f"{name}.scores").read_text(encoding="utf-8")),
+        "graph": _graph(graph.read_text(encoding="utf-8"))
+        == _graph((SUITE / "exp" / f"{name}.exp").read_text(encoding="utf-8")),
     }
     return Verdict(right={tier for tier, right in found.items() if right})
 

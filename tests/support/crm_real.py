@@ -44,7 +44,7 @@ class RealCrm:
 
     @cached_property
     def _process(self) -> subprocess.Popen[str]:
-        first = Path(self._program).read_text().split("\n", 1)[0]
+        first = Path(self._program).read_text(encoding="utf-8").split("\n", 1)[0]
         return subprocess.Popen(
             [first.removeprefix("#!").split()[0], str(SERVER)],
             stdin=subprocess.PIPE,
@@ -197,12 +197,12 @@ def play(cib: str, calls: Iterable[Call], folder: Path) -> Iterator[Comparison]:
     After each call hasim goes on from the real one's file, so that a difference is told once.
     """
     path = folder / "cib.xml"
-    path.write_text(cib)
+    path.write_text(cib, encoding="utf-8")
     own = OurCrm(cib, folder)
     for call in calls:
         theirs = real_crm().run(call.arguments, call.stdin, folder)
         ours = own.run(call.arguments, call.stdin)
-        text = path.read_text()
+        text = path.read_text(encoding="utf-8")
         found = Comparison(call, theirs, ours, Cib.parse(text), Cib.parse(own.cluster.text))
         if not found.alike:
             own.cluster = CibFile(text)

@@ -87,7 +87,7 @@ class Real:
 
     @cached_property
     def _process(self) -> subprocess.Popen[str]:
-        python = Path(self._program).read_text().split("\n")[0].removeprefix("#!").split()[0]
+        python = Path(self._program).read_text(encoding="utf-8").split("\n")[0].removeprefix("#!").split()[0]
         script = Path(__file__).with_name("pcs_fork.py")
         return subprocess.Popen(
             [python, str(script)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, cwd=self.path.parent
@@ -97,18 +97,18 @@ class Real:
         """Begin with that CIB and no other file."""
         for left in self.path.parent.iterdir():
             shutil.rmtree(left) if left.is_dir() else left.unlink()
-        self.path.write_text(cib)
+        self.path.write_text(cib, encoding="utf-8")
 
     def run(self, line: str) -> Answer:
         """Run a command on the file; one that begins with a dash has no -f and goes on with corosync.conf as it is."""
         conf, words = self.path.parent / "corosync.conf", shlex.split(line)
         if words[0] != "-":
-            conf.write_text(COROSYNC)
+            conf.write_text(COROSYNC, encoding="utf-8")
         words = words[1:] if words[0] == "-" else ["-f", str(self.path), *words]
         said = remembered("pcs", words, [self.path.parent], lambda: self._ask(words))
-        root = Cib.parse(self.path.read_text())
+        root = Cib.parse(self.path.read_text(encoding="utf-8"))
         texts = (_levelled(said[each].replace(str(self.path), "cib.xml")) for each in ("stdout", "stderr"))
-        return Answer(*texts, said["exit"], root.configuration, conf.read_text())
+        return Answer(*texts, said["exit"], root.configuration, conf.read_text(encoding="utf-8"))
 
     def _ask(self, words: list[str]) -> Any:
         assert self._process.stdin is not None

@@ -40,7 +40,7 @@ def played(before: Cib, lines: list[str]) -> Cib:
 def really_played(before: Cib, lines: list[str], folder: Path) -> Cib:
     """The document after the real programs ran on it."""
     path = folder / "cib.xml"
-    path.write_text(before.text())
+    path.write_text(before.text(), encoding="utf-8")
     for line in lines:
         words = shlex.split(_on_a_file(line))
         environment = {"PATH": os.environ["PATH"], "HOME": str(folder), "CIB_file": str(path)}
@@ -48,7 +48,7 @@ def really_played(before: Cib, lines: list[str], folder: Path) -> Cib:
             words = ["pcs", "-f", str(path), *words[1:]]
         done = oracle_cache.run(words, [folder], environment, folder=folder)
         assert done.returncode == 0, (line, done.stdout, done.stderr)
-    return Cib.parse(path.read_text())
+    return Cib.parse(path.read_text(encoding="utf-8"))
 
 
 @pytest.mark.parametrize("seed", seeds(200))

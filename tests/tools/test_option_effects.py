@@ -69,7 +69,7 @@ A_WHILE = 20_000
 @cache
 def lines_of(program: str) -> list[str]:
     """The lines that may show what the program's options do; without any the mere name."""
-    text = Path(__file__).with_name("option_lines.txt").read_text()
+    text = Path(__file__).with_name("option_lines.txt").read_text(encoding="utf-8")
     rows = (line.partition(": ") for line in text.splitlines() if not line.startswith("#"))
     return [line for name, _, line in rows if name == program] or [f"{program} %"]
 

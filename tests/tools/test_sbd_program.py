@@ -79,7 +79,7 @@ def test_the_disks_are_used_as_the_real_program_does(tmp_path: Path) -> None:
     if REAL is None or COMPILER is None:
         pytest.skip("needs the real sbd and a C compiler")
     source, library = tmp_path / "sectors.c", tmp_path / "sectors.so"
-    source.write_text(SECTORS)
+    source.write_text(SECTORS, encoding="utf-8")
     subprocess.run([COMPILER, "-shared", "-fPIC", "-o", library, source], check=True)
     for name in ("A", "B"):
         (tmp_path / name).write_bytes(bytes(2**20))

@@ -55,7 +55,7 @@ class Judge:
         """(resource, node) -> the last score that the real program prints."""
         text = cib.text()
         if text not in self.outputs:  # many lines name the same constraint
-            self.path.write_text(text)
+            self.path.write_text(text, encoding="utf-8")
             self.outputs[text] = real("crm_simulate", ["-x", str(self.path), "-sQ"]).stdout
         found = (SCORE.search(line) for line in self.outputs[text].splitlines())
         return {(each[1], each[2]): parse_score(each[3]) for each in found if each is not None}
@@ -168,7 +168,7 @@ def test_receipts_of_recorded_clusters_are_true(judge: Judge) -> None:
     recorded = [*recordings("real-cluster", "*/cib.xml"), *recordings("pacemaker-cts", "xml/*.xml")[::9]]
     chance = random.Random(1)
     for path in recorded:
-        cib = Cib.parse(path.read_text())
+        cib = Cib.parse(path.read_text(encoding="utf-8"))
         now = int(cib.root.get("execution-date") or NOW)
         cib = cib.with_root_attributes({"execution-date": str(now)})
         try:

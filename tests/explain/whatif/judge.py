@@ -21,7 +21,7 @@ def running_after(cib: Cib, path: Path) -> dict[str, set[str]]:
 
     The CIB is written to `path`.
     """
-    path.write_text(_NEWER.sub(r'name="stonith-\1"', cib.text()))
+    path.write_text(_NEWER.sub(r'name="stonith-\1"', cib.text()), encoding="utf-8")
     done = real("crm_simulate", ["-x", str(path), "-S", "--output-as=xml"])
     found: dict[str, set[str]] = defaultdict(set)
     status = parse_xml(done.stdout).first("revised_cluster_status") if done.exit in (0, 1) else None

@@ -48,7 +48,9 @@ def decided(cib: Cib, now: int) -> dict[str, set[str]]:
 def differs_by_name(simulator: str, path: Path) -> bool:
     """Whether the real program, which may be older, decides about a CIB file otherwise for known reasons alone."""
     theirs, mine = real_answer(simulator, path), our_answer(path)
-    return theirs is None or (theirs != mine and differences(Cib.parse(path.read_text()), theirs, mine) == {})
+    return theirs is None or (
+        theirs != mine and differences(Cib.parse(path.read_text(encoding="utf-8")), theirs, mine) == {}
+    )
 
 
 @pytest.mark.differential
@@ -88,7 +90,7 @@ def test_offers_for_recorded_cases_are_true(tmp_path: Path) -> None:
     chance = random.Random(1)
     offered = 0
     for name in names:
-        cib = Cib.parse((SUITE / "xml" / f"{name}.xml").read_text())
+        cib = Cib.parse((SUITE / "xml" / f"{name}.xml").read_text(encoding="utf-8"))
         now = int(cib.root.get("execution-date") or NOW)
         cib = cib.with_root_attributes({"execution-date": str(now)})
         try:

@@ -15,7 +15,7 @@ NODES = {"node1": "192.168.0.201", "node2": "192.168.0.202"}
 @pytest.mark.conformance
 @pytest.mark.unpublished
 def test_scenarios_use_the_recorded_file() -> None:
-    recorded = shared("real-cluster", "config", "node1-corosync.conf").read_text()
+    recorded = shared("real-cluster", "config", "node1-corosync.conf").read_text(encoding="utf-8")
     assert corosync_conf(Dialect.V2_1, NODES) == recorded
 
 

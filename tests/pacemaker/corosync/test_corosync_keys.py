@@ -47,7 +47,7 @@ def test_what_is_harmless_changes_nothing_that_is_understood(path: str) -> None:
 
 
 def test_the_page_lists_every_key() -> None:
-    assert PAGE.read_text() == page()
+    assert PAGE.read_text(encoding="utf-8") == page()
 
 
 def stopped(dialect: Dialect, edit: str, node: str = "node2") -> Session:
@@ -145,7 +145,9 @@ def test_corosync_itself_refuses_the_same(line: str, tmp_path: Path) -> None:
     text = corosync_conf(Dialect.V2_1, {"node1": "127.0.0.1", "node2": "192.168.0.202"})
     text = text.replace("version: 2\n", f"version: 2\n        {line}\n", 1)
     file = tmp_path / "corosync.conf"
-    file.write_text(re.sub(r"(?s)logging \{.*?\n\}", "logging {\nto_stderr: yes\nto_syslog: no\n}", text))
+    file.write_text(
+        re.sub(r"(?s)logging \{.*?\n\}", "logging {\nto_stderr: yes\nto_syslog: no\n}", text), encoding="utf-8"
+    )
     done = subprocess.run(
         [real_program("corosync"), "-t", "-c", str(file)], capture_output=True, text=True, timeout=20, check=False
     )

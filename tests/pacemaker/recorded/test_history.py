@@ -31,7 +31,9 @@ def entries(cib: Cib) -> dict[tuple[str, str], Mapping[str, str]]:
 @pytest.mark.unpublished
 def test_after_the_failover_the_histories_are_those_recorded() -> None:
     """Operations, ids, exit statuses, digests and all."""
-    recorded = Cib.parse(shared("real-cluster", "13-kill-httpd-node1-3-failover", "cib.xml").read_text())
+    recorded = Cib.parse(
+        shared("real-cluster", "13-kill-httpd-node1-3-failover", "cib.xml").read_text(encoding="utf-8")
+    )
     cib = after(tutorial(), *[kill_httpd("node1")] * 3).stacks["node1"].cib
     assert cib is not None
     assert entries(cib) == entries(recorded)
@@ -58,7 +60,7 @@ def test_the_real_tools_accept_the_cib_and_want_nothing(name: str, tmp_path: Pat
     cib = world.stacks["node1"].cib
     assert cib is not None
     path = tmp_path / "cib.xml"
-    path.write_text(cib.text())
+    path.write_text(cib.text(), encoding="utf-8")
     verify = subprocess.run(["crm_verify", "-x", path], capture_output=True, text=True, check=False)
     assert (verify.returncode, verify.stderr) == (0, "")
     real_program("crm_simulate")

@@ -79,6 +79,6 @@ def written(course: Course) -> str:
 @pytest.mark.parametrize("course", [c for c in COURSES if c.step in STEPS], ids=lambda course: course.step)
 def test_every_recorded_notice_is_written(course: Course) -> None:
     (path,) = (DATA / "timelines").glob(f"{course.step}-*")
-    recorded = list(masked(path.read_text()))
+    recorded = list(masked(path.read_text(encoding="utf-8")))
     assert recorded
     assert sorted(STEPS[course.step]) == sorted(set(recorded) - set(masked(written(course))))

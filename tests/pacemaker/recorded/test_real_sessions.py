@@ -44,7 +44,7 @@ def test_there_are_sessions() -> None:
 
 @pytest.mark.parametrize("file", FILES, ids=lambda path: path.name.partition(".")[0])
 def test_a_session_goes_as_it_went_on_real_nodes(file: Path) -> None:
-    head, *lines = map(json.loads, file.read_text().splitlines())
+    head, *lines = map(json.loads, file.read_text(encoding="utf-8").splitlines())
     world = Session.start(head).world
     for number, line in enumerate(lines, 2):
         wanted = line.pop("state", None)

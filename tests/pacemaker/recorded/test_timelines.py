@@ -23,7 +23,7 @@ Operation = tuple[str, str, str]
 def recorded(step: str) -> tuple[list[Operation], float]:
     """The starts and stops of a recorded step, in order, and the seconds from the first to the last."""
     times, operations = [], []
-    for line in (DATA / "timelines" / f"{step}.txt").read_text().splitlines():
+    for line in (DATA / "timelines" / f"{step}.txt").read_text(encoding="utf-8").splitlines():
         if match := LINE.match(line):
             times.append(datetime.strptime(match[1], "%H:%M:%S.%f"))
             operations.append((match[2], match[3], match[4]))
@@ -116,4 +116,4 @@ def test_the_recorded_times_keep_their_own_ranges(course: Course) -> None:
 
 def test_the_table_of_the_documentation_is_what_is_simulated() -> None:
     """Made anew by ``python -m docs.generators.timelines > docs/timelines.md``."""
-    assert "\n".join(timelines.lines()) + "\n" == (ROOT / "docs" / "timelines.md").read_text()
+    assert "\n".join(timelines.lines()) + "\n" == (ROOT / "docs" / "timelines.md").read_text(encoding="utf-8")

@@ -17,7 +17,7 @@ CORPUS = sorted((ROOT / "tests" / "corpus").glob("*.xml"))
 
 @pytest.mark.parametrize("case", CORPUS, ids=lambda case: case.stem)
 def test_decides_what_was_recorded(case: Path) -> None:
-    recorded = parse(case.with_suffix(".txt").read_text(), "")
+    recorded = parse(case.with_suffix(".txt").read_text(encoding="utf-8"), "")
     run = ours(["crm_simulate", "-S", "-x", str(case)])
     assert run.exit == 0, run.stderr
     assert parse(run.stdout, "").differences(recorded) == {}
@@ -27,7 +27,7 @@ def test_decides_what_was_recorded(case: Path) -> None:
 @pytest.mark.parametrize("case", CORPUS, ids=lambda case: case.stem)
 def test_the_record_is_what_the_real_program_says(case: Path) -> None:
     run = real(real_program("crm_simulate"), ["-S", "-x", str(case)])
-    assert parse(run.stdout, "").differences(parse(case.with_suffix(".txt").read_text(), "")) == {}
+    assert parse(run.stdout, "").differences(parse(case.with_suffix(".txt").read_text(encoding="utf-8"), "")) == {}
 
 
 def test_the_corpus_is_not_empty() -> None:
@@ -35,7 +35,7 @@ def test_the_corpus_is_not_empty() -> None:
 
 
 def test_a_settled_cluster_has_nothing_to_do() -> None:
-    cib = Cib.parse((ROOT / "tests" / "corpus" / "settled.xml").read_text())
+    cib = Cib.parse((ROOT / "tests" / "corpus" / "settled.xml").read_text(encoding="utf-8"))
     decision = schedule(cib, NOW)
     assert decision.graph.synapses == ()
     assert decision.summary.resources == ()

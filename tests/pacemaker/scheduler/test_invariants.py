@@ -51,7 +51,7 @@ def test_the_order_of_hashes_does_not_matter(tmp_path: Path) -> None:
     @often(12)
     @given(clusters())
     def write(cib: Cib) -> None:
-        (tmp_path / f"{len(list(tmp_path.iterdir()))}.xml").write_text(cib.text())
+        (tmp_path / f"{len(list(tmp_path.iterdir()))}.xml").write_text(cib.text(), encoding="utf-8")
 
     write()
     code = (
@@ -205,9 +205,9 @@ def _played(cib: Cib | None) -> Cib | None:
         return None
     folder = Path(tempfile.gettempdir())
     before, after = folder / f"hasim-{os.getpid()}.xml", folder / f"hasim-{os.getpid()}-after.xml"
-    before.write_text(cib.text())
+    before.write_text(cib.text(), encoding="utf-8")
     run = ours(["crm_simulate", "-x", str(before), "-S", "-O", str(after)])
-    found = Cib.parse(after.read_text()) if run.exit == 0 else None
+    found = Cib.parse(after.read_text(encoding="utf-8")) if run.exit == 0 else None
     before.unlink()
     after.unlink(missing_ok=True)
     return found

@@ -22,7 +22,7 @@ CASES = recordings("pacemaker-cts/xml", "*.xml")
 def decided(case: Path) -> Cluster:
     """The working set of a case, after everything was placed."""
     cib = Cib.parse(case.read_bytes())
-    arguments = json.loads(shared("pacemaker-cts", "args.json").read_text()).get(case.stem, [])
+    arguments = json.loads(shared("pacemaker-cts", "args.json").read_text(encoding="utf-8")).get(case.stem, [])
     moment = parse_date(arguments[1]) if arguments else None
     now = int(moment.timestamp()) if moment else int(cib.root.get("execution-date") or NOW)
     cluster = unpack_cluster(cib, now, explain=True)
@@ -40,7 +40,7 @@ def test_the_suite_is_there() -> None:
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.stem)
 def test_score_lines_and_their_causes(case: Path) -> None:
     cluster = decided(case)
-    recorded = shared("pacemaker-cts", "scores", f"{case.stem}.scores").read_text().splitlines()
+    recorded = shared("pacemaker-cts", "scores", f"{case.stem}.scores").read_text(encoding="utf-8").splitlines()
     expected = sorted(" ".join(line.split()) for line in recorded if line.strip())
     assert sorted(record.text() for record in cluster.records) == expected
     assert [sum_of(record.causes) for record in cluster.records] == [record.score for record in cluster.records]

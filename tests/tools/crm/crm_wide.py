@@ -209,7 +209,7 @@ def without_comments(text: str) -> str:
 def found(seed: int, folder: Path) -> Iterator[Comparison]:
     """Some calls on one of the recorded CIBs."""
     paths = recordings("peer/xml", "*.xml")
-    cib = without_comments(as_of_now(paths[random.Random(seed).randrange(len(paths))].read_text()))
+    cib = without_comments(as_of_now(paths[random.Random(seed).randrange(len(paths))].read_text(encoding="utf-8")))
     yield from play(cib, WideAuthor(seed, cib).calls(), folder)
 
 

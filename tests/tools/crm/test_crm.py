@@ -32,8 +32,10 @@ def crm(session: Session, line: str) -> tuple[int, str, str]:
 
 def recorded(step: str) -> tuple[int, str, str]:
     folder = shared("real-cluster", step)
-    status = int((folder / "exit.txt").read_text().strip() or 0)
-    return status, *(ANSI.sub("", (folder / f"{name}.txt").read_text()) for name in ("stdout", "stderr"))
+    status = int((folder / "exit.txt").read_text(encoding="utf-8").strip() or 0)
+    return status, *(
+        ANSI.sub("", (folder / f"{name}.txt").read_text(encoding="utf-8")) for name in ("stdout", "stderr")
+    )
 
 
 @pytest.mark.conformance

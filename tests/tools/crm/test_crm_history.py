@@ -110,11 +110,11 @@ def report(dialect: str, folder: Path) -> None:
         (folder / node / "pengine").mkdir(parents=True)
         log = found.run(node, "cat /var/log/messages" if dialect == "1.1" else "journalctl").stdout
         if dialect == "1.1":
-            (folder / node / "ha-log.txt").write_text(log)
+            (folder / node / "ha-log.txt").write_text(log, encoding="utf-8")
         else:
             log = re.sub(r"(?m)^May (\d\d) (\S+)", r"2026-05-\1T\2+0000", log)
-            (folder / node / "journal.log").write_text(log)
-        (folder / node / "cib.xml").write_text(found.run(node, "cibadmin -Q").stdout)
+            (folder / node / "journal.log").write_text(log, encoding="utf-8")
+        (folder / node / "cib.xml").write_text(found.run(node, "cibadmin -Q").stdout, encoding="utf-8")
         for number, cib in enumerate(found.world.stacks[node].inputs):
             (folder / node / "pengine" / f"pe-input-{number}.bz2").write_bytes(bz2.compress(cib.text().encode()))
 
@@ -144,7 +144,7 @@ def made(request, tmp_path_factory):
     """A report of each generation, and a home for the real crm."""
     folder, home = tmp_path_factory.mktemp("report"), tmp_path_factory.mktemp("home")
     report(request.param, folder)
-    (home / "cib.xml").write_text(session(request.param).run("node2", "cibadmin -Q").stdout)
+    (home / "cib.xml").write_text(session(request.param).run("node2", "cibadmin -Q").stdout, encoding="utf-8")
     return request.param, folder, home
 
 
@@ -159,7 +159,7 @@ def test_a_question_is_answered_as_the_real_one_does(line, made):
 @pytest.mark.differential
 def test_settings_last_as_long_as_a_run(made):
     dialect, folder, home = made
-    (tmp := home / "lines.crm").write_text(TOGETHER)
+    (tmp := home / "lines.crm").write_text(TOGETHER, encoding="utf-8")
     found = session(dialect).fork("lines")
     found.write("node2", "/root/lines.crm", TOGETHER)
     said = found.run("node2", "crm -f /root/lines.crm")
@@ -183,7 +183,7 @@ def test_a_newer_crm_knows_the_newer_daemons() -> None:
 
 
 def test_a_file_has_no_history(tmp_path, monkeypatch) -> None:
-    (tmp_path / "x.xml").write_text(session("2.1").run("node2", "cibadmin -Q").stdout)
+    (tmp_path / "x.xml").write_text(session("2.1").run("node2", "cibadmin -Q").stdout, encoding="utf-8")
     monkeypatch.setenv("CIB_file", str(tmp_path / "x.xml"))
     assert main(["crm", "history", "events"]) == 3
 

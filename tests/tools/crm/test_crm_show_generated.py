@@ -39,7 +39,7 @@ def test_the_server_says_what_the_program_says(tmp_path):
     import subprocess
 
     program = real_program("crm")
-    (tmp_path / "cib.xml").write_text(draw("pacemaker-3.7", 5, plain=True))
+    (tmp_path / "cib.xml").write_text(draw("pacemaker-3.7", 5, plain=True), encoding="utf-8")
     environment = {
         "PATH": "/usr/sbin:/usr/bin:/sbin:/bin",
         "HOME": str(tmp_path),

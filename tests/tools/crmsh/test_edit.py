@@ -190,7 +190,7 @@ def test_a_text_is_loaded_whole_or_not_at_all():
 @pytest.mark.parametrize("path", recordings("peer", "xml/*.xml")[::8], ids=lambda path: path.stem)
 def test_an_edit_leaves_all_other_objects_alone(path):
     """Of a hundred configurations: one more primitive, nothing else in the document is another object."""
-    cib = Cib.parse(path.read_text())
+    cib = Cib.parse(path.read_text(encoding="utf-8"))
     draft = Draft(cib)
     assert run(draft, "primitive one-more ocf:pacemaker:Dummy params fake=1")
     assert list(draft.cib.resources.children[:-1]) == list(cib.resources.children)

@@ -67,7 +67,7 @@ def test_every_recorded_configuration_comes_back(first):
 
     def problem(number: int, path: Path) -> str:
         try:
-            check(read(path.read_text()), (METHODS[number % len(METHODS)],))
+            check(read(path.read_text(encoding="utf-8")), (METHODS[number % len(METHODS)],))
         except AssertionError as error:
             return f"{path.stem}: {error}"
         return ""

@@ -29,7 +29,7 @@ CASES = [path.stem for path in recordings("peer", "show/*.txt")]
 
 
 def read(name: str) -> Cib:
-    return Cib.parse(shared("peer", "xml", f"{name}.xml").read_text())
+    return Cib.parse(shared("peer", "xml", f"{name}.xml").read_text(encoding="utf-8"))
 
 
 @pytest.mark.conformance
@@ -39,7 +39,7 @@ def test_every_configuration_is_shown_as_crmsh_shows_it():
     """All of the scheduler's regression suite."""
     wrong = []
     for name in CASES:
-        expected = lines(shared("peer", "show", f"{name}.txt").read_text())
+        expected = lines(shared("peer", "show", f"{name}.txt").read_text(encoding="utf-8"))
         if lines(text_of(read(name), ("passw*",))) != expected:
             wrong.append(name)
     assert wrong == []
@@ -71,8 +71,8 @@ def test_what_is_shown_can_be_read_again(first):
 def test_recorded_cluster_is_shown_as_it_was():
     for step in ("23-configure-show", "08-config-location", "n2-standby-node2"):
         folder = shared("real-cluster", step)
-        cib = Cib.parse((folder / "cib.xml").read_text())
-        recorded = (folder / "crm_configure_show.txt").read_text()
+        cib = Cib.parse((folder / "cib.xml").read_text(encoding="utf-8"))
+        recorded = (folder / "crm_configure_show.txt").read_text(encoding="utf-8")
         expected = [line for line in recorded.splitlines() if not line.startswith("[")]
         assert text_of(cib).splitlines() == expected
 

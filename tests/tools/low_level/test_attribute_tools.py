@@ -73,7 +73,7 @@ SEQUENCES = {
 @pytest.mark.parametrize("name", SEQUENCES)
 def test_sequence_as_in_the_real_programs(name: str, tmp_path: Path) -> None:
     file = tmp_path / "cib.xml"
-    file.write_text(tutorial_cib(failures=2, failed_at=NOW - 60))
+    file.write_text(tutorial_cib(failures=2, failed_at=NOW - 60), encoding="utf-8")
     for line in SEQUENCES[name]:
         compare_with_real(line, file)
 

@@ -67,7 +67,7 @@ SEQUENCES = {
 @pytest.mark.parametrize("name", SEQUENCES)
 def test_sequence_as_in_the_real_program(name: str, tmp_path: Path) -> None:
     file = tmp_path / "cib.xml"
-    file.write_text(tutorial_cib())
+    file.write_text(tutorial_cib(), encoding="utf-8")
     for arguments in SEQUENCES[name]:
         compare_with_real(f"cibadmin {arguments}", file)
 

@@ -27,7 +27,7 @@ def masked(text: str) -> list[str]:
 @pytest.mark.conformance
 @pytest.mark.unpublished
 def test_quorumtool_of_two_nodes_as_recorded() -> None:
-    recorded = shared("real-cluster", "00-fresh", "quorumtool.txt").read_text()
+    recorded = shared("real-cluster", "00-fresh", "quorumtool.txt").read_text(encoding="utf-8")
     answer = say(servers(), "corosync-quorumtool -s")
     assert masked(answer.stdout) == masked(recorded)
     assert answer.exit == 0
@@ -36,7 +36,9 @@ def test_quorumtool_of_two_nodes_as_recorded() -> None:
 @pytest.mark.conformance
 @pytest.mark.unpublished
 def test_quorumtool_of_a_node_booted_alone_as_recorded() -> None:
-    recorded = shared("real-cluster", "m1-cold-start-one-node-stop-policy", "quorumtool.txt").read_text()
+    recorded = shared("real-cluster", "m1-cold-start-one-node-stop-policy", "quorumtool.txt").read_text(
+        encoding="utf-8"
+    )
     off = [fault("power-off", node="node1"), fault("power-off", node="node2"), fault("power-on", node="node1")]
     world = after(servers(), lambda stage: [deed(stage) for deed in off])
     answer = say(world, "corosync-quorumtool -s")

@@ -44,7 +44,7 @@ LINES = (
 def test_an_agent_says_what_the_real_one_says(tmp_path: Path) -> None:
     """The real Dummy keeps its state in a file of the test, and leaves nothing behind."""
     text = CIB.format(folder=tmp_path)
-    (tmp_path / "cib.xml").write_text(text)
+    (tmp_path / "cib.xml").write_text(text, encoding="utf-8")
     session = Session("two-servers", dialect="2.1", cib=text)  # without fencing nothing is started by the cluster
     session.run("node1", f"mkdir -p {tmp_path}")
     for line in LINES:

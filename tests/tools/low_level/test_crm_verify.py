@@ -93,7 +93,7 @@ def test_no_configuration_of_the_suite_is_refused_wrongly():
     """These are all accepted by the real program."""
     wrong = []
     for path in recordings("peer", "xml/*.xml")[::5]:
-        lines, _ = verify_configuration(Cib.parse(path.read_text()), Dialect.V2_1)
+        lines, _ = verify_configuration(Cib.parse(path.read_text(encoding="utf-8")), Dialect.V2_1)
         if any("did not pass schema" in line for line in lines):
             wrong.append((path.stem, lines))
     assert wrong == []

@@ -26,13 +26,13 @@ def real(folder: Path, line: str) -> Outcome:
     real_program(name)
     environment = {**ENVIRONMENT, "CIB_file": str(file), "CIB_shadow_dir": str(folder), "PATH": PATH}
     done = oracle_cache.run([name, *arguments], [folder], environment, folder=folder)
-    return Outcome(done.returncode, level(done.stdout), level(done.stderr), document(file.read_text()))
+    return Outcome(done.returncode, level(done.stdout), level(done.stderr), document(file.read_text(encoding="utf-8")))
 
 
 def play(sequence: list[str], tmp_path: Path) -> None:
     """The same commands on the same files, one after the other."""
     for name, text in FILES.items():
-        (tmp_path / name).write_text(text)
+        (tmp_path / name).write_text(text, encoding="utf-8")
     ours = Ours(tmp_path)
     for line in sequence:
         theirs, mine = real(tmp_path, line), ours.run(line)

@@ -156,5 +156,5 @@ PATCH = """\
 
 def sequences() -> list[str]:
     """All sequences, without comments."""
-    lines = Path(__file__).with_suffix(".txt").read_text().splitlines()
+    lines = Path(__file__).with_suffix(".txt").read_text(encoding="utf-8").splitlines()
     return [line for line in lines if line and not line.startswith("#")]

@@ -191,10 +191,10 @@ def compare_with_real(line: str, file: Path, *, cib_changes: bool = True) -> Non
     `file` is changed by the real tool. Standard error is not compared: it holds dumps of the CIB and usage texts.
     """
     name, *arguments = shlex.split(line)
-    before = file.read_text()
+    before = file.read_text(encoding="utf-8")
     environment = {"CIB_file": str(file), "PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "TZ": "UTC", "LC_ALL": "C.UTF-8"}
     real = oracle_cache.run([real_program(name), *arguments], [file], environment, timeout=30)
     ours = run(line, before)
     assert (_undated(ours.out).rstrip(), ours.status) == (_undated(real.stdout).rstrip(), real.returncode)
     if cib_changes:
-        assert parse_xml(_undated(Cib(ours.cib).text())) == parse_xml(_undated(file.read_text()))
+        assert parse_xml(_undated(Cib(ours.cib).text())) == parse_xml(_undated(file.read_text(encoding="utf-8")))

@@ -38,8 +38,8 @@ def difference(theirs: Answer, mine: Answer) -> str:
 
 def play(real: Real, path: Path, seed: int) -> str:
     """Play a sequence on a file: its first difference, or nothing."""
-    cib = path.read_text()
-    real.path.write_text(cib)
+    cib = path.read_text(encoding="utf-8")
+    real.path.write_text(cib, encoding="utf-8")
     files = MemoryFiles({"/cib.xml": cib})
     for line in drawn_sequence(seed, cib, _LENGTH):
         theirs = real.run(line)

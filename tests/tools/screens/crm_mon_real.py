@@ -86,7 +86,7 @@ def _real(path: Path, line: str) -> tuple[int, str]:
 
 def _ours(path: Path, line: str) -> tuple[int, str]:
     try:
-        ran = run(f"crm_mon {line}", CibFile(path.read_text()), now=int(time.time()))
+        ran = run(f"crm_mon {line}", CibFile(path.read_text(encoding="utf-8")), now=int(time.time()))
     except Unsupported as refusal:
         return 3, f"refused: {refusal}"
     return ran.status, _undated(ran.out)
@@ -98,7 +98,11 @@ def screen_difference(path: Path, line: str) -> str:
     Where the real one crashes, or never comes to an end, there is nothing to compare with.
     """
     theirs, ours = _real(path, line), _ours(path, line)
-    if ours == theirs or theirs[0] < 0 or any(holds(path.read_text(), line) for holds in DIFFERENCES.values()):
+    if (
+        ours == theirs
+        or theirs[0] < 0
+        or any(holds(path.read_text(encoding="utf-8"), line) for holds in DIFFERENCES.values())
+    ):
         return ""
     pieces = theirs[1].split("\n"), ours[1].split("\n")
     lines = [f"exit status: real {theirs[0]}, ours {ours[0]}"] if theirs[0] != ours[0] else []

@@ -75,7 +75,7 @@ def changed_cib(seed: int, *, drawn: bool = False) -> tuple[str, str]:
         text = draw(source, seed, chance.choice((0.1, 0.2)), plain=chance.random() < 0.5)
     else:
         path = chance.choice(_sources())
-        source, text = path.stem, path.read_text()
+        source, text = path.stem, path.read_text(encoding="utf-8")
     return source, changed(text, seed)
 
 
@@ -90,7 +90,7 @@ def differences(seed: int, folder: Path, *, drawn: bool = False) -> Iterator[Dif
         elif not found.alike:
             yield Difference(source, seed, "crm configure show", str(found))
     path = folder / "cib.xml"
-    path.write_text(text)
+    path.write_text(text, encoding="utf-8")
     for way in ("-1rAf", *random.Random(seed).sample(WAYS, 2)):
         line = named(way, text, seed)
         if difference := screen_difference(path, line):

@@ -115,7 +115,7 @@ def _comparable(text: str) -> list[str]:
 
 def _screen(cib: Path) -> list[str] | None:
     try:
-        return _comparable(run("crm_mon -1rAf", CibFile(cib.read_text()), now=RECORDED_AT).out)
+        return _comparable(run("crm_mon -1rAf", CibFile(cib.read_text(encoding="utf-8")), now=RECORDED_AT).out)
     except Unsupported:
         return None
 
@@ -124,7 +124,7 @@ def _screen(cib: Path) -> list[str] | None:
 @pytest.mark.unpublished
 def test_recorded_screens_of_2_1_5() -> None:
     """Every CIB gives the real program's screen."""
-    recorded = {path.stem: _comparable(path.read_text()) for path in recordings("peer", "mon/*.txt")}
+    recorded = {path.stem: _comparable(path.read_text(encoding="utf-8")) for path in recordings("peer", "mon/*.txt")}
     ours = {name: _screen(RECORDINGS / "peer" / "xml" / f"{name}.xml") for name in recorded}
     different = [name for name, screen in ours.items() if screen is not None and screen != recorded[name]]
     assert different == []
@@ -146,8 +146,8 @@ def test_recorded_screens_of_a_real_cluster(options: str) -> None:
     ]
     different = []
     for cib in steps:
-        want = (cib.parent / f"crm_mon_{options}.txt").read_text()
-        got = run(f"crm_mon {options}", LiveFile(cib.read_text())).out
+        want = (cib.parent / f"crm_mon_{options}.txt").read_text(encoding="utf-8")
+        got = run(f"crm_mon {options}", LiveFile(cib.read_text(encoding="utf-8"))).out
         if _without_attributes(got) != _without_attributes(want):
             different.append(cib.parent.name)
     assert different == []
@@ -184,7 +184,9 @@ OPTIONS = [
 @pytest.mark.parametrize("healthy", [True, False], ids=["healthy", "failed"])
 def test_options_as_in_the_real_program(options: str, healthy: bool, tmp_path: Path) -> None:
     file = tmp_path / "cib.xml"
-    file.write_text(tutorial_cib() if healthy else tutorial_cib(httpd_runs=False, failures=3, failed_at=FAILED_AT))
+    file.write_text(
+        tutorial_cib() if healthy else tutorial_cib(httpd_runs=False, failures=3, failed_at=FAILED_AT), encoding="utf-8"
+    )
     compare_with_real(f"crm_mon {options}", file, cib_changes=False)
 
 

@@ -22,7 +22,7 @@ def choose_cibs(way: str) -> list[Path]:
 
 def _compare(path: Path, way: str, turn: int) -> str:
     """What differs, empty for nothing."""
-    line = named(way, path.read_text(), turn)
+    line = named(way, path.read_text(encoding="utf-8"), turn)
     found = screen_difference(path, line)
     return f"crm_mon {line} on {path.name}\n{found}" if found else ""
 
@@ -59,7 +59,7 @@ def test_recorded_clusters(way: str) -> None:
 
 def test_crm_mon_snapshot(snapshot: DigestFile) -> None:
     def show(way: str) -> object:
-        texts = [path.read_text() for path in choose_cibs(way)]
+        texts = [path.read_text(encoding="utf-8") for path in choose_cibs(way)]
         return [run(f"crm_mon {named(way, text, turn)}", text) for turn, text in enumerate(texts)]
 
     snapshot.check((way, show(way)) for way in WAYS)

@@ -93,15 +93,15 @@ def test_a_failure_on_the_way_is_pretended(tmp_path: Path) -> None:
 
 def test_in_place_writes_the_input_file(tmp_path: Path) -> None:
     copy = tmp_path / "cib.xml"
-    copy.write_text(Path(CASE).read_text())
+    copy.write_text(Path(CASE).read_text(encoding="utf-8"), encoding="utf-8")
     simulate("-X", "-x", str(copy))
-    entries = [entry for entry in Cib.parse(copy.read_text()).status.walk() if entry.id == "a_last_0"]
+    entries = [entry for entry in Cib.parse(copy.read_text(encoding="utf-8")).status.walk() if entry.id == "a_last_0"]
     assert [entry.get("operation") for entry in entries] == ["start"]
 
 
 def test_graph_and_picture_are_saved(tmp_path: Path) -> None:
     simulate("-x", CASE, "-R", "-G", str(tmp_path / "g.xml"), "-D", str(tmp_path / "g.dot"))
-    assert (tmp_path / "g.dot").read_text() == (
+    assert (tmp_path / "g.dot").read_text(encoding="utf-8") == (
         ' digraph "g" {\n'
         '"a_start_0 n1" [ style=bold color="green" fontcolor="black"]\n'
         '"a_stop_0 n1" [ style=bold color="green" fontcolor="black"]\n'
@@ -110,7 +110,11 @@ def test_graph_and_picture_are_saved(tmp_path: Path) -> None:
         '"a_start_0 n1" -> "a_monitor_10000 n1" [ style = bold]\n'
         "}\n"
     )
-    assert (tmp_path / "g.xml").read_text().startswith('<transition_graph cluster-delay="60s" fencing-timeout="60s"')
+    assert (
+        (tmp_path / "g.xml")
+        .read_text(encoding="utf-8")
+        .startswith('<transition_graph cluster-delay="60s" fencing-timeout="60s"')
+    )
 
 
 @pytest.mark.parametrize(
@@ -152,7 +156,7 @@ def test_the_same_input_gives_the_same_bytes_under_any_hash_seed() -> None:
 @pytest.mark.unpublished
 @pytest.mark.parametrize("case", recordings("real-cluster", "*/pe/*.xml"), ids=lambda case: case.stem)
 def test_the_decisions_of_a_real_cluster(case: Path) -> None:
-    recorded = case.with_name(case.stem + ".simulate.txt").read_text().splitlines()
+    recorded = case.with_name(case.stem + ".simulate.txt").read_text(encoding="utf-8").splitlines()
     words = ("Resource action:", "Pseudo action:", "Cluster action:", "Fencing ")
     expected = [" ".join(line.split()) for line in recorded if line.strip().startswith(words)]
     found = (line.strip().removeprefix("* ") for line in simulate("-x", str(case), "-S").splitlines())
@@ -161,7 +165,7 @@ def test_the_decisions_of_a_real_cluster(case: Path) -> None:
 
 def test_profiling_tells_how_long_each_file_took(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     for name in ("b.xml", "a.xml"):
-        (tmp_path / name).write_text(Path(CASE).read_text())
+        (tmp_path / name).write_text(Path(CASE).read_text(encoding="utf-8"), encoding="utf-8")
     (tmp_path / "bundle.xml").write_text(
         "<cib><configuration><resources><bundle id='web'/></resources></configuration></cib>"
     )

@@ -76,7 +76,7 @@ def synapses(synapse: Element) -> Iterator[object]:
 
 
 def read(path: Path) -> str | None:
-    return path.read_text() if path.exists() else None
+    return path.read_text(encoding="utf-8") if path.exists() else None
 
 
 def ours_in(files: Ours, path: PurePath) -> str | None:
@@ -88,7 +88,7 @@ def ours_in(files: Ours, path: PurePath) -> str | None:
 
 def on_file(line: str, cib_text: str, folder: Path) -> tuple[subprocess.CompletedProcess[str], Ours]:
     """What the real program did with a file, and ours, before it does the same."""
-    (folder / "cib.xml").write_text(cib_text)
+    (folder / "cib.xml").write_text(cib_text, encoding="utf-8")
     real_program("crm_simulate")
     done = oracle_cache.run(shlex.split(line), [folder], {**ENVIRONMENT, "PATH": PATH}, folder=folder)
     ours = Ours(folder)
@@ -147,7 +147,7 @@ CASES = (
 @pytest.mark.differential
 @pytest.mark.parametrize("name", CASES)
 def test_the_document_of_a_case_is_the_same(name: str, tmp_path: Path) -> None:
-    text = shared("pacemaker-cts", "xml", f"{name}.xml").read_text()
+    text = shared("pacemaker-cts", "xml", f"{name}.xml").read_text(encoding="utf-8")
     theirs, mine = both("crm_simulate -x cib.xml -S --output-as=xml", text, tmp_path)
     assert mine == theirs
 
