@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import warnings
 from collections.abc import Sequence
-from os import PathLike
-from pathlib import Path
+from os import PathLike, fspath
 
+from hasim.host import read_bytes
 from hasim.intake.errors import IntakeError
 from hasim.intake.remarks import remarks
 from hasim.intake.take import Mode, Taken, take
@@ -18,7 +18,7 @@ from hasim.text import LANGUAGES
 def import_config(source: str | bytes | PathLike[str], nodes: Sequence[str] | None, lang: str) -> Taken:
     """Import a configuration that can be simulated, and warn about the lines that were skipped."""
     check_name("language", lang, LANGUAGES, "en")
-    data = source if isinstance(source, str | bytes) else Path(source).read_bytes()
+    data = source if isinstance(source, str | bytes) else read_bytes(fspath(source))
     try:
         taken = take(data, () if nodes is None else validate_nodes(nodes))
         if taken.mode is not Mode.LIVE:
