@@ -6,7 +6,7 @@ import pytest
 
 from hasim.cib import Cib
 from hasim.cib.secrets import MASK, masked, without_secrets
-from tests.session.test_own import primitive
+from tests.support.cib_xml import primitive
 from tests.support.hostile import document
 
 PARAMETERS = {

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
-from functools import partial
 from pathlib import Path
 
 import pytest
@@ -12,21 +11,9 @@ import pytest
 from hasim.intake.incident import Incident, incident, is_input
 from hasim.session import Session
 from hasim.views.animation.recorded import chapters
+from tests.support.pe_inputs import inputs
 
 ROW = re.compile(r"\s*(\* )?(Start|Stop|Move|Migrate|Recover|Restart|Reload|Promote|Re-promote|Demote|Fence)\b.*\(")
-
-
-def inputs(session: Session) -> list[tuple[str, Callable[[], bytes]]]:
-    """What the DCs of a session decided on, as the files that a real one would have kept."""
-    found = [record for record in session.records() if record.kind == "transition"]
-    return [
-        (f"{each.node}/pe-input-{number}.xml", partial(_dated, each.details["cib"].text(), session, each.time))
-        for number, each in enumerate(found)
-    ]
-
-
-def _dated(cib: str, session: Session, time: int) -> bytes:
-    return cib.replace("<cib ", f'<cib execution-date="{session.origin.start + time // 1000}" ', 1).encode()
 
 
 @pytest.fixture(scope="module")

@@ -15,7 +15,7 @@ from hasim.intake import IntakeError, take
 from hasim.intake.prompts import statements
 from hasim.intake.recognise import MOST_BYTES, Kind, recognise
 from hasim.text import LANGUAGES
-from tests.session.test_own import cib, primitive
+from tests.support.cib_xml import cib, primitive
 
 XML = cib(primitive("sap", "ocf:heartbeat:SAPInstance"))
 CRM = """\

@@ -17,8 +17,8 @@ from hasim.lab.parts.own_page import findings_page
 from hasim.session import Session
 from hasim.session.link import unpack
 from hasim.text import LANGUAGES
-from tests.session.test_own import cib, primitive
 from tests.support import recordings
+from tests.support.cib_xml import cib, primitive
 from tests.support.hostile import TEXTS, document
 
 STATEMENTS = """\

@@ -14,8 +14,8 @@ from hasim.intake.recognise import MOST_BYTES
 from hasim.intake.take import MOST_PRIMITIVES
 from hasim.session.scenarios.plan import MOST_NODES
 from hasim.text import LANGUAGES
-from tests.session.test_own import cib, primitive, promotable
 from tests.support import ROOT, recordings
+from tests.support.cib_xml import cib, primitive, promotable
 
 CASES = recordings("pacemaker-cts/xml", "*.xml")
 """The configurations of Pacemaker's own suite."""

@@ -10,7 +10,7 @@ import pytest
 from hasim.intake.incident import Incident, incident
 from hasim.lab.keeping.incident import page
 from hasim.session import Session
-from tests.intake.test_incident import inputs
+from tests.support.pe_inputs import inputs
 
 
 def test_an_incident_without_decisions_has_no_page() -> None:

@@ -3,17 +3,21 @@
 The real program takes half a second to start and thirty milliseconds to work. This script, run by the Python that crm
 is installed for, loads crm's code once as its own start script does and then forks for each run: the child gets its
 own arguments, standard streams, working directory and environment, calls crm's entry point and exits as it does. A
-request and an answer are one line of JSON each. `tests/tools/crm/test_crm_real.py` compares it with runs of the
+request and an answer are one line of JSON each. `test_crm_show_generated.py` compares it with runs of the
 program.
 """
 
 import atexit
+import gc
 import json
 import os
+import shutil
 import signal
 import sys
 import tempfile
 import traceback
+
+from query_cache import run_cached
 
 sys.argv = ["/usr/sbin/crm"]
 sys.path.insert(0, "/usr/sbin")
@@ -22,7 +26,14 @@ sys.path = [each for each in sys.path if os.path.abspath(each) != os.path.dirnam
 from crmsh import log  # noqa: E402
 
 log.setup_logging()
-from crmsh import main  # noqa: E402
+from crmsh import main, ra, xmlutil  # noqa: E402
+
+
+def cache_queries(folder):
+    """Wrap the functions through which crm reads the CIB and the metadata of agents."""
+    call, query = xmlutil.sudocall, ra.crm_resource
+    xmlutil.sudocall = lambda command: run_cached(folder, command, os.environ, lambda: call(command))
+    ra.crm_resource = lambda options: run_cached(folder, f"crm_resource {options}", {}, lambda: query(options))
 
 
 def _child(request, streams):
@@ -67,7 +78,11 @@ def answer(request):
     return [os.waitstatus_to_exitcode(status), *texts]
 
 
+cache = tempfile.mkdtemp()  # the exit handlers of a child would delete a TemporaryDirectory
+cache_queries(cache)
+gc.freeze()  # a collection in a child would copy every page
 with os.fdopen(os.dup(1), "w") as pipe:
     for line in sys.stdin:
         pipe.write(json.dumps(answer(json.loads(line))) + "\n")
         pipe.flush()
+shutil.rmtree(cache)

@@ -4,12 +4,31 @@ It reads a JSON list of words a line, and answers with one JSON object: exit, st
 second, to fork next to nothing.
 """
 
+import gc
 import json
 import os
 import sys
 import tempfile
 
-from pcs import app
+from pcs import app, utils
+from pcs.lib.external import CommandRunner
+from query_cache import run_cached
+
+
+def cache_queries(folder: str) -> None:
+    """Wrap the two functions through which pcs starts programs."""
+    function, method = utils.run, CommandRunner.run
+
+    def run_function(words, *args, **kwargs):
+        environment = {"CIB_file": utils.filename} if utils.usefile else {}
+        command = f"function {args} {kwargs} {' '.join(words)}"
+        return run_cached(folder, command, environment, lambda: function(words, *args, **kwargs))
+
+    def run_method(self, words, *args, **kwargs):
+        command = f"method {args} {kwargs} {' '.join(words)}"
+        return run_cached(folder, command, self.env_vars, lambda: method(self, words, *args, **kwargs))
+
+    utils.run, CommandRunner.run = run_function, run_method
 
 
 def run(words: list[str]) -> dict[str, object]:
@@ -38,5 +57,8 @@ def run(words: list[str]) -> dict[str, object]:
     return {"exit": status, "stdout": texts[0], "stderr": texts[1]}
 
 
-for line in sys.stdin:
-    print(json.dumps(run(json.loads(line))), flush=True)
+with tempfile.TemporaryDirectory() as cache:
+    cache_queries(cache)
+    gc.freeze()  # a collection in a child would copy every page
+    for line in sys.stdin:
+        print(json.dumps(run(json.loads(line))), flush=True)

@@ -14,7 +14,7 @@ from hasim.lab.teaching.ledger import Prediction
 from hasim.session import Session
 from hasim.text import LANGUAGES
 from tests.lab.seen import items
-from tests.session.test_own import cib, primitive, promotable
+from tests.support.cib_xml import cib, primitive, promotable
 
 OWN = cib(
     primitive("sap", "ocf:heartbeat:SAPInstance") + promotable(primitive("pg", "ocf:heartbeat:pgsqlms"), "pgs"),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.pacemaker.test_sbd import cluster
+from tests.support.sbd import cluster
 from tests.views.animation.films import check, made, typed
 
 
