@@ -29,7 +29,6 @@ PATIENT = """{
 }"""
 """Gives a widget's script as long to load as the tests wait: anywidget's two seconds are too few on a busy machine."""
 FLAGS = [
-    "--no-sandbox",
     "--disable-gpu",
     "--disable-quic",
     "--no-first-run",
@@ -111,6 +110,10 @@ def lab(folder: Path, settings: Path) -> Iterator[Server]:
     quiet.mkdir(parents=True)
     news = {"fetchNews": "false", "checkForUpdates": False}
     (quiet / "notification.jupyterlab-settings").write_text(json.dumps(news))
+    completer = quiet.with_name("completer-extension")
+    completer.mkdir()
+    # By default, JupyterLab discards completions that take more than a second.
+    (completer / "manager.jupyterlab-settings").write_text(json.dumps({"providerTimeout": 60_000}))
     options = [f"--port={port}", "--ServerApp.port_retries=0", f"--IdentityProvider.token={token}", "--allow-root"]
     options += [f"--ServerApp.root_dir={folder}", "--no-browser", "--ip=127.0.0.1", "--LabApp.news_url=None"]
     options += [connection.OPTION, launch.PAGE]
@@ -182,6 +185,7 @@ def page(profile: Path, width: int = 1400, height: int = 1200) -> Iterator[Any]:
             executable_path=chromium(),
             headless=True,
             args=FLAGS,
+            chromium_sandbox=sys.platform == "win32" or os.geteuid() != 0,  # It does not start as root.
             env=environment,
             viewport={"width": width, "height": height},
         )
@@ -189,6 +193,17 @@ def page(profile: Path, width: int = 1400, height: int = 1200) -> Iterator[Any]:
         context.add_init_script(PATIENT)
         yield context.pages[0] if context.pages else context.new_page()
         context.close()
+
+
+def shut_down_kernels(server: Server) -> None:
+    """End all notebook sessions of a JupyterLab server."""
+    address, headers = f"{server.address}/api/sessions", {"Authorization": f"token {server.token}"}
+    with urllib.request.urlopen(urllib.request.Request(address, headers=headers)) as response:
+        sessions = json.load(response)
+    for session in sessions:
+        urllib.request.urlopen(
+            urllib.request.Request(f"{address}/{session['id']}", headers=headers, method="DELETE")
+        ).close()
 
 
 def write_notebook(path: Path, *sources: str) -> None:
@@ -276,5 +291,6 @@ def click(page: Any, button: str) -> dict[str, float]:
 
     {"ms": time to the first changed picture, "blank": frames without any, "at": when it was clicked, ms of the epoch}.
     """
+    page.wait_for_function("(button) => document.querySelector(button)?.matches(':not(:disabled)')", arg=button)
     found: dict[str, float] = page.evaluate(CLICK, button)
     return found

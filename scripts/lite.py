@@ -83,6 +83,7 @@ class Site:
     address: str = ""
     sent: list[Path] = field(default_factory=list)
     elsewhere: list[str] = field(default_factory=list)
+    reported: threading.Semaphore = field(default_factory=lambda: threading.Semaphore(0))
     isolated: bool = True
     stub_requested: threading.Event = field(default_factory=threading.Event)
     stubs_released: threading.Event = field(default_factory=threading.Event)
@@ -112,6 +113,7 @@ class _Handler(SimpleHTTPRequestHandler):
     def do_POST(self) -> None:
         report = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         self._site.elsewhere.append(str(report.get("csp-report", {}).get("blocked-uri", report)))
+        self._site.reported.release()
         self.send_response(204)
         self.end_headers()
 

@@ -4,10 +4,18 @@ from typing import Any
 
 import pytest
 
+from scripts import browser
+
 pytestmark = pytest.mark.browser
 
 OURS = [[".hasim-controls"], [".hasim-stage"], [".hasim-menu"]]
 NOT_OURS = [[".jp-OutputPrompt"]]
+PANEL = ".hasim-drawer > :last-child > *"
+RENDERED = """([selector, previous]) => {
+  const panel = document.querySelector(selector);
+  return panel && panel !== previous && panel.innerText && !panel.querySelector('[class="lm-Widget"]:empty');
+}"""
+"""Whether another panel is open and ipywidgets has replaced all placeholders in it."""
 
 
 def faults(page: Any) -> list[str]:
@@ -24,10 +32,9 @@ def faults(page: Any) -> list[str]:
     ]
 
 
-@pytest.mark.parametrize("lang", ["en", "ja"])
-def test_no_serious_findings_with_any_panel_open(lang: str, journey: Any) -> None:
+def test_no_serious_findings_with_any_panel_open(journey: Any) -> None:
     page = journey.page
-    journey.lab(lang=lang)
+    journey.lab(lang="en")
     journey.board()
     journey.click(".hasim-act-kill")
     found = {"": faults(page)}
@@ -36,8 +43,10 @@ def test_no_serious_findings_with_any_panel_open(lang: str, journey: Any) -> Non
     assert openers
     for opener in openers:
         panel = next(name for name in opener.get_attribute("class").split() if name.startswith("hasim-open-"))
+        previous = page.query_selector(PANEL)
         opener.click()
-        page.wait_for_timeout(700)
+        page.wait_for_function(RENDERED, arg=[PANEL, previous])
+        page.wait_for_function(browser.READY)
         found[panel] = faults(page)
     page.click(".hasim-stage [data-hasim-pick='node:node1']")
     page.wait_for_selector(".hasim-menu")

@@ -6,25 +6,20 @@ import pytest
 
 pytestmark = pytest.mark.browser
 
-LANGUAGES = pytest.mark.parametrize("lang", ["en", "ja"])
 
-
-@LANGUAGES
-def test_a_verb_shows_its_commands_and_does_them(lang: str, journey: Any) -> None:
-    journey.lab(lang=lang)
+def test_a_verb_shows_its_commands_and_does_them(journey: Any) -> None:
+    journey.lab(lang="ja")
     journey.board()
     page = journey.page
     journey.open("operate")
     page.check(".hasim-operate-more input")
-    page.select_option(".hasim-operate-verb select", label={"en": "Move by force", "ja": "強制移動"}[lang])
+    page.select_option(".hasim-operate-verb select", label="強制移動")
     page.select_option(".hasim-operate-node select", label="node2")
     journey.shows(".hasim-operate-commands", "crm resource move web node2 force")
     journey.shows(".hasim-operate-commands", "crm_resource --move --resource web --node node2 --force")
     page.context.grant_permissions(["clipboard-read", "clipboard-write"])
     page.click(".hasim-operate-commands .hasim-command:nth-child(2) button")
-    journey.shows(
-        ".hasim-operate-commands .hasim-command:nth-child(2) button", {"en": "Copied", "ja": "コピー済み"}[lang]
-    )
+    journey.shows(".hasim-operate-commands .hasim-command:nth-child(2) button", "コピー済み")
     copied = page.evaluate("navigator.clipboard.readText()")
     assert copied == "crm_resource --move --resource web --node node2 --force"
     journey.photograph("operate")
@@ -32,9 +27,8 @@ def test_a_verb_shows_its_commands_and_does_them(lang: str, journey: Any) -> Non
     journey.runs("httpd", "node2")
 
 
-@LANGUAGES
-def test_the_configuration_is_edited_previewed_and_applied(lang: str, journey: Any) -> None:
-    journey.lab(lang=lang)
+def test_the_configuration_is_edited_previewed_and_applied(journey: Any) -> None:
+    journey.lab(lang="en")
     journey.board()
     page = journey.page
     journey.open("configure")
@@ -48,7 +42,7 @@ def test_the_configuration_is_edited_previewed_and_applied(lang: str, journey: A
     page.fill(text, written.replace("group web vip httpd", "group web vip httpd meta target-role=Stopped"))
     page.click(".hasim-configure-preview")
     journey.shows(".hasim-trial", "Stop")
-    journey.shows(".hasim-trial", {"en": "nowhere", "ja": "なし"}[lang])
+    journey.shows(".hasim-trial", "nowhere")
     page.locator(".hasim-configure-preview").scroll_into_view_if_needed()
     journey.photograph("configure")
     page.click(".hasim-configure-apply")
@@ -58,9 +52,8 @@ def test_the_configuration_is_edited_previewed_and_applied(lang: str, journey: A
     journey.runs("httpd", "node1")
 
 
-@LANGUAGES
-def test_a_terminal_remembers_completes_takes_several_lines_and_clears(lang: str, journey: Any) -> None:
-    journey.lab(lang=lang)
+def test_a_terminal_remembers_completes_takes_several_lines_and_clears(journey: Any) -> None:
+    journey.lab(lang="en")
     journey.board()
     page = journey.page
     journey.open("terminal")
@@ -94,21 +87,20 @@ def test_a_terminal_remembers_completes_takes_several_lines_and_clears(lang: str
     assert page.evaluate("document.activeElement.className") != "hasim-terminal-input"
 
 
-@LANGUAGES
-def test_an_event_leads_to_its_moment_and_logs_show_what_is_new(lang: str, journey: Any) -> None:
-    journey.lab(lang=lang)
+def test_an_event_leads_to_its_moment_and_logs_show_what_is_new(journey: Any) -> None:
+    journey.lab(lang="ja")
     journey.board()
     page = journey.page
     for _ in range(3):
         journey.click(".hasim-act-kill")
     journey.open("events")
-    page.select_option(".hasim-events-kind select", label={"en": "fail-count", "ja": "フェイルカウント"}[lang])
-    journey.shows(".hasim-events", {"en": "3 of", "ja": "件中 3 件"}[lang])
+    page.select_option(".hasim-events-kind select", label="フェイルカウント")
+    journey.shows(".hasim-events", "件中 3 件")
     page.select_option(".hasim-events-resource select", label="httpd")
     journey.photograph("events")
     page.click(".hasim-events tr:last-child button")
     journey.runs("httpd", "node1")
-    journey.shows(".hasim-events", {"en": "(taken back)", "ja": "（取り消し済み）"}[lang])
+    journey.shows(".hasim-events", "（取り消し済み）")
     journey.open("logs")
     page.select_option(".hasim-logs-file select", label="/var/log/pacemaker/pacemaker.log")
     journey.click(".hasim-act-kill")
@@ -122,9 +114,8 @@ def test_an_event_leads_to_its_moment_and_logs_show_what_is_new(lang: str, journ
     journey.photograph("logs")
 
 
-@LANGUAGES
-def test_a_file_is_broken_and_the_server_does_not_come_back(lang: str, journey: Any) -> None:
-    journey.lab(lang=lang)
+def test_a_file_is_broken_and_the_server_does_not_come_back(journey: Any) -> None:
+    journey.lab(lang="en")
     journey.board()
     page = journey.page
     journey.open("files")

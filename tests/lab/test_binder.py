@@ -7,6 +7,7 @@ import sys
 import tomllib
 import zipfile
 from pathlib import Path
+from typing import Any
 from urllib.parse import parse_qs, urlsplit
 
 import pytest
@@ -48,10 +49,8 @@ def test_the_image_can_be_described() -> None:
 
 
 @pytest.mark.browser
-def test_the_link_opens_lesson_1_with_its_cluster_beside_it(tmp_path: Path) -> None:
+def test_the_link_opens_lesson_1_with_its_cluster_beside_it(page: Any, tmp_path: Path) -> None:
     """JupyterLab on the repository's files, with the page's settings that the image has, at the path in the link."""
-    if browser.chromium() is None:
-        pytest.skip("Chromium is absent")
     shutil.copytree(ROOT / "notebooks", tmp_path / "home" / "notebooks")
     told = re.findall(
         r"echo '(.*)' > \S*/page_config.json", (ROOT / "binder" / "postBuild").read_text(encoding="utf-8")
@@ -61,7 +60,7 @@ def test_the_link_opens_lesson_1_with_its_cluster_beside_it(tmp_path: Path) -> N
     settings.write_text(told[0], encoding="utf-8")
     (link,) = re.findall(r"(?m)^\[binder\]: (\S+)$", (ROOT / "README.md").read_text(encoding="utf-8"))
     (path,) = parse_qs(urlsplit(link).query)["urlpath"]
-    with browser.lab(tmp_path / "home", tmp_path / "settings") as server, browser.page(tmp_path / "profile") as page:
+    with browser.lab(tmp_path / "home", tmp_path / "settings") as server:
         page.goto(f"{server.address}/{path}?token={server.token}")
         page.wait_for_selector("[data-hasim-stage] .hs-picture", timeout=180_000)
         assert "node1" in page.inner_text(".hs-visitor")

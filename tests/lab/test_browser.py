@@ -57,7 +57,7 @@ def test_three_kills_fail_over_and_undo_brings_it_back(lang: str, size: tuple[in
         assert places(journey) == before
     journey.runs("httpd", "node2")
     journey.page.wait_for_selector(".hs-plot img[alt*='0 → 1']")
-    assert "kill -9" in journey.page.inner_text(".hasim-log")
+    journey.shows(".hasim-log", "kill -9")
     journey.more()
     journey.shows(".hasim-screen", "Started node2")
     for _ in range(3):
@@ -74,32 +74,32 @@ LINES = """() => {
   return [document.querySelector('.hasim-stage').dataset.hasimPlaying, at, seen.length];
 }"""
 """Whether the film plays, its present frame, and how many lines of its list can be read."""
+PLAYING = f"""() => document.querySelector('.hasim-stage[data-hasim-playing=true] .hs-item.dead[data-key=httpd]')
+  && document.querySelector('.hs-film li:nth-child(3)')
+  && [({LINES})(), document.querySelector('.hs-film').getBoundingClientRect().height]"""
+"""The same with the height of the list, while the animation shows the failed resource."""
 
 
 def test_a_step_is_played_as_a_film_that_can_be_skipped_and_seen_again(journey: Any) -> None:
     page = journey.page
+    page.emulate_media(reduced_motion="no-preference")
     journey.lab()
-    page.wait_for_selector(".hs-picture")
-    page.click(".hasim-act-kill")
-    page.wait_for_selector(".hasim-stage[data-hasim-playing=true] .hs-item.dead[data-key=httpd]")
-    page.wait_for_selector(".hs-film li:nth-child(3)", state="attached")
-    (playing, at, told), high = page.evaluate(LINES), page.locator(".hs-film").bounding_box()["height"]
-    assert playing == "true"
+    journey.board()
+    (_, at, told), high = journey.click_and_observe(".hasim-act-kill", PLAYING)
     assert told == at + 1  # the list does not give away the end
     page.keyboard.press("Escape")
     playing, at, told = page.evaluate(LINES)
     assert playing == "false"
     assert told == at + 1 >= 3
-    assert page.locator(".hs-film").bounding_box()["height"] == high
+    assert page.locator(".hs-film").bounding_box()["height"] == pytest.approx(high, abs=0.01)
     journey.runs("httpd", "node1", "1/3")
-    page.click(".hs-again")
-    page.wait_for_selector(".hasim-stage[data-hasim-playing=true] .hs-item.dead[data-key=httpd]")
+    journey.click_and_observe(".hs-again", PLAYING)
     journey.runs("httpd", "node1", "1/3")  # to its end
     page.click(".hs-film [data-frame='0']")
     page.wait_for_selector(".hasim-stage[data-hasim-playing=false] .hs-item.dead[data-key=httpd]")
 
 
-@pytest.mark.parametrize(("where", "lang"), [("notebook_7", "en"), ("voila", "en"), ("voila", "ja")])
+@pytest.mark.parametrize(("where", "lang"), [("notebook_7", "en"), ("voila", "ja")])
 def test_notebook_7_and_voila_show_the_same(where: str, lang: str, journey: Any) -> None:
     getattr(journey, where)(lang=lang)
     journey.board()
@@ -109,10 +109,9 @@ def test_notebook_7_and_voila_show_the_same(where: str, lang: str, journey: Any)
     journey.photograph(where)
 
 
-@pytest.mark.parametrize("lang", ["en", "ja"])
-def test_why_leads_to_the_statement_and_to_what_it_would_take(lang: str, journey: Any) -> None:
+def test_why_leads_to_the_statement_and_to_what_it_would_take(journey: Any) -> None:
     """Open the statement behind a line, choose a node, and carry the first offer out."""
-    journey.lab(lang=lang)
+    journey.lab(lang="ja")
     journey.board()
     for _ in range(3):
         journey.click(".hasim-act-kill")

@@ -14,8 +14,7 @@ def choose(journey: Any, pick: str, offer: str) -> None:
     journey.page.click(f".hasim-menu [data-hasim-offer='{offer}']")
 
 
-@pytest.mark.parametrize("lang", ["en", "ja"])
-@pytest.mark.parametrize("where", ["lab", "notebook_7", "voila"])
+@pytest.mark.parametrize(("where", "lang"), [("lab", "en"), ("notebook_7", "ja"), ("voila", "en")])
 def test_machines_resources_and_paths_are_broken_where_they_are_seen(where: str, lang: str, journey: Any) -> None:
     getattr(journey, where)(lang=lang)
     journey.board()

@@ -6,16 +6,11 @@ from typing import Any
 import pytest
 
 from scripts import browser
-from tests.lab.conftest import Journey
-from tests.lab.test_walk import SHOWN, TRUTH
+from tests.lab.journey import BACK, PRESENT, RESTART, TRUTH, Journey
 
 pytestmark = pytest.mark.browser
 
 KILL = "%%on node1\npkill -9 httpd"
-BACK = ".hasim-back"
-RESTART = """async () => {
-  await window.jupyterapp.shell.currentWidget.sessionContext.session.kernel.restart();
-}"""
 END = """async () => {
   await window.jupyterapp.commands.execute('docmanager:save');
   await window.jupyterapp.shell.currentWidget.sessionContext.shutdown();
@@ -27,9 +22,7 @@ def present(page: Any) -> None:
     page.wait_for_selector("[data-hasim-stage]")
     page.keyboard.press("Escape")
     title, time = browser.ask(page, TRUTH)[0]
-    page.wait_for_function(
-        f"(wanted) => JSON.stringify(({SHOWN})()) === JSON.stringify(wanted)", arg=[title, time, True, "false"]
-    )
+    page.wait_for_function(PRESENT, arg=[title, time, True, "false"])
 
 
 def failures(page: Any) -> int:
@@ -104,7 +97,7 @@ def test_what_was_opened_is_in_sight_and_a_cell_brings_the_picture_back(journey:
         journey.open(panel)
         journey.page.wait_for_function(IN_SIGHT, arg=part)
         journey.photograph(f"opened-{panel}")
-    assert not journey.page.evaluate(IN_SIGHT, ".hs-picture")
+    journey.page.wait_for_function(f"(selector) => !({IN_SIGHT})(selector)", arg=".hs-picture")
     journey.add_cell(KILL)
     journey.page.wait_for_function(IN_SIGHT, arg=".hs-picture")
     journey.photograph("opened-cell")

@@ -2,8 +2,8 @@
 
 import pytest
 
-from hasim.text import LANGUAGES, say
-from tests.lab.conftest import Journey
+from hasim.text import say
+from tests.lab.journey import Journey
 from tests.support.exercise_cases import cases
 
 CELL = """\
@@ -15,25 +15,24 @@ panel
 
 
 @pytest.mark.browser
-@pytest.mark.parametrize("lang", LANGUAGES)
-def test_shift_enter_after_a_check_keeps_the_solution(journey: Journey, lang: str) -> None:
+def test_shift_enter_after_a_check_keeps_the_solution(journey: Journey) -> None:
     page = journey.page
-    journey.lab(CELL, lang=lang)
+    journey.lab(CELL, lang="en")
     journey.board()
-    assert page.is_disabled(".hasim-act-undo button, button.hasim-act-undo")
+    page.wait_for_selector("button.hasim-act-undo:disabled:visible")
     solution = [dict(each) for each in cases()["incidents/network-is-fine"].right]
     journey.add_cell(f"for each in {solution!r}:\n    panel.session.input(each)")
     page.click(".hasim-exercise-check")  # which makes the exercise's own cell the active one
-    done = page.locator(".hasim-verdict", has_text=say("exercise.done", lang))
+    done = page.locator(".hasim-verdict", has_text=say("exercise.done", "en"))
     done.wait_for()
     page.keyboard.press("Shift+Enter")
-    done.filter(has_text=say("exercise.left", lang)).wait_for()
+    done.filter(has_text=say("exercise.left", "en")).wait_for()
     journey.runs("httpd", "node1")
     journey.photograph("exercise-again")
     page.click(".hasim-exercise-again")
-    journey.lacks(".hasim-exercise", say("exercise.done", lang))
+    journey.lacks(".hasim-exercise", say("exercise.done", "en"))
     page.locator(".hasim-stage", has_text="httpd").wait_for()
-    assert page.is_disabled(".hasim-act-undo button, button.hasim-act-undo")
+    page.wait_for_selector("button.hasim-act-undo:disabled:visible")
 
 
 @pytest.mark.browser

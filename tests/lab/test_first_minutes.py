@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from scripts import browser
-from tests.lab.conftest import Journey
+from tests.lab.journey import Journey
 
 TOLD = "sum(each.pause for each in board.reel.film.frames[:-1]) / 1000 if 'board' in dir() else 0"
 """Asks the kernel how many seconds its last film takes."""
@@ -26,6 +26,7 @@ def test_a_failover_within_ninety_seconds(journey: Journey, lang: str) -> None:
         actions += 1
         played += rest(page)
     page.get_by_role("button", name="node2", exact=True).last.click()
+    page.wait_for_selector(".hasim-predict [role=status]")
     actions += 1
     played += rest(page)
     assert browser.ask(page, "session.running()['httpd']") == ["node2"]

@@ -27,6 +27,7 @@ def test_the_keys_go_from_decision_to_decision(journey: Any, tmp_path: Path) -> 
     file = tmp_path / "incident.html"
     file.write_text(page(incident(inputs(session)), "ja"), encoding="utf-8")
     shown = journey.page
+    shown.emulate_media(reduced_motion="no-preference")
     shown.goto(file.as_uri())
     shown.wait_for_selector("details.now[open]")
     assert "ここから記録が始まります" in shown.inner_text(".hs-caption")
@@ -39,5 +40,4 @@ def test_the_keys_go_from_decision_to_decision(journey: Any, tmp_path: Path) -> 
     journey.photograph("incident")
     shown.click("details summary >> nth=0")
     shown.wait_for_selector("[data-node='node1'] [data-key='httpd']")
-    shown.click(".hs-again")
-    shown.wait_for_selector("[data-hasim-playing='true']")
+    journey.click_and_observe(".hs-again", "() => !!document.querySelector('[data-hasim-playing=true]')")

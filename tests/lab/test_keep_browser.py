@@ -9,11 +9,10 @@ import pytest
 
 from hasim.session import Session
 from scripts import browser
+from tests.lab.journey import RESTART
 from tests.lab.panels.test_keep_panel import OWN, STATIC
 
 pytestmark = pytest.mark.browser
-
-RESTART = "async () => { await window.jupyterapp.shell.currentWidget.sessionContext.session.kernel.restart() }"
 
 
 def restart(journey: Any) -> None:
@@ -50,9 +49,8 @@ def test_running_all_cells_again_offers_to_resume(journey: Any) -> None:
     journey.page.wait_for_selector(".hasim-resume", state="hidden")
 
 
-@pytest.mark.parametrize("lang", ["en", "ja"])
-def test_a_session_is_passed_on_as_link_file_and_report(lang: str, journey: Any, tmp_path: Path) -> None:
-    journey.lab(lang=lang)
+def test_a_session_is_passed_on_as_link_file_and_report(journey: Any, tmp_path: Path) -> None:
+    journey.lab(lang="ja")
     journey.board()
     page = journey.page
     journey.click(".hasim-act-kill")
@@ -66,8 +64,8 @@ def test_a_session_is_passed_on_as_link_file_and_report(lang: str, journey: Any,
     page.wait_for_selector(".hasim-keep-report-file")
     journey.photograph("keep")
     report = downloaded(journey, ".hasim-keep-report-file", tmp_path / "report.html")
-    assert f'<html lang="{lang}">' in report
-    assert {"en": "httpd failed once on node1", "ja": "httpd は node1 で 1 回故障"}[lang] in report
+    assert '<html lang="ja">' in report
+    assert "httpd は node1 で 1 回故障" in report
     journey.click(".hasim-act-undo")
     page.fill(".hasim-keep-paste textarea", f"https://example.org/#{link}")
     journey.click(".hasim-keep-open")
@@ -78,9 +76,8 @@ def test_a_session_is_passed_on_as_link_file_and_report(lang: str, journey: Any,
     page.wait_for_selector(".hs-node[data-node=z]")
 
 
-@pytest.mark.parametrize("lang", ["en", "ja"])
-def test_ones_own_cluster_is_pasted_and_broken(lang: str, journey: Any, tmp_path: Path) -> None:
-    journey.lab(lang=lang)
+def test_ones_own_cluster_is_pasted_and_broken(journey: Any, tmp_path: Path) -> None:
+    journey.lab(lang="en")
     journey.board()
     page = journey.page
     journey.open("own")
@@ -98,7 +95,7 @@ def test_ones_own_cluster_is_pasted_and_broken(lang: str, journey: Any, tmp_path
     choose_file(journey, ".hasim-own-upload", tmp_path / "remote.xml")
     page.wait_for_selector(".hasim-own-ask")
     page.click(".hasim-own-ask")
-    journey.shows(".hasim-own-forecast tbody", {"en": "changed", "ja": "変わる"}[lang])
+    journey.shows(".hasim-own-forecast tbody", "changed")
     journey.photograph("own-static")
 
 

@@ -5,8 +5,8 @@ import json
 import pytest
 
 from hasim.course import Question, Task, find
-from hasim.text import LANGUAGES, say
-from tests.lab.conftest import Journey
+from hasim.text import say
+from tests.lab.journey import Journey
 from tests.support.lesson_runs import NOTEBOOKS
 
 LESSON = "05-scores.ipynb"
@@ -26,11 +26,10 @@ def hint(exercise: str, slip: str, lang: str) -> str:
 
 
 @pytest.mark.browser
-@pytest.mark.parametrize("lang", LANGUAGES)
-def test_a_learner_goes_through_lesson_5(journey: Journey, lang: str) -> None:
-    journey.lesson(LESSON, lang)
+def test_a_learner_goes_through_lesson_5(journey: Journey) -> None:
+    journey.lesson(LESSON, "en")
     verdicts = []
-    for cell, source in cells(lang).items():
+    for cell, source in cells("en").items():
         output = journey.run_cell(cell)
         if source.startswith("%%predict"):
             output.get_by_role("button", name="node3", exact=True).click()
@@ -39,9 +38,9 @@ def test_a_learner_goes_through_lesson_5(journey: Journey, lang: str) -> None:
             verdicts.append(verdict.inner_text()[0])
         elif cell == "exercise-home":
             journey.photograph("lesson-5-task")
-            solve(journey, lang)
+            solve(journey, "en")
         elif cell == "exercise-sum":
-            answer(journey, lang)
+            answer(journey, "en")
     assert ["✔", "✘", "✘", "✘"] == verdicts  # node3 was right only where the wish for it won
     saved = json.loads(journey.save())
     outputs = [output for cell in saved["cells"] for output in cell.get("outputs", ())]

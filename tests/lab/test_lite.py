@@ -5,21 +5,20 @@ from __future__ import annotations
 import hashlib
 import json
 import os
-import shutil
 import subprocess
-import time
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
 import pytest
+from filelock import FileLock
 
 from hasim.lab.libraries import LIBRARIES
 from hasim.text import say
 from scripts import browser, lite
-from tests.lab.test_dock import BACK, RESTART
-from tests.support import ROOT
+from tests.lab.journey import BACK, RESTART
+from tests.support import ROOT, real_program
 
 pytestmark = pytest.mark.browser
 
@@ -32,8 +31,7 @@ RUN_HALF = """async (end) => {
   notebook.activeCellIndex = place;
   await app.commands.execute('notebook:run-all-above');
   const last = notebook.widgets.slice(0, place).findLast(cell => cell.model.type === 'code');
-  for (let tries = 0; tries < 100 && !last.model.outputs.length; tries++) // printed a moment later
-    await new Promise(resolve => setTimeout(resolve, 100));
+  while (last.model.executionCount && !last.model.outputs.length) await new Promise(requestAnimationFrame);
   return notebook.widgets.slice(0, place).filter(cell => cell.model.type === 'code').map(cell => [
     cell.model.id, cell.model.outputs.toJSON().map(each => [each.text].flat().join('')).join(''),
     cell.model.outputs.toJSON().filter(each => each.output_type === 'error').map(each => each.evalue).join()
@@ -46,39 +44,19 @@ FAILED = "[data-node=node1] [data-key=httpd] .hs-note:has-text('1')"
 
 
 @pytest.fixture(scope="module")
-def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The live lessons; HASIM_SITE names a whole site that was built before."""
-    for program, there in (("npm", shutil.which("npm")), ("Chromium", browser.chromium())):
-        if there is None:
-            if os.environ.get("CI") == "true":
-                pytest.fail(f"{program} is needed on CI")
-            pytest.skip(f"{program} is absent")
+def folder(run_folder: Path) -> Path:
+    """The live lessons, built once for all workers. HASIM_SITE names an existing site to use instead."""
+    real_program("npm")
     if built := os.environ.get("HASIM_SITE"):
         return Path(built) / "live"
-    if "PYTEST_XDIST_WORKER" not in os.environ:
-        return lite.build(tmp_path_factory.mktemp("lite") / "site")
-    return _built_once(tmp_path_factory.getbasetemp().parent / "lite")
-
-
-def _built_once(common: Path) -> Path:
-    """The site in a folder that all processes of this run have in common: the first builds it, the others wait."""
-    site, done = common / "site", common / "done"
-    try:
-        common.mkdir()
-    except FileExistsError:
-        for _ in range(15 * 60):
-            if done.exists():
-                assert done.read_text(encoding="utf-8") == "", "the site could not be built"
-                return site / "live"
-            time.sleep(1)
-        pytest.fail("the site was not built within 15 minutes")
-    try:
-        lite.build(site)
-    except BaseException as error:
-        done.write_text(repr(error), encoding="utf-8")
-        raise
-    done.write_text("")
-    return site / "live"
+    pytest.importorskip("sphinx")
+    target, complete = run_folder / "site", run_folder / "site.complete"
+    with FileLock(run_folder / "site.lock"):
+        if not target.exists():
+            lite.build(target)
+            complete.touch()
+    assert complete.exists(), "the site could not be built"
+    return target / "live"
 
 
 @pytest.fixture
@@ -113,8 +91,8 @@ def test_lock_file_defers_plotting_libraries(folder: Path) -> None:
             assert package["sha256"] == hashlib.sha256(path.read_bytes()).hexdigest()
 
 
-def test_only_cells_that_use_libraries_wait_for_download(folder: Path, tmp_path: Path) -> None:
-    with lite.served(lite.copy_with_stubs(folder, tmp_path / "site")) as site, browser.page(tmp_path) as page:
+def test_only_cells_that_use_libraries_wait_for_download(page: Any, folder: Path, tmp_path: Path) -> None:
+    with lite.served(lite.copy_with_stubs(folder, tmp_path / "site")) as site:
         page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")
         page.wait_for_selector(".hs-picture", timeout=4 * MINUTES)
         assert site.stub_requested.wait(60)
@@ -134,81 +112,78 @@ def test_only_cells_that_use_libraries_wait_for_download(folder: Path, tmp_path:
     assert site.elsewhere == []
 
 
-def test_lesson_1_runs_when_download_fails(folder: Path, site: lite.Site, tmp_path: Path) -> None:
+def test_lesson_1_runs_when_download_fails(folder: Path, site: lite.Site, page: Any) -> None:
     requests: list[str] = []
     errors: list[str] = []
-    with browser.page(tmp_path) as page:
-        page.context.on("request", lambda request: requests.append(request.url))
-        page.on("pageerror", lambda error: errors.append(str(error)))
-        page.goto(f"{site.address}/lab/index.html?path=ja/01-failover.ipynb")
-        page.wait_for_selector(".hs-picture", timeout=4 * MINUTES)
-        page.wait_for_function(browser.READY)
-        cells = page.evaluate(RUN_HALF, HALF)
-        printed = {name: text for name, text, _ in cells}
-        assert [] == [f"{name}: {error}" for name, _, error in cells if error]
-        assert "fail-count=" in printed["mon-both"]
-        page.emulate_media(reduced_motion="reduce")
-        page.wait_for_selector(".hs-picture")
-        assert "利用者" in page.inner_text(".hs-visitor")  # the language of the folder
-        assert 1 <= page.locator(".hasim-controls").count()
-        clicked(page)
-        photograph(page)
-        failure = say("libraries.download_failed", "en", names=", ".join(LIBRARIES))
-        assert lite.run_cell(page, f"Session.failcounts; {STATUS}")["text/plain"] == repr(failure)
+    page.context.on("request", lambda request: requests.append(request.url))
+    page.on("pageerror", lambda error: errors.append(str(error)))
+    page.goto(f"{site.address}/lab/index.html?path=ja/01-failover.ipynb")
+    page.wait_for_selector(".hs-picture", timeout=4 * MINUTES)
+    page.wait_for_function(browser.READY)
+    cells = page.evaluate(RUN_HALF, HALF)
+    printed = {name: text for name, text, _ in cells}
+    assert [] == [f"{name}: {error}" for name, _, error in cells if error]
+    assert "fail-count=" in printed["mon-both"]
+    page.wait_for_selector(".hs-picture")
+    assert "利用者" in page.inner_text(".hs-visitor")  # the language of the folder
+    assert 1 <= page.locator(".hasim-controls").count()
+    clicked(page)
+    photograph(page)
+    failure = say("libraries.download_failed", "en", names=", ".join(LIBRARIES))
+    assert lite.run_cell(page, f"Session.failcounts; {STATUS}")["text/plain"] == repr(failure)
     assert [] == errors
     remote = set(lite.read_remote_packages(folder).values())
     assert {url for url in requests if url.startswith("http") and urlsplit(url).hostname != "127.0.0.1"} <= remote
+    while not remote <= set(site.elsewhere):
+        assert site.reported.acquire(timeout=60)
     assert set(site.elsewhere) == remote
 
 
-@pytest.mark.parametrize(("front", "crossed"), [("index.html", "from node2"), ("index-ja.html", "node2 から")])
-def test_from_the_front_page_to_the_first_failover(
-    folder: Path, site: lite.Site, tmp_path: Path, front: str, crossed: str
-) -> None:
+def test_from_the_front_page_to_the_first_failover(folder: Path, site: lite.Site, page: Any) -> None:
     """Two clicks and three kills; there is something to see all the time."""
-    with browser.page(tmp_path, 1280, 720) as page:
+    page.set_viewport_size({"width": 1280, "height": 720})
+    page.emulate_media(reduced_motion="no-preference")
+    for lang, front in (("ja", "index-ja.html"), ("en", "index.html")):
         page.goto(f"{site.address}/../{front}")
-        page.click(".hasim-play a")
-        page.wait_for_selector("#hasim-waiting progress")
-        page.wait_for_selector("#hasim-waiting svg")
-        page.wait_for_selector("#hasim-waiting", state="detached", timeout=4 * MINUTES)
-        for _ in range(3):
-            page.wait_for_selector("[data-hasim-playing='false']")
-            browser.click(page, ".hasim-act-kill")
-        assert crossed in page.inner_text(".hs-visitor")
-        photograph(page)
+        assert page.get_attribute(".hasim-play a", "href").endswith(
+            f"live/lab/index.html?path={lang}/01-failover.ipynb"
+        )
+    page.click(".hasim-play a")
+    page.wait_for_selector("#hasim-waiting progress")
+    page.wait_for_selector("#hasim-waiting svg")
+    page.wait_for_selector("#hasim-waiting", state="detached", timeout=4 * MINUTES)
+    for _ in range(3):
+        page.wait_for_selector("[data-hasim-playing='false']")
+        browser.click(page, ".hasim-act-kill")
+    assert "from node2" in page.inner_text(".hs-visitor")
+    photograph(page)
     assert set(site.elsewhere) <= set(lite.read_remote_packages(folder).values())
 
 
-def test_the_cluster_comes_back_after_a_restart_and_a_reload(site: lite.Site, tmp_path: Path) -> None:
+def test_the_cluster_comes_back_after_a_restart_and_a_reload(site: lite.Site, page: Any) -> None:
     """The kernel lives in the page: both end it, and one click brings the session back."""
-    with browser.page(tmp_path) as page:
-        page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")
-        page.wait_for_selector(".hs-picture", timeout=4 * MINUTES)  # the lesson has begun by itself
-        page.wait_for_function(browser.READY)
-        browser.click(page, ".hasim-act-kill")
+    page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")
+    page.wait_for_selector(".hs-picture", timeout=4 * MINUTES)  # the lesson has begun by itself
+    page.wait_for_function(browser.READY)
+    browser.click(page, ".hasim-act-kill")
+    page.wait_for_selector(FAILED)
+    for end in (RESTART, SAVE):
+        page.evaluate(end)
+        if end is SAVE:
+            page.reload()
+        page.click(BACK, timeout=4 * MINUTES)
+        page.wait_for_selector(BACK, state="detached", timeout=4 * MINUTES)
+        page.wait_for_function(browser.READY, timeout=4 * MINUTES)
         page.wait_for_selector(FAILED)
-        for end in (RESTART, SAVE):
-            page.evaluate(end)
-            if end is SAVE:
-                page.reload()
-            page.click(BACK, timeout=4 * MINUTES)
-            page.wait_for_selector(BACK, state="detached", timeout=4 * MINUTES)
-            page.wait_for_function(browser.READY, timeout=4 * MINUTES)
-            page.wait_for_selector(FAILED)
 
 
-def test_a_request_to_elsewhere_would_be_seen(site: lite.Site, tmp_path: Path) -> None:
+def test_a_request_to_elsewhere_would_be_seen(site: lite.Site, page: Any) -> None:
     """From the page and from a worker: what the other test holds could fail."""
     script = "fetch('http://localhost:9/{}').catch(() => 0)"
-    with browser.page(tmp_path) as page:
-        page.goto(f"{site.address}/nothing-is-here")  # the site's own pages lead on to others and may drop the script
-        page.evaluate(script.format("page"))
-        page.evaluate(f"new Worker(URL.createObjectURL(new Blob([{script.format('worker')!r}])))")
-        for _ in range(50):
-            if len(site.elsewhere) > 1:
-                break
-            page.wait_for_timeout(200)
+    page.goto(f"{site.address}/nothing-is-here")  # the site's own pages lead on to others and may drop the script
+    page.evaluate(script.format("page"))
+    page.evaluate(f"new Worker(URL.createObjectURL(new Blob([{script.format('worker')!r}])))")
+    assert all(site.reported.acquire(timeout=60) for _ in range(2))
     assert {"http://localhost:9"} == {url.rpartition("/")[0] or url for url in site.elsewhere}
     assert 2 == len(site.elsewhere)
 

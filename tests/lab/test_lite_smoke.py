@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from matplotlib.image import imread
 
-from scripts import browser, lite
+from scripts import lite
 
 SITE = os.environ.get("HASIM_ONLINE_SITE", "")
 pytestmark = pytest.mark.browser
@@ -34,8 +34,8 @@ def test_same_checks_pass_in_jupyterlab(journey: Any) -> None:
 
 @pytest.mark.skipif(not SITE, reason="not applicable: needs internet access and a built site in HASIM_ONLINE_SITE")
 @pytest.mark.parametrize("lang", ["en", "ja"])
-def test_site_displays_plot(tmp_path: Path, lang: str) -> None:
-    with lite.served(Path(SITE), isolated=False) as site, browser.page(tmp_path) as page:
+def test_site_displays_plot(page: Any, lang: str) -> None:
+    with lite.served(Path(SITE), isolated=False) as site:
         page.goto(f"{site.address}/live/lab/index.html?path={lang}/01-failover.ipynb")
         page.wait_for_selector(".hs-picture", timeout=240_000)
         check_notebook_api(page, lang)

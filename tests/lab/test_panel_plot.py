@@ -5,24 +5,16 @@ import json
 import pytest
 
 from scripts import browser
-from tests.lab.conftest import Journey
+from tests.lab.journey import PLOT_IN_VIEW, Journey
 from tests.support.lesson_runs import NOTEBOOKS
 
 pytestmark = pytest.mark.browser
-
-IS_VISIBLE = """() => {
-  const find = (name) => [...document.querySelectorAll(name)].find((each) => each.offsetParent);
-  const bottom = (name) => find(name).getBoundingClientRect().bottom;
-  return find('.hasim-dock').scrollTop === 0 && bottom('.hs-plot') <= bottom('.hasim-dock')
-    && bottom('.hs-picture') <= bottom('.hs-view');
-}"""
 
 
 def open_lesson(journey: Journey, number: str, lang: str) -> dict[str, str]:
     """Open a lesson and return its code cells by id."""
     (path,) = (NOTEBOOKS / lang).glob(f"{number}-*.ipynb")
     journey.page.set_viewport_size({"width": 1280, "height": 720})
-    journey.page.emulate_media(reduced_motion="reduce")
     journey.lesson(path.name, lang)
     cells = json.loads(path.read_text(encoding="utf-8"))["cells"]
     return {cell["id"]: "".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"}
@@ -30,7 +22,7 @@ def open_lesson(journey: Journey, number: str, lang: str) -> dict[str, str]:
 
 def read_plot(journey: Journey, attribute: str = "alt") -> str:
     journey.page.wait_for_selector(f"{browser.PLOT}:visible")
-    journey.page.wait_for_function(IS_VISIBLE)
+    journey.page.wait_for_function(PLOT_IN_VIEW)
     return str(journey.page.get_attribute(f"{browser.PLOT}:visible", attribute))
 
 
@@ -60,7 +52,9 @@ def test_kill_cleanup_and_move_update_both_plots(journey: Journey) -> None:
     journey.photograph("plot-reloaded")
     light = read_plot(journey, "src")
     page.evaluate("document.body.dataset.jpThemeLight = 'false'")
-    assert read_plot(journey, "src") != light
+    page.wait_for_function(
+        "([plot, old]) => (document.querySelector(plot)?.src ?? old) !== old", arg=[browser.PLOT, light]
+    )
     journey.click(".hasim-act-undo")
     assert "httpd: node1 → stopped → node1;" in read_plot(journey)
 

@@ -84,7 +84,6 @@ def test_a_cell_that_asks_again_has_not_run(start: Session, monkeypatch: pytest.
 def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(journey: Any) -> None:
     page, press = journey.page, journey.page.keyboard.press
     page.set_viewport_size({"width": 1280, "height": 720})
-    page.emulate_media(reduced_motion="reduce")
     journey.lesson("01-failover.ipynb", "en")
     explained = page.get_by_text("That was a failover")
     explained.wait_for(state="hidden")
@@ -95,7 +94,7 @@ def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(journey: Any) -> N
         question = page.locator(".hasim-asking")
         question.wait_for()
         press("Shift+Enter")
-        assert question.evaluate("(each) => each === document.activeElement")
+        page.wait_for_selector(".hasim-asking:focus")
         assert browser.ask(page, "session.running()['httpd']") == [node]
         if node == "node1":
             assert not explained.is_visible()
@@ -105,7 +104,9 @@ def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(journey: Any) -> N
             press("Enter")
         verdict = page.locator(".hasim-predict [role=status]").last
         verdict.filter(has_text="✔").wait_for()
-        assert verdict.evaluate("(each) => each.getBoundingClientRect().bottom < innerHeight")
+        page.wait_for_function(
+            "(each) => each.getBoundingClientRect().bottom < innerHeight", arg=verdict.element_handle()
+        )
         explained.wait_for()
     verdict.click()  # whoever reads the result is not asked anew
     press("Shift+Enter")  # the text below the question
@@ -117,11 +118,12 @@ def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(journey: Any) -> N
 def test_shift_enter_goes_on_where_jupyterlab_lacks_the_extension(journey: Any) -> None:
     page = journey.page
     page.route("**/lab/extensions/hasim/**", lambda route: route.abort())
-    page.emulate_media(reduced_motion="reduce")
     journey.lesson("09-quorum.ipynb", "en")
     page.click(".jp-Notebook .jp-MarkdownCell")
     question = page.locator(".hasim-asking")
-    while not question.count():
+    source = ""
+    while not source.startswith("%%predict"):
+        source = page.evaluate("window.jupyterapp.shell.currentWidget.content.activeCell.model.sharedModel.getSource()")
         browser.command(page, "notebook:run-cell-and-select-next")
         page.wait_for_function(browser.READY)
     question.get_by_role("button", name="node1", exact=True).click()

@@ -36,7 +36,6 @@ CUT_OFF = """async (smallest) => {
 
 def test_the_keyboard_belongs_to_the_lecture_until_the_text_is_wanted(journey: Any) -> None:
     page, keys = journey.page, journey.page.keyboard
-    page.emulate_media(reduced_motion="reduce")
     journey.lab("1 + 1", "2 + 2")
     journey.add_cell("from hasim.lab import demo\nboard = demo('13-moving')\nboard")
     page.wait_for_selector(".hasim-whole .hs-picture")
@@ -57,11 +56,11 @@ def test_the_keyboard_belongs_to_the_lecture_until_the_text_is_wanted(journey: A
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_every_scene_is_wholly_in_view(lang: str, journey: Any) -> None:
     page = journey.page
-    page.emulate_media(reduced_motion="reduce")  # each film is at its end at once
     journey.lab("from hasim.lab import demo", lang=lang)
     found = {}
     for name in names():
         journey.add_cell(f"board = demo({name!r}, lang={lang!r})\nboard")
+        page.wait_for_selector(".hasim-whole .hs-picture:visible")
         if lang == "ja":
             page.keyboard.press("b")  # notes in both languages, which take more room
         last, position, hidden = browser.ask(page, "(len(board.lecture.scenes), 0, False)")

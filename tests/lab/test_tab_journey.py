@@ -25,19 +25,10 @@ OFFERED = ".jp-Completer:not(.lm-mod-hidden) .jp-Completer-item .jp-Completer-ma
 
 
 def press(page: Any, source: str, key: str) -> None:
-    """A key where the cell holds this text and the cursor stands behind it.
-
-    Tab is pressed again if nothing is offered: JupyterLab drops what the kernel answers after more than a second.
-    """
-    for _ in range(5):
-        page.evaluate(AT_THE_END, [source])
-        page.wait_for_selector(READY_FOR_TAB)
-        page.keyboard.press(key)
-        if key != "Tab":
-            return
-        page.wait_for_timeout(2000)
-        if page.locator(OFFERED).count():
-            return
+    """Put `source` in the cell and press a key with the cursor at its end."""
+    page.evaluate(AT_THE_END, [source])
+    page.wait_for_selector(READY_FOR_TAB)
+    page.keyboard.press(key)
 
 
 def taken(page: Any, word: str) -> list[str]:

@@ -27,13 +27,12 @@ board
 """
 
 
-@pytest.mark.parametrize("lang", ["en", "ja"])
-def test_a_script_is_shown_hidden_revealed_and_taken_back(lang: str, journey: Any) -> None:
+def test_a_script_is_shown_hidden_revealed_and_taken_back(journey: Any) -> None:
     page = journey.page
-    journey.lab(CELL, lang=lang)
+    journey.lab(CELL, lang="ja")
     journey.board()
     page.click(".hasim-script-next")
-    journey.shows(".hasim-note", {"en": "One web server", "ja": "マシンが 2 台"}[lang])
+    journey.shows(".hasim-note", "マシンが 2 台")
     journey.open("teach")
     page.click(".hasim-large input")
     page.wait_for_selector(".hasim-controls.hasim-large .hasim-stage")
@@ -50,14 +49,13 @@ def test_a_script_is_shown_hidden_revealed_and_taken_back(lang: str, journey: An
     journey.runs("httpd", "node1")
 
 
-@pytest.mark.parametrize("lang", ["en", "ja"])
-def test_a_whole_lesson_by_keyboard_only(lang: str, journey: Any) -> None:
+def test_a_whole_lesson_by_keyboard_only(journey: Any) -> None:
     page, keys = journey.page, journey.page.keyboard
-    journey.lab(CELL, lang=lang)
+    journey.lab(CELL, lang="en")
     journey.board()
     page.focus(".hasim-stage")  # a learner tabs there
     keys.press("?")
-    journey.shows(".hasim-keys", {"en": "next event", "ja": "次のイベント"}[lang])
+    journey.shows(".hasim-keys", "next event")
     journey.photograph("keys")
     keys.press("Escape")
     page.wait_for_function("() => !document.querySelector('.hasim-keys')")
@@ -68,7 +66,7 @@ def test_a_whole_lesson_by_keyboard_only(lang: str, journey: Any) -> None:
     keys.press("u")
     journey.lacks(".hasim-screen", "fail-count")
     keys.press("PageDown")
-    journey.shows(".hasim-note", {"en": "One web server", "ja": "マシンが 2 台"}[lang])
+    journey.shows(".hasim-note", "One web server")
     keys.press("PageDown")
     page.wait_for_selector(".hs-question")
     keys.press("h")

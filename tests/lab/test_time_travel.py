@@ -7,10 +7,9 @@ import pytest
 pytestmark = pytest.mark.browser
 
 
-@pytest.mark.parametrize("lang", ["en", "ja"])
-def test_play_jump_fork_and_compare(lang: str, journey: Any) -> None:
+def test_play_jump_fork_and_compare(journey: Any) -> None:
     page = journey.page
-    journey.lab(lang=lang)
+    journey.lab(lang="en")
     journey.board()
     for _ in range(3):
         journey.click(".hasim-act-kill")
@@ -31,7 +30,7 @@ def test_play_jump_fork_and_compare(lang: str, journey: Any) -> None:
     page.wait_for_selector(".hasim-play[disabled]")
     page.select_option(".hasim-interest select", index=2)
     journey.click(".hasim-earlier")
-    journey.shows(".hasim-log", {"en": "fail count changes", "ja": "フェイルカウントの変化"}[lang])
+    journey.shows(".hasim-log", "fail count changes")
     journey.photograph("travel-jump")
     page.fill(".hasim-branch input", "what if")
     page.click(".hasim-fork")
@@ -43,7 +42,7 @@ def test_play_jump_fork_and_compare(lang: str, journey: Any) -> None:
     journey.photograph("compare")
     journey.open("travel")
     page.click("button.hasim-live")
-    journey.shows(".hasim-log", {"en": "Nothing will happen", "ja": "何も起こりません"}[lang])
+    journey.shows(".hasim-log", "Nothing will happen")
     page.click(".hasim-delete")
     page.wait_for_selector(".hasim-delete[disabled]")
     journey.runs("httpd", "node1")

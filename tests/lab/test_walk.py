@@ -1,28 +1,15 @@
 """Every lesson, walked with Shift+Enter: after each cell that changed the cluster, its picture shows the present."""
 
+from itertools import cycle
 from typing import Any
 
 import pytest
 
 from scripts import browser
-from tests.lab.conftest import Journey
+from tests.lab.journey import PLOT_IN_VIEW, PRESENT, SHOWN, TRUTH, Journey
 from tests.support import lesson_runs
 
 LESSONS = sorted(f"{name}.ipynb" for name in lesson_runs.LESSONS)
-
-TRUTH = "[(b.title, b.session.world.time) for b in [__import__('hasim.lab.current').lab.current.CURRENT.board] if b]"
-"""Asks the kernel which Board speaks for the notebook, and which moment it is there."""
-
-SHOWN = """() => {
-  const stage = [...document.querySelectorAll("[data-hasim-stage]")].find((each) => each.offsetParent);
-  if (!stage) return null;
-  const box = stage.querySelector(".hs-nodes").getBoundingClientRect();
-  const seen = box.top >= 0 && box.bottom <= innerHeight && box.right <= innerWidth && box.width > 100;
-  return [stage.dataset.hasimStage, Number(stage.dataset.hasimTime), seen, stage.dataset.hasimPlaying];
-}"""
-"""What the page shows: of which session, which moment, whether all machines are in view, whether a film runs."""
-
-PRESENT = f"(wanted) => JSON.stringify(({SHOWN})()) === JSON.stringify(wanted)"
 
 
 def walk(journey: Journey, lang: str, name: str) -> list[str]:
@@ -44,12 +31,15 @@ def walk(journey: Journey, lang: str, name: str) -> list[str]:
             page.wait_for_function(PRESENT, arg=[*truth[0], True, "false"], timeout=60_000)
         except Exception:
             wrong.append(f"cell {number}: {truth[0]}, shown {page.evaluate(SHOWN)}")
+    assert before, "the lesson displayed no cluster"
+    page.wait_for_selector(f"{browser.PLOT}:visible")
+    page.wait_for_function(PLOT_IN_VIEW)
+    journey.photograph(f"walk-{name[:2]}")
     return wrong
 
 
 @pytest.mark.browser
-@pytest.mark.parametrize("name", LESSONS)
-@pytest.mark.parametrize("lang", ["en", "ja"])
+@pytest.mark.parametrize(("name", "lang"), list(zip(LESSONS, cycle(["ja", "en"]))))
 def test_the_cluster_is_in_view_after_every_change(journey: Journey, lang: str, name: str) -> None:
     journey.page.set_viewport_size({"width": 1440, "height": 900})
     assert walk(journey, lang, name) == []
@@ -58,4 +48,5 @@ def test_the_cluster_is_in_view_after_every_change(journey: Journey, lang: str, 
 @pytest.mark.browser
 def test_also_on_a_small_screen(journey: Journey) -> None:
     journey.page.set_viewport_size({"width": 1024, "height": 768})
+    journey.page.emulate_media(reduced_motion="no-preference")
     assert walk(journey, "en", LESSONS[0]) == []

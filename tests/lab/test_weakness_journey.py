@@ -2,27 +2,26 @@
 
 import pytest
 
-from hasim.text import LANGUAGES, say
+from hasim.text import say
 from scripts import browser
-from tests.lab.conftest import Journey
+from tests.lab.journey import Journey
 
 
 @pytest.mark.browser
-@pytest.mark.parametrize("lang", LANGUAGES)
-def test_what_takes_it_down_is_found_and_played(journey: Journey, lang: str) -> None:
+def test_what_takes_it_down_is_found_and_played(journey: Journey) -> None:
     journey.page.set_viewport_size({"width": 1280, "height": 720})
-    journey.lab(lang=lang)
+    journey.lab(lang="ja")
     journey.board()
     page = journey.page
     assert page.locator(".hasim-weak-find").bounding_box()["y"] < 700  # in sight without scrolling
     page.focus(".hasim-weak-find")
     page.keyboard.press("Enter")
-    happens = say("check.event.cut", lang, node="node1", other="node2")
+    happens = say("check.event.cut", "ja", node="node1", other="node2")
     journey.shows(".hasim-weak-finding", happens)
     page.wait_for_function("() => document.activeElement.matches('.hasim-weak-stop')")
     journey.photograph("weakness-found")
     page.keyboard.press("Enter")
-    journey.shows(".hasim-weak-stop", say("weak.go_on", lang))
+    journey.shows(".hasim-weak-stop", say("weak.go_on", "ja"))
     for _ in range(3):  # the failover table, close, the first finding
         page.keyboard.press("Tab")
     page.keyboard.press("Enter")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 from dataclasses import replace
 from typing import Any
 
@@ -42,14 +43,13 @@ def query_failcounts(session: Session) -> dict[str, str]:
 def assert_plots_match(session: Session) -> None:
     """Check the placement, history and fail-count plots of the current state."""
     placement, history, failcounts = Figure(figsize=(24, 24)).subplots(3)
-    context = session.dumps()[-1500:]
     plotted, expected = read_failcounts(session.plot.failcounts(failcounts)), query_failcounts(session)
-    assert plotted == expected, (plotted, expected, context)
+    assert plotted == expected, (plotted, expected, session.dumps()[-1500:])
 
     running = {f"{resource}@{node}" for resource, nodes in session.running().items() for node in nodes}
     gids = [str(artist.get_gid()) for artist in session.plot.placement(placement).get_children()]
     boxes = {gid.removeprefix("running:") for gid in gids if gid.startswith("running:")}
-    assert boxes == running, (boxes, running, context)
+    assert boxes == running, (boxes, running, session.dumps()[-1500:])
 
     labels = {
         f"{text.get_gid().removeprefix('current:')}@{word}"
@@ -58,7 +58,7 @@ def assert_plots_match(session: Session) -> None:
         for word in text.get_text().replace(",", " ").split()
         if word not in ("stopped", "promoted", "+")
     }
-    assert labels == running, (labels, running, context)
+    assert labels == running, (labels, running, session.dumps()[-1500:])
 
 
 class NotebookVerifier:
@@ -73,12 +73,14 @@ class NotebookVerifier:
         candidates = [*self._shell.user_ns.values(), *(board.session for board in current.BOARDS)]
         for session in (each for each in candidates if isinstance(each, Session)):
             session.timeline()  # Forks share the samples.
+            cursor = session.fork()
             for position in range(len(session.history) + 1):
-                fork = session.fork()
-                fork.travel(position)
-                self._states.setdefault(id(fork.world), fork)
+                cursor.travel(position)
+                if id(cursor.world) not in self._states:
+                    self._states[id(cursor.world)] = cursor.fork()
 
     def verify(self) -> None:
         assert self._states or not current.BOARDS
+        gc.freeze()  # Discarded figures trigger full collections, which would traverse all states.
         for session in self._states.values():
             assert_plots_match(session)

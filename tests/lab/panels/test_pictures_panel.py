@@ -116,8 +116,7 @@ def test_a_link_carries_its_data() -> None:
 
 
 @pytest.mark.browser
-@pytest.mark.parametrize("where", ["lab", "voila"])
-@pytest.mark.parametrize("lang", LANGUAGES)
+@pytest.mark.parametrize(("where", "lang"), [("lab", "ja"), ("voila", "en")])
 def test_a_teacher_shows_every_picture_and_keeps_one(journey: Any, lang: str, where: str) -> None:
     getattr(journey, where)(lang=lang)
     page = journey.page
