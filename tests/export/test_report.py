@@ -139,6 +139,7 @@ def test_a_session_without_inputs_has_a_report(scenario: str) -> None:
     Outline(report(Session(scenario)))
 
 
+@pytest.mark.slow
 def test_the_command_writes_it(session: Session, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     source, target = tmp_path / "s.jsonl", tmp_path / "o.html"
     source.write_text(session.dumps(), encoding="utf-8")

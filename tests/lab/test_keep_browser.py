@@ -9,8 +9,8 @@ import pytest
 
 from hasim.session import Session
 from scripts import browser
+from tests.lab.cibs import OWN, STATIC
 from tests.lab.journey import RESTART
-from tests.lab.panels.test_keep_panel import OWN, STATIC
 
 pytestmark = pytest.mark.browser
 

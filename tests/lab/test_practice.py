@@ -81,6 +81,7 @@ def test_a_check_is_noted_and_with_nothing_due_there_is_a_new_task(folder: Path)
 
 
 @pytest.mark.parametrize("lang", ["en", "ja"])
+@pytest.mark.slow
 def test_the_short_test_tells_nothing_before_its_end(lang: str, folder: Path) -> None:
     for moment in MOMENTS:
         test = short_test(moment, lang=lang)

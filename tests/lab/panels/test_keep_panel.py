@@ -13,17 +13,9 @@ from hasim.lab import Board, bring, current
 from hasim.lab.teaching.ledger import Prediction
 from hasim.session import Session
 from hasim.text import LANGUAGES
+from tests.lab.cibs import OWN, STATIC
 from tests.lab.seen import items
-from tests.support.cib_xml import cib, primitive, promotable
-
-OWN = cib(
-    primitive("sap", "ocf:heartbeat:SAPInstance") + promotable(primitive("pg", "ocf:heartbeat:pgsqlms"), "pgs"),
-    ["alpha", "beta"],
-    **{"no-quorum-policy": "ignore"},
-)
-MANY = '<meta_attributes id="m"><nvpair id="n" name="clone-max" value="101"/></meta_attributes>'
-CROWD = f'<clone id="c">{MANY}{primitive("each", "ocf:pacemaker:Dummy")}</clone>'
-STATIC = cib(CROWD + primitive("a", "ocf:pacemaker:Dummy"), ["alpha", "beta"])
+from tests.support.cib_xml import cib
 
 
 @pytest.fixture(params=LANGUAGES)

@@ -1,0 +1,12 @@
+"""Configurations to import: one that can be simulated, and one that is too large."""
+
+from tests.support.cib_xml import cib, primitive, promotable
+
+OWN = cib(
+    primitive("sap", "ocf:heartbeat:SAPInstance") + promotable(primitive("pg", "ocf:heartbeat:pgsqlms"), "pgs"),
+    ["alpha", "beta"],
+    **{"no-quorum-policy": "ignore"},
+)
+MANY = '<meta_attributes id="m"><nvpair id="n" name="clone-max" value="101"/></meta_attributes>'
+CROWD = f'<clone id="c">{MANY}{primitive("each", "ocf:pacemaker:Dummy")}</clone>'
+STATIC = cib(CROWD + primitive("a", "ocf:pacemaker:Dummy"), ["alpha", "beta"])
