@@ -94,6 +94,7 @@ def test_a_service_that_no_longer_starts_is_worse() -> None:
     assert keys(found, Kind.WORSE) == {"begins"}
 
 
+@pytest.mark.slow
 def test_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     old, new, folder = tmp_path / "old.crm", tmp_path / "new.crm", tmp_path / "found"
     old.write_text(OLD, encoding="utf-8")

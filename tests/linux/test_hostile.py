@@ -102,6 +102,7 @@ def test_tolerates_what_the_real_program_tolerates(name: str, cib_file: Path) ->
     assert parse(mine.stdout, "").differences(parse(theirs.stdout, "")) == {}
 
 
+@pytest.mark.slow
 def test_spoilt_clusters(cib_file: Path) -> None:
     @often(60)
     @given(mutated())

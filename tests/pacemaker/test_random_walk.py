@@ -143,6 +143,7 @@ def test_two_nodes(seed: int, dialect: Dialect) -> None:
     walk(seed, 40, tutorial(dialect))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(2))
 def test_four_nodes(seed: int) -> None:
     walk(seed, 40, tutorial(nodes=["node1", "node2", "node3", "node4"]))

@@ -49,15 +49,12 @@ class Judge:
 
     path: Path
     tally: Counter[tuple[str, str]] = field(default_factory=Counter)
-    outputs: dict[str, str] = field(default_factory=dict)
 
     def scores(self, cib: Cib) -> dict[tuple[str, str], int]:
         """(resource, node) -> the last score that the real program prints."""
-        text = cib.text()
-        if text not in self.outputs:  # many lines name the same constraint
-            self.path.write_text(text, encoding="utf-8")
-            self.outputs[text] = real("crm_simulate", ["-x", str(self.path), "-sQ"]).stdout
-        found = (SCORE.search(line) for line in self.outputs[text].splitlines())
+        self.path.write_text(cib.text(), encoding="utf-8")
+        lines = real("crm_simulate", ["-x", str(self.path), "-sQ"]).stdout.splitlines()
+        found = (SCORE.search(line) for line in lines)
         return {(each[1], each[2]): parse_score(each[3]) for each in found if each is not None}
 
     def document(self, cib: Cib, now: int, chosen: Iterable[tuple[str, str]] | None = None) -> None:

@@ -24,6 +24,7 @@ def test_causes_add_up_and_change_nothing(cib: Cib) -> None:
     assert plain.summary == explained.summary
 
 
+@pytest.mark.slow
 @often(150)
 @given(clusters(Features(max_resources=2)))
 def test_who_does_not_ask_gets_no_causes(cib: Cib) -> None:
