@@ -34,7 +34,7 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 KERNEL = ("micropip", "packaging", "ipython", "traitlets", "typing-extensions")
 """Of the interpreter's list, what the kernel needs."""
-LIBRARIES = ("matplotlib", "networkx", "numpy", "pandas")
+LIBRARIES = ("matplotlib", "networkx", "numpy", "pandas", "pillow")
 """Requirements that the browser downloads from Pyodide's distribution."""
 FONT_PACKAGE = "matplotlib-fontja"
 """Not in Pyodide's distribution, so the site serves it."""
@@ -145,7 +145,7 @@ def builder(folder: Path) -> str:
     done = folder / "installed.txt"
     if not done.exists() or done.read_text(encoding="utf-8") != wanted:
         venv.create(folder, with_pip=True, clear=True)
-        options = ["-q", "--no-deps", "--require-hashes"]
+        options = ["-q", "--no-compile", "--no-deps", "--require-hashes"]
         run(str(python), "-m", "pip", "install", *options, "-r", str(HERE / "requirements.txt"))
         done.write_text(wanted, encoding="utf-8")
     return str(python)
