@@ -185,7 +185,6 @@ def page(profile: Path, width: int = 1400, height: int = 1200) -> Iterator[Any]:
             executable_path=chromium(),
             headless=True,
             args=FLAGS,
-            chromium_sandbox=sys.platform == "win32" or os.geteuid() != 0,  # It does not start as root.
             env=environment,
             viewport={"width": width, "height": height},
         )

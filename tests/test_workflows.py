@@ -16,6 +16,7 @@ import yaml
 from docs import publisher
 from tests.support import ROOT
 
+pytestmark = pytest.mark.packaging
 GITHUB = ROOT / ".github"
 WORKFLOWS = sorted((GITHUB / "workflows").glob("*.yml"))
 CHOOSER = GITHUB / "ISSUE_TEMPLATE" / "config.yml"
@@ -59,6 +60,7 @@ def commands(path: Path) -> Iterator[list[str]]:
 @pytest.mark.parametrize("path", WORKFLOWS, ids=lambda path: path.stem)
 def test_every_command_is_there(path: Path) -> None:
     """The runner's programs; scripts and files of this project, with options that they know."""
+    pytest.importorskip("sphinx")  # docs/build.py imports it
     for words in commands(path):
         if "=" in words[0]:
             continue

@@ -141,7 +141,7 @@ def test_what_truly_runs_is_told_where_the_cluster_is_wrong() -> None:
 
 def test_unknown_names_are_refused() -> None:
     session = Session("tutorial")
-    with pytest.raises(KeyError, match="no such resource"):
+    with pytest.raises(KeyError, match="Unknown resource or node 'nobody'"):
         session.why("nobody")
     with pytest.raises(KeyError, match="the cluster is down"):
         Session("bare").why("vip")

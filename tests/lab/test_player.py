@@ -48,7 +48,7 @@ def test_playing_goes_through_the_recorded_future_and_stops_at_its_end(board: Bo
 def test_live_time_goes_on_in_steps_of_events_until_nothing_happens(board: Board) -> None:
     board.controls._auto.value = False
     board.redo()
-    board.session.input({"fault": "power-off", "node": "node2"})
+    board.session.input({"fault": "power-off", "node": "node1"})
 
     async def watch() -> None:
         board.live()
@@ -57,7 +57,7 @@ def test_live_time_goes_on_in_steps_of_events_until_nothing_happens(board: Board
     before = len(board.session.history)
     asyncio.run(watch())
     assert len(board.session.history) > before + 1
-    assert board.session.view().nodes["node2"] == "offline"  # type: ignore[union-attr]
+    assert board.session.view().nodes["node1"] == "offline"  # type: ignore[union-attr]
     assert "Nothing will happen" in board.outcome.printed
 
 

@@ -66,7 +66,9 @@ def test_every_scene_is_wholly_in_view(lang: str, journey: Any) -> None:
         last, position, hidden = browser.ask(page, "(len(board.lecture.scenes), 0, False)")
         while hidden or position < last:
             page.keyboard.press("PageDown")
-            position, hidden = browser.ask(page, "(board.lecture.position, board.hidden)")
+            # The key and the query travel separately, so ask until the key has arrived.
+            states = (browser.ask(page, "(board.lecture.position, board.hidden)") for _ in range(2000))
+            position, hidden = next(filter((position, hidden).__ne__, states))
             for width, height in SIZES:
                 page.set_viewport_size({"width": width, "height": height})
                 filled, *cut = page.evaluate(CUT_OFF, SMALLEST)

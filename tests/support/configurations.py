@@ -36,7 +36,7 @@ def load_case(name: str) -> tuple[Cib, Decision]:
     """Return a recorded CIB and the scheduler's result, or skip the test if the CIB is unsupported."""
     cib = recorded(name)
     if not decidable(cib):
-        pytest.skip("unsupported configuration")
+        pytest.skip("not applicable: unsupported configuration")
     current = find_scheduler_input(cib)
     assert current is not None
     return cib, current.decision
