@@ -17,7 +17,10 @@ from tests.support.snapshots import DigestFile
 from tests.support.strategies import MORE
 
 # No time limits: they would judge the machine and what else runs there. No memory of earlier runs on this machine.
-settings.register_profile("hasim", deadline=None, database=None, suppress_health_check=[HealthCheck.too_slow])
+# Hypothesis would derandomize on CI, and so generate other cases there than from the seed.
+settings.register_profile(
+    "hasim", derandomize=False, deadline=None, database=None, suppress_health_check=[HealthCheck.too_slow]
+)
 settings.load_profile("hasim")
 
 # Hypothesis also draws numbers and texts that it finds in the modules loaded so far. Those depend on what ran before in

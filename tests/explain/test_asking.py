@@ -143,7 +143,7 @@ def test_unknown_names_are_refused() -> None:
     session = Session("tutorial")
     with pytest.raises(KeyError, match="Unknown resource or node 'nobody'"):
         session.why("nobody")
-    with pytest.raises(KeyError, match="the cluster is down"):
+    with pytest.raises(KeyError, match="The cluster is not running"):
         Session("bare").why("vip")
 
 
