@@ -6,6 +6,7 @@ Only the `Files` and the `ClusterAccess` in its `Context` are different.
 
 from __future__ import annotations
 
+import ntpath
 import posixpath
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -97,6 +98,8 @@ class Context:
 
     def path(self, name: str) -> str:
         """A file name as typed, as an absolute path."""
+        if not self.cwd.startswith("/"):  # The program runs on a file on a Windows host.
+            return ntpath.normpath(ntpath.join(self.cwd, name))
         return posixpath.normpath(posixpath.join(self.cwd, name))
 
     def calendar_time(self, epoch: float) -> str:

@@ -1,0 +1,21 @@
+"""File names in the arguments of a program."""
+
+import pytest
+
+from hasim.host import HostFiles
+from hasim.linux.programs.context import Context
+from hasim.tools.filehost import NoCluster
+
+
+@pytest.mark.parametrize(
+    ("cwd", "name", "expected"),
+    [
+        ("/root", "../tmp/cib.xml", "/tmp/cib.xml"),
+        ("/root", r"D:\cib.xml", r"/root/D:\cib.xml"),
+        (r"C:\Users\me", r"D:\cib.xml", r"D:\cib.xml"),
+        (r"C:\Users\me", "../cib.xml", r"C:\Users\cib.xml"),
+        (r"\\server\share\me", "cib.xml", r"\\server\share\me\cib.xml"),
+    ],
+)
+def test_paths_follow_the_platform_of_the_working_directory(cwd: str, name: str, expected: str) -> None:
+    assert Context(print, print, HostFiles(), NoCluster(), lambda: 0, cwd=cwd).path(name) == expected
