@@ -212,11 +212,11 @@ def faults(folder: Path = HERE) -> list[str]:
     notebooks, found = made(folder)
     for path, text in notebooks.items():
         if not (folder / path).exists() or (folder / path).read_text(encoding="utf-8") != text:
-            found.append(f"{path}: not what its source says; run notebooks/build.py")
+            found.append(f"{path.as_posix()}: not what its source says; run notebooks/build.py")
     names = {source.stem for source in sources(folder)}
     there = sorted(folder.glob("[!.]*/*.ipynb"))
     return found + [
-        f"{each.relative_to(folder)}: there is no source for it" for each in there if each.stem not in names
+        f"{each.relative_to(folder).as_posix()}: there is no source for it" for each in there if each.stem not in names
     ]
 
 

@@ -1,6 +1,6 @@
 """Notebooks in a real Chromium, for tests and benchmarks: start the servers, open a notebook, run it, measure a click.
 
-Tests use the fixture `journey` of `conftest.py`: it shares the servers among all tests of a process.
+Tests use the fixture `journey` of `tests/lab/conftest.py`: it shares the servers among all tests of a process.
 """
 
 import json

@@ -11,6 +11,7 @@ import os
 import socket
 import threading
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -60,7 +61,8 @@ class Switch:
 
     def close(self) -> None:
         """Answer nobody any more."""
-        self._door.shutdown(socket.SHUT_RDWR)
+        with suppress(OSError):  # Only Linux can shut down a listening socket.
+            self._door.shutdown(socket.SHUT_RDWR)
         self._door.close()
 
     def _serve(self) -> None:

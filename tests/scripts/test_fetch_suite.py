@@ -7,6 +7,9 @@ import json
 import tarfile
 from pathlib import Path
 
+import pytest
+
+from scripts import fetch_suite
 from scripts.fetch_suite import fetch
 
 SCRIPT = """#!@PYTHON@
@@ -25,11 +28,11 @@ FILES = {
 }
 
 
-def archive(folder: Path) -> str:
+def archive(folder: Path, contents: dict[str, str] = FILES) -> str:
     """The address of an archive as a release has it."""
     path = folder / "release.tar.gz"
     with tarfile.open(path, "w:gz") as made:
-        for name, text in FILES.items():
+        for name, text in contents.items():
             entry = tarfile.TarInfo(f"pacemaker-1.0/{name}")
             entry.size = len(text)
             made.addfile(entry, io.BytesIO(text.encode()))
@@ -37,7 +40,7 @@ def archive(folder: Path) -> str:
 
 
 def files(folder: Path) -> set[str]:
-    return {str(each.relative_to(folder)) for each in folder.rglob("*") if each.is_file()}
+    return {each.relative_to(folder).as_posix() for each in folder.rglob("*") if each.is_file()}
 
 
 def test_everything_is_fetched(tmp_path: Path) -> None:
@@ -52,3 +55,23 @@ def test_only_what_is_wanted_is_fetched(tmp_path: Path) -> None:
     assert fetch(archive(tmp_path), suite, {"dated"}) == 1
     assert files(suite) == {"args.json", "xml/dated.xml", "exp/dated.exp"}
     assert json.loads((suite / "args.json").read_text()) == {"dated": ["-t", "2005-020"]}
+
+
+def test_command_fails_until_the_suite_is_complete(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setattr(fetch_suite, "RECORDINGS", tmp_path)
+    monkeypatch.setattr(fetch_suite, "list_known_cases", lambda: {"dated", *fetch_suite.NEWER_CASES})
+
+    def run(url: str) -> None:
+        monkeypatch.setattr("sys.argv", ["fetch_suite", "--url", url])
+        fetch_suite.main()
+
+    missing = (tmp_path / "missing.tar.gz").as_uri()
+    for url, message in ((archive(tmp_path), "such as dated"), (missing, "Could not fetch")):
+        with pytest.raises(SystemExit, match=r"^1$"):
+            run(url)
+        assert message in capsys.readouterr().err
+    run(archive(tmp_path, {f"cts/scheduler/{kind}/dated.{kind}": "" for kind in fetch_suite.KINDS}))
+    run(missing)
+    assert "already" in capsys.readouterr().out
