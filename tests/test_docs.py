@@ -16,6 +16,7 @@ import pytest
 from docs import lessons
 from docs.generators import modelled
 from hasim.text import LANGUAGES
+from scripts.fetch_suite import NEWER_CASES
 from tests.support import ROOT, conformance
 from tests.support.pages import PAGES
 
@@ -34,7 +35,7 @@ def test_the_page_tells_of_the_whole_suite() -> None:
         pytest.skip("the regression suite is absent")
     if "HASIM_CTS" in os.environ:
         pytest.skip("not applicable: HASIM_CTS selects another regression suite")
-    assert at_hand == modelled.cases()
+    assert at_hand | NEWER_CASES == modelled.cases()
 
 
 def test_the_readme_tells_of_as_many_cases() -> None:

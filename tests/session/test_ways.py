@@ -96,7 +96,10 @@ def test_the_command_says_what_is_wrong(wrong: list[str], capsys: pytest.Capture
     assert wrong[-1] in said.err
 
 
-def test_without_an_owner_the_placeholder_is_named(capsys: pytest.CaptureFixture[str]) -> None:
+def test_without_an_owner_the_placeholder_is_named(
+    capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("hasim.lab.teaching.links.read_text", lambda path: "")  # A published clone has an owner.
     assert 0 == main(["link"])
     said = capsys.readouterr()
     assert "OWNER/NAME" in said.out
