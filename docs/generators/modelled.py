@@ -34,8 +34,8 @@ docs.generators.modelled`.
 ## The scheduler
 
 Decisions are those of Pacemaker 3.0. Its own regression suite is a folder of clusters, each with what Pacemaker says of
-it. Each is judged six times; `pytest tests/pacemaker/scheduler/test_conformance.py` repeats it where the suite is at
-hand.
+it. Each is judged six times; `pytest --tier conformance tests/pacemaker/scheduler/test_conformance.py` repeats it
+after `python -m scripts.fetch_suite`, except for one case that is newer than the downloaded release.
 
 | what is compared | right | of |
 |---|---:|---:|
@@ -52,7 +52,7 @@ AFTER_SUITE = """
 So nothing that the suite uses is missing: groups, clones, promotable clones, bundles, guest and remote nodes, fencing
 with its topology, tickets, utilization, live migration, notifications, rules, node health, shutdown locks. Beyond the
 suite, generated clusters are decided by hasim and by the real `crm_simulate`, and every difference is a failure:
-`pytest tests/differential`. Old spellings of the configuration are read as Pacemaker 3.0 reads them; its schema is not
+`pytest --tier differential tests/differential`. Old spellings of the configuration are read as Pacemaker 3.0 reads them; its schema is not
 bundled, so what only the schema forbids is found by the tools as far as `hasim/cib/schema/demands.py` knows it.
 
 ## The world in which time passes

@@ -1,6 +1,6 @@
-"""A picture of the first lesson after the failover, as the README shows it.
+"""A picture of the first lesson after the failover.
 
-python docs/generators/screenshot.py docs/images/lesson.png [en|ja]
+python -m docs.generators.screenshot lesson.png [en|ja]
 """
 
 import shutil
@@ -9,11 +9,8 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+from scripts import ROOT, browser
 
-from scripts import browser
-
-ROOT = Path(__file__).resolve().parents[2]
 LAST = "kill-node1-3"
 """The cell of lesson 1 after which httpd has gone to the other node."""
 
