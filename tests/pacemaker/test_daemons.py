@@ -200,3 +200,16 @@ def test_a_change_beside_a_pulled_cable_stays_with_those_who_are_left(node: str,
     words = ("cluster-delay", "probe")
     changed = [name for name in session.nodes if any(word in session.run(name, "cibadmin -Q").stdout for word in words)]
     assert changed == [node]
+
+
+@pytest.mark.parametrize(("option", "expected"), [("-N node1", {"node1"}), ("-N node2", {"node2"}), ("", set(BOTH))])
+def test_refresh_probes_only_the_selected_nodes(option: str, expected: set[str]) -> None:
+    session = Session("tutorial")
+
+    def read_history(node: str) -> str:
+        return session.run("node1", f"cibadmin -Q --xpath \"//node_state[@uname='{node}']/lrm\"").stdout
+
+    before = {node: read_history(node) for node in BOTH}
+    session.run("node1", f"crm_resource --refresh {option}")
+    session.settle()
+    assert {node for node in BOTH if read_history(node) != before[node]} == expected

@@ -1,11 +1,13 @@
 """The downtime chart and its command-line option."""
 
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
 from hasim import Session
 from hasim.check.years import availability
+from hasim.check.years.estimate import Interval
 from hasim.cli import main
 from hasim.plotting.availability import plot_availability
 from tests.plotting.inspection import find_defects
@@ -20,6 +22,14 @@ def test_bars_show_mean_downtime() -> None:
     ax = plot_availability([("a", estimate), ("b", estimate)], lang="ja")
     assert [bar.get_width() for bar in ax.patches] == pytest.approx([estimate.services[0].down.mean] * 2)
     assert find_defects(ax.figure) == []
+
+
+def test_error_bars_span_the_confidence_interval() -> None:
+    estimate = availability(Session("tutorial"), years=2, seed=1)
+    service = replace(estimate.services[0], down=Interval(mean=4, low=3, high=7))
+    ax = plot_availability([("a", replace(estimate, services=(service,)))])
+    [segment] = ax.collections[0].get_segments()
+    assert list(segment[:, 0]) == pytest.approx([3, 7])
 
 
 def test_command_saves_chart_with_alt_text(tmp_path: Path) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim.cib.score import INFINITY
+from hasim.cib.xml import parse_xml
 from hasim.pacemaker.scheduler.scores import CauseKind, Fact
 from tests.support.scheduler_inputs import NOW, cib, history, last_scores, nodes_of, operation, placed, primitive
 
@@ -139,3 +140,12 @@ def test_health_of_a_node_drives_resources_away() -> None:
 def test_exclusive_discovery_leaves_no_other_nodes() -> None:
     location = '<rsc_location id="l" rsc="a" node="n2" score="0" resource-discovery="exclusive"/>'
     assert last_scores(placed(cib(primitive("a"), location)), "a") == {"n1": -INFINITY, "n2": 0}
+
+
+@pytest.mark.parametrize(("capacity", "count"), [(1, 0), (2, 1), (3, 1), (4, 2)])
+def test_resources_may_use_the_entire_capacity_of_a_node(capacity: int, count: int) -> None:
+    cpu = '<utilization id="{0}-u"><nvpair id="{0}-cpu" name="cpu" value="{1}"/></utilization>'
+    resources = "".join(primitive(name, cpu.format(name, 2)) for name in "ab")
+    document = cib(resources, nodes=("n1",), options={"placement-strategy": "utilization"})
+    nodes = parse_xml(f'<nodes><node id="1" uname="n1">{cpu.format("n1", capacity)}</node></nodes>')
+    assert list(nodes_of(placed(document.with_section(nodes))).values()).count("n1") == count

@@ -62,6 +62,8 @@ SEQUENCES = {
         "crm_failcount -G -r httpd -N node1 -n monitor -I 10s",
         "crm_failcount -G -r httpd -N node1 -n start",
         "crm_failcount -G -r nix -N node1",
+        "crm_failcount -G -r http -N node1",
+        "crm_failcount -G -r httpd -N node1 -n monitor -I 1s",
         "crm_failcount -q -G -r httpd -N node1",
         "crm_failcount -N nix -r httpd -G",
     ],
@@ -83,6 +85,15 @@ def test_failcount_sums_operations_and_caps_at_infinity() -> None:
     start = '<nvpair id="s" name="fail-count-httpd#start_0" value="INFINITY"/>'
     cib = tutorial_cib(failures=2, failed_at=NOW - 60).replace(f"{attribute}/>", f"{attribute}/>{start}")
     assert run("crm_failcount -G -r httpd -N node1", cib).out == "scope=status  name=fail-count-httpd value=INFINITY\n"
+
+
+@pytest.mark.parametrize(
+    ("options", "count"),
+    [("-r httpd", 2), ("-r http", 0), ("-r httpd -n monitor -I 10s", 2), ("-r httpd -n monitor -I 1s", 0)],
+)
+def test_failcount_matches_whole_names_and_intervals(options: str, count: int) -> None:
+    cib = tutorial_cib(failures=2, failed_at=NOW - 60)
+    assert run(f"crm_failcount -q -G -N node1 {options}", cib).out == f"{count}\n"
 
 
 def test_missing_attribute_in_the_words_of_each_generation() -> None:

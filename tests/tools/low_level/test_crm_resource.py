@@ -68,6 +68,7 @@ SEQUENCES = {
         "-U -r web",
         "-U -r httpd",
     ],
+    "move to a banned node": ["-B -r web -N node1", "-B -r web -N node2", "-M -r web -N node2"],
     "ban": [
         "-B -r web",
         "-B -r clone_ping",
@@ -192,3 +193,11 @@ def test_running_on_names_nodes() -> None:
     cib = Cib.parse(tutorial_cib())
     found = [running_on(cib, name, NOW) for name in ("web", "clone_ping", "nosuch")]
     assert found == [["node1"], ["node2", "node1"], []]
+
+
+def test_move_removes_only_the_ban_on_its_target() -> None:
+    cluster = LiveFile(tutorial_cib())
+    for options in ("--ban -N node1", "--ban -N node2", "--move -N node2"):
+        assert run(f"crm_resource -r web {options}", cluster).status == 0
+    ids = {each.id for each in cluster.query().constraints.children if each.id.startswith("cli-")}
+    assert ids == {"cli-ban-web-on-node1", "cli-prefer-web"}
