@@ -1,35 +1,43 @@
-"""What was worked out for a value once: documents share what did not change, so the same elements come again."""
+"""Memoization by object identity. Successive CIBs share their unchanged elements, so the same objects recur."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 from functools import wraps
-from typing import TypeVar
+from typing import Any, TypeVar
 
-Given = TypeVar("Given")
-Made = TypeVar("Made")
+Argument = TypeVar("Argument")
+Value = TypeVar("Value")
+
+_CACHES: list[dict[int, Any]] = []
 
 
-def by_identity(most: int) -> Callable[[Callable[[Given], Made]], Callable[[Given], Made]]:
-    """Remember what a function makes of each of `most` values; then it begins anew.
+def by_identity(maxsize: int) -> Callable[[Callable[[Argument], Value]], Callable[[Argument], Value]]:
+    """Memoize a pure function of one argument by `id`; the cache is emptied when it reaches `maxsize` entries.
 
-    The function must depend on nothing else, and nobody may change what it returns. Values are told apart by
-    identity, which is much quicker than to compare them. They are kept, so that no other can take their place in
-    memory: that is why there must not be many of large ones.
+    Callers must not mutate the results. The cache keeps each argument alive so that its `id` cannot be reused, so
+    choose a small `maxsize` for large arguments.
     """
 
-    def remembering(make: Callable[[Given], Made]) -> Callable[[Given], Made]:
-        known: dict[int, tuple[Given, Made]] = {}
+    def decorate(function: Callable[[Argument], Value]) -> Callable[[Argument], Value]:
+        cache: dict[int, tuple[Argument, Value]] = {}
+        _CACHES.append(cache)
 
-        @wraps(make)
-        def found(value: Given) -> Made:
-            one = known.get(id(value))
-            if one is None:
-                if len(known) >= most:
-                    known.clear()
-                one = known[id(value)] = value, make(value)
-            return one[1]
+        @wraps(function)
+        def wrapper(argument: Argument) -> Value:
+            entry = cache.get(id(argument))
+            if entry is None:
+                if len(cache) >= maxsize:
+                    cache.clear()
+                entry = cache[id(argument)] = argument, function(argument)
+            return entry[1]
 
-        return found
+        return wrapper
 
-    return remembering
+    return decorate
+
+
+def clear_identity_caches() -> None:
+    """Empty all identity caches, for example before measuring memory."""
+    for cache in _CACHES:
+        cache.clear()

@@ -7,6 +7,7 @@ from itertools import cycle, islice
 import pytest
 from ipywidgets.widgets import widget
 
+from hasim.cib.identity import clear_identity_caches
 from hasim.lab import Board, current
 from hasim.session import Session
 
@@ -69,10 +70,11 @@ def test_hundreds_of_clicks_leave_nothing_behind(board: Board) -> None:
             board.drawer.open(panel)
             board.kill("httpd", "node1")
             board.undo()
+        clear_identity_caches()  # They are bounded, but how full they are depends on the preceding tests.
         gc.collect()
         return len(gc.get_objects()), len(widget._instances)
 
     objects, widgets = clicks(100)
     more, as_many = clicks(300)
     assert as_many == widgets
-    assert more < objects * 1.01 + 2000
+    assert more - objects < 150  # less than one object per kill
