@@ -30,10 +30,10 @@ import psutil
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from benchmarks import hub_cost
-from benchmarks.hub_course import Course, Options, Report, middle
+from benchmarks import hub_resource_usage
 from benchmarks.hub_learner import Learner
-from benchmarks.hub_table import table
+from benchmarks.hub_measurements import Course, Options, Report, middle
+from benchmarks.hub_report import table
 from scripts.browser import free_port
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -117,7 +117,7 @@ def hub(place: Path, proxy: str) -> Iterator[tuple[str, int]]:
                 process.wait(60)
             except subprocess.TimeoutExpired:
                 process.kill()
-            hub_cost.end(started)
+            hub_resource_usage.end(started)
 
 
 def _wait_for(url: str, process: subprocess.Popen[bytes], log: Path) -> None:
@@ -135,22 +135,22 @@ def _wait_for(url: str, process: subprocess.Popen[bytes], log: Path) -> None:
 
 
 async def _measure(address: str, process: int, options: Options) -> Report:
-    began, busy, own = time.monotonic(), hub_cost.busy(), _seconds(process)
+    began, busy, own = time.monotonic(), hub_resource_usage.busy(), _seconds(process)
     async with asyncio.timeout(LIMIT - 60):
         async with _course(address, process, ["alone"]) as alone:
             await _lesson(alone, Options(1, options.clicks, min(1.0, options.pace), options.whole))
-            gone = hub_cost.costs(process).learner("alone").seconds
+            gone = hub_resource_usage.costs(process).learner("alone").seconds
             await alone.together("stop", Learner.stop_server)
         names = [f"learner{number:02}" for number in range(1, options.learners + 1)]
         async with _course(address, process, names) as together:
             await _lesson(together, options)
-    others = (hub_cost.busy() - busy - (_seconds(process) + gone - own)) / (time.monotonic() - began)
+    others = (hub_resource_usage.busy() - busy - (_seconds(process) + gone - own)) / (time.monotonic() - began)
     return Report(alone, together, max(others, 0.0), len(os.sched_getaffinity(0)))
 
 
 def _seconds(process: int) -> float:
     """The processor time, in seconds, of the hub, all servers and kernels, and this program."""
-    now = hub_cost.costs(process)
+    now = hub_resource_usage.costs(process)
     learners = sum((each.seconds for each in (*now.servers.values(), *now.kernels.values())), 0.0)
     return now.hub.seconds + learners + time.process_time()
 

@@ -26,7 +26,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from benchmarks.reference_plot import plot_step
 from hasim import Session
 from hasim.lab import Board
-from hasim.lab.cell_output import render_overview
+from hasim.lab.magics.cell_output import render_overview
 
 REPEATS = 15
 PANEL = {"width": 600, "height": 240, "dark": False, "ratio": 1}

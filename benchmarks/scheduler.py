@@ -15,8 +15,8 @@ import tempfile
 import time
 from pathlib import Path
 
-from made_up import cluster
-from peer import real_milliseconds
+from generated_clusters import cluster
+from real_scheduler import real_milliseconds
 
 from hasim.cib import Cib, Unsupported
 from hasim.pacemaker.scheduler import schedule

@@ -12,8 +12,8 @@ import sys
 import time
 from pathlib import Path
 
-from hasim.host import read_text
-from hasim.lab.teaching.script import lesson_session
+from benchmarks.lesson_inputs import lesson_session
+from hasim.host_files import read_text
 from hasim.session import Session
 
 RUNS = 5

@@ -12,7 +12,7 @@ from collections.abc import Callable
 
 from hasim.linux.process import kill
 from hasim.pacemaker import Stage, World, running, settle
-from hasim.pacemaker.access import LiveCluster
+from hasim.pacemaker.live_cluster import LiveCluster
 from hasim.session.scenarios import start_world
 
 DAY = 24 * 3600 * 1000

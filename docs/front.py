@@ -86,8 +86,8 @@ def figures() -> tuple[int, int]:
 
 def finding(lang: str) -> str:
     """The first thing that `hasim check` says of the tutorial's cluster."""
-    from hasim.check.command import Options, checked
-    from hasim.intake import take
+    from hasim.analysis.check_command import Options, checked
+    from hasim.importers import take
 
     taken = take(Session("tutorial").run("node1", "cibadmin -Q").stdout.encode())
     chosen = Options(seconds=0, lang=lang)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from hasim import host
+from hasim import host_files
 from hasim.session import storage
 
 if TYPE_CHECKING:
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 __all__ = ["Session", "__version__"]
 __version__ = "0.1.0"
 
-storage.install(host.HostStorage())
+storage.install(host_files.HostStorage())
 
 
 def __dir__() -> list[str]:

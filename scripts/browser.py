@@ -21,7 +21,8 @@ from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 
-from hasim.lab.teaching import connection, launch
+from hasim.cli import _nodelay
+from hasim.cli import lab as launch
 
 PATIENT = """{
   const timeout = AbortSignal.timeout.bind(AbortSignal);
@@ -116,7 +117,7 @@ def lab(folder: Path, settings: Path) -> Iterator[Server]:
     (completer / "manager.jupyterlab-settings").write_text(json.dumps({"providerTimeout": 60_000}))
     options = [f"--port={port}", "--ServerApp.port_retries=0", f"--IdentityProvider.token={token}", "--allow-root"]
     options += [f"--ServerApp.root_dir={folder}", "--no-browser", "--ip=127.0.0.1", "--LabApp.news_url=None"]
-    options += [connection.OPTION, launch.PAGE]
+    options += [_nodelay.OPTION, launch.PAGE]
     options += [*(f"--{app}.expose_app_in_browser=True" for app in ("LabApp", "JupyterNotebookApp"))]
     address = f"http://127.0.0.1:{port}"
     with _serving(["jupyterlab", *options], settings, f"{address}/api/status?token={token}"):

@@ -13,8 +13,8 @@ from hypothesis.internal.conjecture import providers
 
 from tests import support
 from tests.support import oracle_cache
-from tests.support.snapshots import DigestFile
-from tests.support.strategies import MORE
+from tests.support.cib_strategies import MORE
+from tests.support.digest_file import DigestFile
 
 # No time limits: they would judge the machine and what else runs there. No memory of earlier runs on this machine.
 # Hypothesis would derandomize on CI, and so generate other cases there than from the seed.

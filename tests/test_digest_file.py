@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from hasim.cib import parse_xml
-from tests.support.snapshots import DigestFile
+from tests.support.digest_file import DigestFile
 
 
 def test_changed_missing_and_additional_results_fail(tmp_path: Path) -> None:

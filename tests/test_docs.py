@@ -15,10 +15,10 @@ import pytest
 
 from docs import lessons
 from docs.generators import modelled
-from hasim.text import LANGUAGES
+from hasim.i18n import LANGUAGES
 from scripts.fetch_suite import NEWER_CASES
 from tests.support import ROOT, conformance
-from tests.support.pages import PAGES
+from tests.support.doc_pages import PAGES
 
 LINK = re.compile(r"!?\[[^\]]*\]\(([^)\s]+)\)")
 

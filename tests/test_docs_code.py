@@ -1,6 +1,6 @@
 """What the pages tell to type can be typed: their Python runs, and `hasim` understands its commands.
 
-`tests/test_questions.py` and `tests/pacemaker/agents` run the code of the pages that are left out here.
+`tests/test_faq.py` and `tests/pacemaker/agents` run the code of the pages that are left out here.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ import pytest
 
 from hasim import Session
 from hasim.cli import COMMANDS, main
-from tests.support.pages import PAGES
+from tests.support.doc_pages import PAGES
 
 ELSEWHERE = {"questions.md", "questions-ja.md", "agents.md"}
 USAGE = 64

@@ -20,7 +20,9 @@ def test_the_core_loads_nothing_heavy(statement: str) -> None:
 
 
 def test_a_link_or_the_autosave_needs_no_simulated_world() -> None:
-    assert not [name for name in loaded_by("import hasim, hasim.session.journal") if name.startswith("hasim.linux")]
+    assert not [
+        name for name in loaded_by("import hasim, hasim.session.autosave_journal") if name.startswith("hasim.linux")
+    ]
 
 
 def test_a_lesson_that_begins_loads_nothing_that_it_does_not_show() -> None:

@@ -18,7 +18,7 @@ from typing import Any
 import pytest
 
 from tests.support import DATA, shared
-from tests.support.oracle import ours
+from tests.support.scheduler_oracle import ours
 
 SESSIONS = sorted((DATA / "recorded-sessions").glob("*.session.jsonl"))
 CHECKS = {"state", "contains", "expect", "lines"}

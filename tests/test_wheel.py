@@ -22,7 +22,7 @@ pytestmark = pytest.mark.packaging
 
 ASK = """
 import hasim, sys
-from hasim.lab.teaching.launch import lessons_folder
+from hasim.cli.lab import lessons_folder
 folder = lessons_folder()
 print(hasim.__file__)
 print(*sorted(path.relative_to(folder).as_posix() for path in folder.rglob("*.ipynb")), sep="\\n")

@@ -3,7 +3,7 @@
 The Littlest JupyterHub: /opt/tljh/user/etc/jupyter/jupyter_server_config.py. In a container: /usr/local/etc/jupyter/.
 """
 
-from hasim.lab.teaching.lessons import home, working_copy
+from hasim.course.notebooks import home, working_copy
 
 c = get_config()  # type: ignore[name-defined]  # noqa: F821
 

@@ -6,12 +6,12 @@ from collections.abc import Iterator
 from importlib import import_module
 
 from hasim.linux.programs.registry import names
-from hasim.tools.catalogue import tools
-from hasim.tools.crm.root import ROOT
-from hasim.tools.crm.tree import Command, Level
+from hasim.tools.crm.command_tree import Command, Level
+from hasim.tools.crm.root_level import ROOT
 from hasim.tools.options import Option, Takes
-from hasim.tools.pcs.command import NOT_MODELLED, NOUNS, commands
-from hasim.tools.tool import Tool
+from hasim.tools.pcs.command_registry import NOT_MODELLED, NOUNS, commands
+from hasim.tools.tool_registry import tools
+from hasim.tools.tool_spec import Tool
 from scripts import ROOT as PROJECT
 
 PAGE = PROJECT / "docs" / "commands.md"
@@ -27,7 +27,7 @@ the definitions that also serve parsing, help and completion: `python -m docs.ge
 
 def page() -> str:
     """The whole page."""
-    import_module("hasim.tools.runner")  # which knows of the programs of the system
+    import_module("hasim.tools.shell_runner")  # which knows of the programs of the system
     return "\n".join(
         [HEAD, *_overview(), *(line for each in tools() for line in _tool(each)), *_crm(), *_pcs(), *_others()]
     )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.cib import Dialect
-from hasim.pacemaker.corosync.keys import KEYS, Key, Part
+from hasim.pacemaker.corosync.conf_keys import KEYS, Key, Part
 from scripts import ROOT
 
 PAGE = ROOT / "docs" / "corosync-conf.md"

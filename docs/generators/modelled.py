@@ -11,13 +11,13 @@ from inspect import getdoc
 from pathlib import Path
 
 import hasim
+from hasim.i18n.own import MESSAGES
 from hasim.pacemaker.agents import registered
 from hasim.pacemaker.fencing.agents import FENCE_AGENTS
-from hasim.text.own import MESSAGES
-from hasim.tools.catalogue import tools
-from hasim.tools.crm.root import ROOT as CRM
-from hasim.tools.crm.tree import Level
-from hasim.tools.pcs.command import NOT_MODELLED, NOUNS, commands
+from hasim.tools.crm.command_tree import Level
+from hasim.tools.crm.root_level import ROOT as CRM
+from hasim.tools.pcs.command_registry import NOT_MODELLED, NOUNS, commands
+from hasim.tools.tool_registry import tools
 from scripts import ROOT
 from tests.pacemaker.agents.real_agents import CASES
 from tests.support.conformance import ratchet
@@ -53,7 +53,7 @@ So nothing that the suite uses is missing: groups, clones, promotable clones, bu
 with its topology, tickets, utilization, live migration, notifications, rules, node health, shutdown locks. Beyond the
 suite, generated clusters are decided by hasim and by the real `crm_simulate`, and every difference is a failure:
 `pytest --tier differential tests/differential`. Old spellings of the configuration are read as Pacemaker 3.0 reads them; its schema is not
-bundled, so what only the schema forbids is found by the tools as far as `hasim/cib/schema/demands.py` knows it.
+bundled, so what only the schema forbids is found by the tools as far as `hasim/cib/schema/integrity.py` knows it.
 
 ## The world in which time passes
 

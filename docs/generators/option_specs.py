@@ -13,10 +13,10 @@ from pathlib import Path
 
 import hasim.linux.programs
 import hasim.tools.pcs
-from hasim.tools.catalogue import tools
 from hasim.tools.crm.program import OPTIONS as CRM_OPTIONS
 from hasim.tools.options import Option, Takes
-from hasim.tools.pcs.command import NOUNS, commands
+from hasim.tools.pcs.command_registry import NOUNS, commands
+from hasim.tools.tool_registry import tools
 from scripts import ROOT
 
 __all__ = ["PAGE", "PCS_IDLE", "Spec", "page", "specs", "unread_by_pcs"]

@@ -1,7 +1,7 @@
 """The questions that people ask most about a cluster, each with a few lines that reproduce it.
 
 `python -m docs.generators.questions` writes the pages ``docs/questions.md`` and ``docs/questions-ja.md``;
-tests/test_questions.py
+tests/test_faq.py
 holds them up to date and the answers to what is true.
 """
 
@@ -11,7 +11,7 @@ import contextlib
 import io
 from dataclasses import dataclass
 
-from hasim.text import LANGUAGES
+from hasim.i18n import LANGUAGES
 from scripts import ROOT
 
 NO_FENCING = "property stonith-enabled=false"

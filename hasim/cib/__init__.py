@@ -27,7 +27,7 @@ from hasim.cib.dialect import Dialect
 from hasim.cib.document import Cib
 from hasim.cib.element import Element
 from hasim.cib.errors import CibError, Unsupported
-from hasim.cib.history import NodeState, Operation
+from hasim.cib.status import NodeState, Operation
 from hasim.cib.xml import CDATA, one_line, parse_xml, write_xml
 
 INFINITY = 1_000_000

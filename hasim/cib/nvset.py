@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from hasim.cib.cache import by_identity
 from hasim.cib.element import Element
-from hasim.cib.identity import by_identity
 from hasim.cib.rule import RuleContext, passes
 from hasim.cib.score import parse_score
 

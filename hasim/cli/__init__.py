@@ -1,6 +1,6 @@
 """The command `hasim`: lessons, sessions, and the cluster's tools on a CIB file.
 
-With `hasim.host` and the lab's launcher, this is the only code that touches the learner's real machine.
+With `hasim.host_files` and the lab's launcher, this is the only code that touches the learner's real machine.
 """
 
 from __future__ import annotations
@@ -13,20 +13,20 @@ from importlib import import_module
 
 import hasim
 from hasim.cib import CibError, Unsupported
-from hasim.cli.terminal import CONFIG, FAULT, INTERRUPTED, NO_INPUT, OK, UNIMPLEMENTED, fail
+from hasim.cli.console import CONFIG, FAULT, INTERRUPTED, NO_INPUT, OK, UNIMPLEMENTED, fail
 
 COMMANDS = {
-    "lab": ("hasim.lab.teaching.launch", "main"),
-    "link": ("hasim.lab.teaching.links", "main"),
-    "why": ("hasim.cli.own", "why"),
-    "check": ("hasim.cli.own", "check"),
-    "availability": ("hasim.cli.years", "availability"),
-    "incident": ("hasim.cli.own", "incident"),
-    "play": ("hasim.cli.sessions", "play"),
-    "report": ("hasim.cli.sessions", "report"),
-    "film": ("hasim.cli.sessions", "film"),
-    "grade": ("hasim.cli.classes", "grade"),
-    "class": ("hasim.cli.classes", "class_"),
+    "lab": ("hasim.cli.lab", "main"),
+    "link": ("hasim.cli.links", "main"),
+    "why": ("hasim.cli.cluster_analysis", "why"),
+    "check": ("hasim.cli.cluster_analysis", "check"),
+    "availability": ("hasim.cli.availability", "availability"),
+    "incident": ("hasim.cli.cluster_analysis", "incident"),
+    "play": ("hasim.cli.session_files", "play"),
+    "report": ("hasim.cli.session_files", "report"),
+    "film": ("hasim.cli.session_files", "film"),
+    "grade": ("hasim.cli.classroom", "grade"),
+    "class": ("hasim.cli.classroom", "class_"),
 }
 """The module and the function of each command, which is called with its arguments and returns the exit status."""
 
@@ -94,7 +94,7 @@ def _run(arguments: list[str]) -> int:
             return _help()
         command: Callable[[list[str]], int] = getattr(import_module(module), function)
         return command(rest)
-    from hasim.cli.programs import program
+    from hasim.cli.cluster_tools import program
 
     return program(name, rest)
 

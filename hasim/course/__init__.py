@@ -14,12 +14,12 @@ This package uses no widgets. The exercises do not contain their solutions: thes
 learners do not see them.
 """
 
-from hasim.course.catalogue import catalogue, find
 from hasim.course.exercise import Exercise, Goal, Slip, Task, Verdict
-from hasim.course.grading import Grade, grade
+from hasim.course.grading.autograde import Grade, grade
 from hasim.course.question import Misreading, Question
+from hasim.course.registry import catalogue, find
 from hasim.course.start import Start
-from hasim.text.message import Message
+from hasim.i18n.message import Message
 
 __all__ = [
     "Exercise",

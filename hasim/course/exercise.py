@@ -7,12 +7,12 @@ from dataclasses import dataclass, field
 from typing import Protocol
 
 from hasim.course.start import Start
-from hasim.pacemaker.references import primitives
-from hasim.pacemaker.view import configuration
+from hasim.i18n import say
+from hasim.i18n.message import Message
+from hasim.pacemaker.cluster_status import configuration
+from hasim.pacemaker.primitives import primitives
 from hasim.pacemaker.world import World
 from hasim.session import Session, SessionError
-from hasim.text import say
-from hasim.text.message import Message
 
 Fact = Callable[[Session], bool]
 """A condition on a session: on its state and its history, never on the text that was typed."""

@@ -6,11 +6,11 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 
 from hasim.course.exercise import Verdict
-from hasim.course.facts import as_good
+from hasim.course.predicates import as_good
 from hasim.course.start import Inputs, Start
+from hasim.i18n import say
+from hasim.i18n.message import Message
 from hasim.session import Session
-from hasim.text import say
-from hasim.text.message import Message
 
 NOWHERE = "nowhere"
 

@@ -8,7 +8,7 @@ from typing import Any
 
 from hasim.session import Session
 from hasim.session.inputs import FORMAT
-from hasim.session.prepared import PREPARED
+from hasim.session.setup_steps import PREPARED
 
 Inputs = tuple[Mapping[str, Any], ...]
 """Inputs as the lines of a session file: ``{"at": "node1", "run": "..."}``, ``{"settle": True}``, ..."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from hasim.explain.answer import Remedy
+from hasim.explain.explanation import Remedy
 
 
 def advisable(remedies: Iterable[Remedy]) -> list[Remedy]:

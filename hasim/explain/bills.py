@@ -8,13 +8,13 @@ from datetime import UTC, tzinfo
 
 from hasim.cib import INFINITY, Cib
 from hasim.explain.phrases import told as told_reason
-from hasim.explain.receipts import Receipt
+from hasim.explain.scores import Receipt
+from hasim.i18n import join, say
 from hasim.pacemaker.scheduler import Decision, schedule
 from hasim.pacemaker.scheduler.actions.action import Action
 from hasim.pacemaker.scheduler.reason import Reason
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.scores import CauseKind, ScoreCause, ScoreRecord
-from hasim.text import join, say
 
 
 class Bills:

@@ -6,8 +6,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import IntEnum
 
-from hasim.explain.whatif.change import Change, Edit
-from hasim.text import CATALOGUE, join, say
+from hasim.explain.remedies.changes import Change, Edit
+from hasim.i18n import CATALOGUE, join, say
 
 
 class Depth(IntEnum):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import tzinfo
 
-from hasim.explain.lately import CHANGES
+from hasim.explain.history import CHANGES
 from hasim.linux.world import Record
 from hasim.pacemaker.scheduler import schedule
 from hasim.pacemaker.scheduler.resource import Primitive

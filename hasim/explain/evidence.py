@@ -7,9 +7,9 @@ from datetime import datetime, tzinfo
 
 from hasim.explain.cause import Cause
 from hasim.explain.origins import Origins
-from hasim.explain.results import result_of
+from hasim.explain.wording import result_of
+from hasim.i18n import say
 from hasim.pacemaker.scheduler.cluster import Cluster
-from hasim.text import say
 
 
 class Evidence:

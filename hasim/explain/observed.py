@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.cib import Cib
-from hasim.explain.witness import Fencing, Votes, Witness
+from hasim.explain.runtime_facts import Fencing, Votes, Witness
+from hasim.pacemaker.cluster_status import view, views
 from hasim.pacemaker.fencing.devices import Device, can_fence, capable, configured, configured_in
-from hasim.pacemaker.view import view, views
 from hasim.pacemaker.world import Stage, World
 
 

@@ -6,9 +6,9 @@ from typing import Final
 
 from hasim.cib import Cib, Element
 from hasim.pacemaker.scheduler.scores import CauseKind, ScoreCause
-from hasim.tools.crmsh.inventory import Item
+from hasim.tools.crmsh.formatter.configuration import Presenter, shown_order
+from hasim.tools.crmsh.object_index import Item
 from hasim.tools.crmsh.schema import Schema
-from hasim.tools.crmsh.writing.show import Presenter, shown_order
 
 OPTIONS: Final = {
     CauseKind.STICKINESS: "resource-stickiness",

@@ -6,8 +6,8 @@ explains the phrase and also quotes it, so that learners recognise it there.
 
 from __future__ import annotations
 
+from hasim.i18n import CATALOGUE, say
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
-from hasim.text import CATALOGUE, say
 
 
 def phrase(reason: Reason) -> str:

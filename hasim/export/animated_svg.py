@@ -12,10 +12,10 @@ from itertools import pairwise
 from typing import Any, Final
 
 from hasim.export._font_metrics import measure_character
-from hasim.text import say
-from hasim.views.animation.cut import Frame
-from hasim.views.animation.hearing import heard
+from hasim.i18n import say
+from hasim.views.animation.frames import Frame
 from hasim.views.cluster import InstanceView, NodeView
+from hasim.views.connectivity import heard
 from hasim.views.labels import label_client, label_instance, label_node, label_role, list_restrictions
 from hasim.views.palette import LIGHT
 

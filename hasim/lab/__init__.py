@@ -21,13 +21,13 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from hasim.lab import check
     from hasim.lab.board import Board
-    from hasim.lab.current import use
-    from hasim.lab.teaching.bringing import bring
-    from hasim.lab.teaching.demos import demo
-    from hasim.lab.teaching.exercise_panel import exercise
-    from hasim.lab.teaching.lesson_language import language
-    from hasim.lab.teaching.practice import practice
-    from hasim.lab.teaching.short_test import short_test
+    from hasim.lab.kernel import use
+    from hasim.lab.lesson.demo import demo
+    from hasim.lab.lesson.exercise import exercise
+    from hasim.lab.lesson.import_cluster import bring
+    from hasim.lab.lesson.lesson_language import language
+    from hasim.lab.lesson.practice import practice
+    from hasim.lab.lesson.pre_post_test import short_test
 
 __all__ = [
     "Board",
@@ -44,13 +44,13 @@ __all__ = [
 
 _PLACES = {
     "Board": "hasim.lab.board",
-    "bring": "hasim.lab.teaching.bringing",
-    "demo": "hasim.lab.teaching.demos",
-    "exercise": "hasim.lab.teaching.exercise_panel",
-    "language": "hasim.lab.teaching.lesson_language",
-    "practice": "hasim.lab.teaching.practice",
-    "short_test": "hasim.lab.teaching.short_test",
-    "use": "hasim.lab.current",
+    "bring": "hasim.lab.lesson.import_cluster",
+    "demo": "hasim.lab.lesson.demo",
+    "exercise": "hasim.lab.lesson.exercise",
+    "language": "hasim.lab.lesson.lesson_language",
+    "practice": "hasim.lab.lesson.practice",
+    "short_test": "hasim.lab.lesson.pre_post_test",
+    "use": "hasim.lab.kernel",
 }
 
 
@@ -68,6 +68,6 @@ def __getattr__(name: str) -> Any:
 
 def load_ipython_extension(ipython: object) -> None:
     """`%load_ext hasim.lab`: make the cell magics known."""
-    from hasim.lab.magics import register
+    from hasim.lab.magics.shell import register
 
     register()

@@ -9,38 +9,38 @@ from uuid import uuid4
 
 import ipywidgets as widgets
 
-from hasim.lab import current
-from hasim.lab.actions import Actions
-from hasim.lab.answer_card import AnswerCard
-from hasim.lab.branches import Branches
-from hasim.lab.controls import change, dispose
+from hasim.course.predictions import Ledger
+from hasim.i18n import say
+from hasim.lab import kernel
 from hasim.lab.dock import DOCK, SEAT, rebind, title_of
-from hasim.lab.keeping.autosave import Autosave
-from hasim.lab.keeping.bar import AutosaveBar
-from hasim.lab.keeping.place import place
-from hasim.lab.keys import KNOWN, press
-from hasim.lab.live import Live, Reel
-from hasim.lab.menus import offers, title
-from hasim.lab.output import cell_id, show
-from hasim.lab.player import Player, Tick
-from hasim.lab.rest import Rest
-from hasim.lab.screen import log, said
-from hasim.lab.teaching.lecture import Lecture, Rows
-from hasim.lab.teaching.ledger import Ledger
-from hasim.lab.teaching.script_bar import ScriptBar
-from hasim.lab.touch import Touch
-from hasim.lab.verbs import Verbs
-from hasim.lab.weakness.finder import Finder
+from hasim.lab.model.autosave import Autosave
+from hasim.lab.model.autosave_path import place
+from hasim.lab.model.branches import Branches
+from hasim.lab.model.context_menu import offers, title
+from hasim.lab.model.controller import Verbs
+from hasim.lab.model.lecture import Lecture, Rows
+from hasim.lab.model.playback import Player, Tick
+from hasim.lab.notebook import cell_id, show
+from hasim.lab.panels.advanced_controls import Rest
+from hasim.lab.panels.shortcuts import KNOWN, press
+from hasim.lab.widgets.autosave_bar import AutosaveBar
+from hasim.lab.widgets.base import change, dispose
+from hasim.lab.widgets.cluster_view import Live, Reel
+from hasim.lab.widgets.explanation_card import AnswerCard
+from hasim.lab.widgets.html_fragments import log, said
+from hasim.lab.widgets.input_listener import Touch
+from hasim.lab.widgets.lecture_bar import ScriptBar
+from hasim.lab.widgets.outage_search import Finder
+from hasim.lab.widgets.toolbar import Actions
 from hasim.session import Session
-from hasim.text import say
 from hasim.views.selection import Selection
 
 if TYPE_CHECKING:
     import pandas as pd
 
-    from hasim.intake import Taken
-    from hasim.lab.controls import Controls
+    from hasim.importers import Taken
     from hasim.lab.panels.base import Drawer
+    from hasim.lab.widgets.base import Controls
 
 
 class Board(Verbs):
@@ -51,8 +51,8 @@ class Board(Verbs):
     in which the cluster settles after it. What it can do are the methods of `Verbs`.
 
     `autosave` says where the session is saved: True for beside the notebook, a folder, or False for nowhere; see
-    `hasim.lab.keeping.place`. `script` is the script of a lecture, as session inputs or the path of a session file; see
-    `hasim.lab.teaching.lecture`. `title` names the Board among those of the notebook, by default after the variable
+    `hasim.lab.model.autosave_path`. `script` is the script of a lecture, as session inputs or the path of a session file; see
+    `hasim.lab.model.lecture`. `title` names the Board among those of the notebook, by default after the variable
     that holds the session.
     """
 
@@ -98,8 +98,8 @@ class Board(Verbs):
         for name in ("hasim-controls", f"hasim-{self.name}"):
             self.widget.add_class(name)
         self._touch.observe(lambda _: self._came_into_sight(), "visible")
-        current.use(session, self)
-        current.BOARDS.add(self)
+        kernel.use(session, self)
+        kernel.BOARDS.add(self)
         if DOCK.resuming and self.autosave:
             self.autosave.resume(lambda done, of: None)
         self.refresh()
@@ -275,7 +275,7 @@ class Board(Verbs):
 
     def _take(self, branch: Session) -> None:
         super()._take(branch)
-        current.use(branch, self)
+        kernel.use(branch, self)
         if self.autosave:
             self.autosave.follow()
 
@@ -297,7 +297,7 @@ class Board(Verbs):
 
     def begin(self) -> None:
         """Show the first frame of a step while the rest of it is still being computed."""
-        if self.rest.opened and current.CURRENT.in_cell:
+        if self.rest.opened and kernel.CURRENT.in_cell:
             self._touch.reveal(".hasim-live", beside=True)  # whoever runs a cell looks at the picture, not at the rest
         if not self._hidden:
             with suppress(Exception):  # an error must not stop the step; `refresh` reports it
@@ -318,7 +318,7 @@ class Board(Verbs):
         if self._bar:
             self._bar.refresh()
         DOCK.show(self)
-        current.catch_up_soon(self)
+        kernel.catch_up_soon(self)
 
     def _film(self) -> None:
         """Play the film of the new steps or, while the picture is hidden, keep the old one under a question."""

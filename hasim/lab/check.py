@@ -11,11 +11,11 @@ from dataclasses import dataclass
 from html import escape
 from types import EllipsisType
 
-from hasim.lab import current
-from hasim.lab.teaching.ledger import NOWHERE
-from hasim.pacemaker.view import View
+from hasim.course.predictions import NOWHERE
+from hasim.i18n import join, say
+from hasim.lab import kernel
+from hasim.pacemaker.cluster_status import View
 from hasim.session import Session
-from hasim.text import join, say
 from hasim.views.configuration import read_bans
 from hasim.views.formatting import format_fail_count
 from hasim.views.palette import LIGHT
@@ -120,7 +120,7 @@ def _view(session: Session) -> View:
 
 
 def _judge(answer: Answer, truth: Callable[[Session], tuple[str, str]], resource: str = "") -> Verdict:
-    session = current.session()
+    session = kernel.session()
     lang = session.lang
     if answer is ... or answer == "":
         return Verdict(None, say("check.open", lang))

@@ -13,8 +13,8 @@ from weakref import WeakValueDictionary
 from comm import create_comm
 from IPython.core.getipython import get_ipython
 
-from hasim.lab import current
-from hasim.text import say
+from hasim.i18n import say
+from hasim.lab import kernel
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board
@@ -53,7 +53,7 @@ class Dock:
     def choose(self, board: Board) -> None:
         """Bring the Board that the learner has chosen to the front, and let the cells work on its session."""
         if board.name in self._boards:
-            current.use(board.session, board)
+            kernel.use(board.session, board)
             self._put(board)
 
     def _put(self, board: Board) -> None:

@@ -10,7 +10,7 @@ from importlib import import_module
 from importlib.util import find_spec
 from typing import Any, Final
 
-from hasim.text import say
+from hasim.i18n import say
 
 LIBRARIES: Final = ("matplotlib", "networkx", "pandas")
 FONT_PACKAGE: Final = "matplotlib-fontja"

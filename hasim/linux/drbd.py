@@ -10,10 +10,10 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
+from hasim.linux.fast_replace import replace
 from hasim.linux.log import syslog
 from hasim.linux.machine import Machine
-from hasim.linux.stage import Stage
-from hasim.linux.values import replace
+from hasim.linux.mutable_world import Stage
 
 FOLDER = "/var/lib/drbd"
 CONFIGURATION = "/etc/drbd.d"

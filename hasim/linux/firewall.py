@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from hasim.linux.files import FileSystem
-from hasim.linux.stage import on
-from hasim.linux.values import replace
+from hasim.linux.fast_replace import replace
+from hasim.linux.filesystem import FileSystem
+from hasim.linux.mutable_world import on
 
 if TYPE_CHECKING:
-    from hasim.linux.stage import Stage
+    from hasim.linux.mutable_world import Stage
     from hasim.linux.world import Event
 
 ZONE = "/etc/firewalld/zones/public.xml"

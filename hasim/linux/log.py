@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from hasim.linux.clock import journal_time, syslog_time
-from hasim.linux.values import replace
+from hasim.linux.fast_replace import replace
+from hasim.linux.time_formats import journal_time, syslog_time
 
 if TYPE_CHECKING:
-    from hasim.linux.stage import Stage
+    from hasim.linux.mutable_world import Stage
 
 MESSAGES = "/var/log/messages"
 

@@ -8,10 +8,10 @@ from enum import StrEnum
 from typing import Any
 
 from hasim.cib import Dialect
-from hasim.linux.files import Content, File, FileSystem
+from hasim.linux.fast_replace import replace
+from hasim.linux.filesystem import Content, File, FileSystem
 from hasim.linux.process import Process, ProcessTable
 from hasim.linux.services.unitfile import UnitFile
-from hasim.linux.values import replace
 
 COROSYNC_PORT = 5405
 """Where Corosync listens (UDP), unless its file says otherwise."""

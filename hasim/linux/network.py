@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from ipaddress import ip_address, ip_network
 
-from hasim.linux.values import replace
+from hasim.linux.fast_replace import replace
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,12 +12,12 @@ import re
 from typing import TYPE_CHECKING
 
 from hasim.linux.machine import Machine
+from hasim.linux.mutable_world import on
 from hasim.linux.process import Process, finish
-from hasim.linux.reach import machine_at, resolve
-from hasim.linux.stage import on
+from hasim.linux.reachability import machine_at, resolve
 
 if TYPE_CHECKING:
-    from hasim.linux.stage import Stage
+    from hasim.linux.mutable_world import Stage
     from hasim.linux.world import Event
 
 PROGRAMS = ("postgres", "postmaster")

@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from hasim.linux.files import File, FileSystem, Kind
-from hasim.linux.kernel import modules_at_boot, with_modules
+from hasim.linux.fast_replace import replace
+from hasim.linux.filesystem import File, FileSystem, Kind
+from hasim.linux.kernel_modules import modules_at_boot, with_modules
 from hasim.linux.log import syslog
 from hasim.linux.machine import LoginShell, Machine, Power, SELinux
+from hasim.linux.mutable_world import on
 from hasim.linux.process import Process, ProcessTable
-from hasim.linux.services import units
+from hasim.linux.services import systemd
 from hasim.linux.services.unitfile import wanted_at_boot
-from hasim.linux.stage import on
-from hasim.linux.values import replace
 
 if TYPE_CHECKING:
-    from hasim.linux.stage import Stage
+    from hasim.linux.mutable_world import Stage
     from hasim.linux.world import Event
 
 BOOT_MS = 25_000
@@ -82,7 +82,7 @@ def power_reset(stage: Stage, node: str) -> None:
 def with_kernel(machine: Machine) -> Machine:
     """The machine just after its kernel has booted: it has process 1, which has read the unit files."""
     first = Process(FIRST_PID, 0, "systemd", "/usr/lib/systemd/systemd --switched-root --system --deserialize 22")
-    return units.reloaded(replace(machine, power=Power.ON, processes=ProcessTable({1: first})))
+    return systemd.reloaded(replace(machine, power=Power.ON, processes=ProcessTable({1: first})))
 
 
 @on("boot")
@@ -94,7 +94,7 @@ def _boot(stage: Stage, event: Event) -> None:
     syslog(stage, event.node, "systemd", "Startup finished.", 1)
     stage.tell("machine-booted", event.node)
     stage.tell("network-changed", event.node)
-    units.start_all(stage, event.node, wanted_at_boot(stage.machines[event.node].files))
+    systemd.start_all(stage, event.node, wanted_at_boot(stage.machines[event.node].files))
 
 
 def _configured_selinux(machine: Machine) -> SELinux:
@@ -110,14 +110,14 @@ def _configured_selinux(machine: Machine) -> SELinux:
 def shut_down(stage: Stage, node: str, *, again: bool) -> None:
     """Shut down as ``poweroff`` or, with ``again``, as ``reboot``: stop all units in order, then cut the power."""
     active = [name for name, state in stage.machines[node].units.items() if state.active == "active"]
-    units.stop_all(stage, node, active)
+    systemd.stop_all(stage, node, active)
     stage.after(0, "shutdown", node, again=again)
 
 
 @on("shutdown")
 def _shutdown(stage: Stage, event: Event) -> None:
     """Cut the power when no stop job is left; until then, check again every 100 ms."""
-    if units.busy(stage, event.node):
+    if systemd.busy(stage, event.node):
         stage.after(100, "shutdown", event.node, **event.data)
     elif stage.machines[event.node].on:
         power_off(stage, event.node)

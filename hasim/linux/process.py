@@ -11,10 +11,10 @@ from dataclasses import dataclass, field
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any
 
-from hasim.linux.values import replace
+from hasim.linux.fast_replace import replace
 
 if TYPE_CHECKING:
-    from hasim.linux.stage import Stage
+    from hasim.linux.mutable_world import Stage
 
 SIGNALS: Mapping[str, int] = MappingProxyType(
     {

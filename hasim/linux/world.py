@@ -1,6 +1,6 @@
 """The state of the whole simulation at one moment of simulated time, as a frozen value.
 
-To play an input, a :class:`~hasim.linux.stage.Stage` is made from a world; freezing the stage gives the next world,
+To play an input, a :class:`~hasim.linux.mutable_world.Stage` is made from a world; freezing the stage gives the next world,
 which shares all parts that the input did not change.
 """
 
@@ -22,7 +22,7 @@ class Event(NamedTuple):
     """An event on the agenda: at ``time`` (ms since the start) the handlers of ``kind`` are called.
 
     ``number`` identifies the event, for example to cancel it, and orders events of the same millisecond by age. A
-    ``period`` (ms) above 0 marks an event that can be dormant: see :meth:`hasim.linux.stage.Stage.doze`.
+    ``period`` (ms) above 0 marks an event that can be dormant: see :meth:`hasim.linux.mutable_world.Stage.doze`.
     """
 
     time: int

@@ -18,25 +18,25 @@ view      how a node sees the cluster; `access` is the interface for programs, `
 
 from hasim.linux import firewall as _firewall
 from hasim.linux import power as _power
+from hasim.linux.mutable_world import on
 from hasim.linux.network import Network
-from hasim.linux.stage import on
 from hasim.linux.world import Event, Record
-from hasim.pacemaker.corosync import arbiter as _arbiter
+from hasim.pacemaker.cluster_status import View, running, views
 from hasim.pacemaker.corosync import daemon as _corosync
+from hasim.pacemaker.corosync import qnetd_connection as _arbiter
 from hasim.pacemaker.daemons import alerts as _alerts
 from hasim.pacemaker.daemons import cleanup as _cleanup
 from hasim.pacemaker.daemons import dispatch as _dispatch
 from hasim.pacemaker.daemons import election as _election
+from hasim.pacemaker.daemons import operation_results as _results
 from hasim.pacemaker.daemons import pacemakerd as _pacemakerd
-from hasim.pacemaker.daemons import results as _results
 from hasim.pacemaker.faults import apply_fault
 from hasim.pacemaker.fencing import daemon as _fencer
 from hasim.pacemaker.fencing import transition as _fencing
 from hasim.pacemaker.remote import agent as _remote
-from hasim.pacemaker.sbd import demand as _demand
-from hasim.pacemaker.sbd import watch as _watch
+from hasim.pacemaker.sbd import inquisitor as _watch
+from hasim.pacemaker.sbd import watchdog_checks as _demand
 from hasim.pacemaker.settle import settle
-from hasim.pacemaker.view import View, running, views
 from hasim.pacemaker.world import Stage, World
 
 _HANDLERS = (

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+from hasim.linux.fast_replace import replace
 from hasim.linux.network import Network
 from hasim.linux.power import power_off, power_on
 from hasim.linux.storage.disks import SHARED
 from hasim.linux.storage.mounting import save
-from hasim.linux.values import replace
 from hasim.pacemaker.world import Stage
 
 

@@ -9,23 +9,23 @@ from typing import NamedTuple
 from hasim.cib import Element
 from hasim.linux import drbd
 from hasim.linux.machine import Machine
-from hasim.linux.mounts import mounts
+from hasim.linux.mount_table import mounts
 from hasim.linux.process import Process
-from hasim.linux.storage.places import mapper_path, resolved
+from hasim.linux.storage.device_paths import mapper_path, resolved
 from hasim.pacemaker.agents import find, is_running
 from hasim.pacemaker.agents.drbd import Drbd
-from hasim.pacemaker.agents.stand_in import StandIn
 from hasim.pacemaker.agents.storage.iscsi import Iscsi
 from hasim.pacemaker.agents.storage.lvm_activate import LvmActivate
 from hasim.pacemaker.agents.storage.nfs import Exportfs, NfsServer
+from hasim.pacemaker.agents.stub import StandIn
 from hasim.pacemaker.agents.systemd import SystemdUnit
-from hasim.pacemaker.references import parameters_of
+from hasim.pacemaker.daemon_state import held
+from hasim.pacemaker.fault_targets import break_line, pid_file, signal_line, vital
+from hasim.pacemaker.primitives import parameters_of
 from hasim.pacemaker.scheduler.cluster import Cluster
 from hasim.pacemaker.scheduler.resource import Bundle, Primitive, Resource
-from hasim.pacemaker.stack import held
-from hasim.pacemaker.vital import break_line, pid_file, signal_line, vital
 from hasim.pacemaker.world import World
-from hasim.text.typed import typed
+from hasim.tools.quoting import typed
 
 
 class KillTarget(NamedTuple):

@@ -15,11 +15,11 @@ from hasim.cib import Cib, Element
 from hasim.linux.machine import Machine
 from hasim.linux.network import Network
 from hasim.pacemaker.agents import find
-from hasim.pacemaker.agents.agent import Agent
+from hasim.pacemaker.agents.base import Agent
 from hasim.pacemaker.agents.filesystem import CLUSTER_AWARE
-from hasim.pacemaker.references import list_instance_parameters, primitives
+from hasim.pacemaker.cluster_status import configuration, read_unique_instances, unpacked
+from hasim.pacemaker.primitives import list_instance_parameters, primitives
 from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.view import configuration, read_unique_instances, unpacked
 from hasim.pacemaker.world import World
 
 WATCHERS: Final = frozenset(

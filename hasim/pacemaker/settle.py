@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.linux.services.units import busy
-from hasim.pacemaker.remote.keeper import keeper
+from hasim.linux.services.systemd import busy
+from hasim.pacemaker.remote.router_node import keeper
 from hasim.pacemaker.world import Stage
 
 LIMIT = 600_000

@@ -1,6 +1,6 @@
 """The world with the cluster software of its nodes: as a frozen value, and as a mutable stage.
 
-Machines and their programs only know :mod:`hasim.linux.world` and :mod:`hasim.linux.stage`. Corosync, Pacemaker and all
+Machines and their programs only know :mod:`hasim.linux.world` and :mod:`hasim.linux.mutable_world`. Corosync, Pacemaker and all
 code about clusters use the two classes of this module, which extend those.
 """
 
@@ -10,9 +10,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from hasim.linux import stage, world
+from hasim.linux import mutable_world, world
+from hasim.pacemaker.daemon_state import NodeStack
 from hasim.pacemaker.sbd.disk import Disk
-from hasim.pacemaker.stack import NodeStack
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,7 +60,7 @@ class World(world.World):
     setup_transitions: tuple[world.Record, ...] = ()
 
 
-class Stage(stage.Stage):
+class Stage(mutable_world.Stage):
     """The mutable form of a world with cluster software."""
 
     def __init__(self, world: World) -> None:

@@ -8,8 +8,8 @@ from math import ceil
 from typing import Final
 
 from hasim.cib import INFINITY
+from hasim.i18n import say
 from hasim.plotting._axes import measure_text, shorten_text
-from hasim.text import say
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
 
 SMALL: Final = 0.82

@@ -9,11 +9,11 @@ from matplotlib.lines import Line2D
 from matplotlib.ticker import MaxNLocator
 from matplotlib.transforms import ScaledTranslation
 
+from hasim.i18n import LANGUAGES, say
 from hasim.plotting._axes import blend, get_font_size, get_palette, get_size, measure_text
 from hasim.session import Session
 from hasim.session.errors import check_name
 from hasim.session.timeline import Timeline
-from hasim.text import LANGUAGES, say
 from hasim.views.history import add_lead_in, describe_outages, format_action, merge_outages
 
 _MIN_SECONDS = 20

@@ -7,10 +7,10 @@ from collections.abc import Sequence
 import matplotlib as mpl
 from matplotlib.axes import Axes
 
-from hasim.check.years.answer import down
-from hasim.check.years.estimate import Estimate
+from hasim.analysis.availability.estimate import Estimate
+from hasim.analysis.availability.report import down
+from hasim.i18n import say
 from hasim.plotting._axes import blend, check_axes, create_axes, finish_axes, get_palette, shorten_text, show_message
-from hasim.text import say
 
 
 def plot_availability(
@@ -21,7 +21,7 @@ def plot_availability(
     Parameters
     ----------
     source : sequence of (str, Estimate)
-        Results of `hasim.check.years.availability`, each with a label such as the value of a varied setting.
+        Results of `hasim.analysis.availability.availability`, each with a label such as the value of a varied setting.
     ax : matplotlib.axes.Axes, optional
         The Axes to draw on. By default, a new figure is created.
     lang : {"en", "ja"}, default "en"

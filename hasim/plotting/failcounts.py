@@ -14,6 +14,7 @@ from matplotlib.patches import Patch
 from matplotlib.ticker import MaxNLocator
 
 from hasim.cib import INFINITY
+from hasim.i18n import say
 from hasim.plotting._axes import (
     check_axes,
     create_axes,
@@ -35,7 +36,6 @@ from hasim.plotting._time_axis import (
 )
 from hasim.session import Session
 from hasim.session.timeline import ThresholdInterval, Timeline
-from hasim.text import say
 from hasim.views.history import build_failcount_series, describe_failcounts, describe_outages
 
 _Series = Mapping[tuple[str, str], Sequence[tuple[float, int]]]

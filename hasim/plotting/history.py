@@ -9,6 +9,7 @@ import matplotlib as mpl
 from matplotlib.axes import Axes
 from matplotlib.collections import PolyCollection
 
+from hasim.i18n import say
 from hasim.plotting._axes import (
     blend,
     check_axes,
@@ -32,7 +33,6 @@ from hasim.plotting._time_axis import (
 )
 from hasim.session import Session
 from hasim.session.timeline import Timeline
-from hasim.text import say
 from hasim.views.history import PlacementSegment, build_placement_segments, describe_history
 
 LEAD_IN = 0.13

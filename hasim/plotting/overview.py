@@ -10,6 +10,7 @@ from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 
 from hasim.cib import INFINITY
+from hasim.i18n import say
 from hasim.plotting import placement
 from hasim.plotting._axes import DescribedFigure, create_figure, finish_axes, get_font_size, measure_text
 from hasim.plotting._time_axis import get_action_height, resolve_source
@@ -17,7 +18,6 @@ from hasim.plotting.failcounts import plot_failcounts
 from hasim.plotting.history import LEAD_IN, MAX_LABEL_WIDTH, plot_history
 from hasim.session import Session
 from hasim.session.timeline import Timeline
-from hasim.text import say
 from hasim.views.history import crop_to_recent
 
 _WIDTH = 7.2 * 72

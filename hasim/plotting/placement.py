@@ -11,6 +11,7 @@ from matplotlib.axes import Axes
 from matplotlib.patches import FancyBboxPatch, Patch
 from matplotlib.transforms import TransformedPatchPath
 
+from hasim.i18n import say
 from hasim.plotting._axes import (
     blend,
     check_axes,
@@ -36,7 +37,6 @@ from hasim.plotting._placement_layout import (
     NodeCard,
     PlacementLayout,
 )
-from hasim.text import say
 from hasim.views.alt_text import describe_placement
 from hasim.views.cluster import ABSENT_STATES, NodeView
 from hasim.views.collect import ViewSource, build_cluster_view

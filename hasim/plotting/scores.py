@@ -11,10 +11,10 @@ from matplotlib.patches import Rectangle
 from hasim.cib import INFINITY
 from hasim.cib.score import score_text
 from hasim.cib.values import natural_key
+from hasim.i18n import join, say
 from hasim.plotting import _diagram
 from hasim.plotting._axes import blend, check_axes, create_axes, get_palette, measure_text, shorten_text, show_message
 from hasim.plotting._diagram import LABEL_WIDTH, SMALL, BoxLine, Diagram, draw_text
-from hasim.text import join, say
 from hasim.views.scheduler_input import SchedulerSource
 from hasim.views.scores import ScoreMatrix, build_score_matrix
 from hasim.views.source import get_language

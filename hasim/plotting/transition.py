@@ -8,10 +8,10 @@ import networkx as nx
 from matplotlib.axes import Axes
 
 from hasim.cib.values import natural_key
+from hasim.i18n import join, say
 from hasim.plotting import _diagram
 from hasim.plotting._axes import check_axes, create_axes, show_message
 from hasim.plotting._diagram import BoxLine, GraphDiagram, add_box, wrap_text
-from hasim.text import join, say
 from hasim.views.formatting import abbreviate_list
 from hasim.views.scheduler_input import SchedulerSource
 from hasim.views.source import get_language

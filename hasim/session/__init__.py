@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from hasim.session.session import Difference, Session, SessionError, UnknownNameError, Unplayable, VerbError
     from hasim.session.steps import Step
-    from hasim.tools.runner import Result
+    from hasim.tools.shell_runner import Result
 
 __all__ = ["Difference", "Result", "Session", "SessionError", "Step", "UnknownNameError", "Unplayable", "VerbError"]
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from difflib import get_close_matches
 
+from hasim.i18n import say
 from hasim.session.inputs import SessionError
-from hasim.text import say
 
 MAX_CHOICES = 16
 

@@ -14,7 +14,7 @@ from typing import Any
 
 FORMAT = 1
 KEPT = "kept"
-"""The key of a head for what a list of inputs cannot express in an autosave (see :mod:`hasim.session.journal`).
+"""The key of a head for what a list of inputs cannot express in an autosave (see :mod:`hasim.session.autosave_journal`).
 
 It belongs to one file at one time, so a session that is loaded from the file does not keep it.
 """

@@ -17,15 +17,17 @@ from hasim import __version__
 from hasim.cib import Cib
 from hasim.cib.secrets import masked, without_secrets
 from hasim.explain.observed import witness
-from hasim.linux.budget import Interrupted, limited, spend
-from hasim.linux.clock import zone
+from hasim.i18n import LANGUAGES, say
+from hasim.i18n.display import display_text
+from hasim.linux.execution_budget import Interrupted, limited, spend
+from hasim.linux.time_formats import zone
 from hasim.pacemaker import Stage, World
+from hasim.pacemaker.cluster_status import View, cib, fingerprint, running, unpacked, view, views
+from hasim.pacemaker.event_text import told
 from hasim.pacemaker.kill import index_resources
-from hasim.pacemaker.telling import told
-from hasim.pacemaker.view import View, cib, fingerprint, running, unpacked, view, views
+from hasim.session.dataframes import build_frame
 from hasim.session.errors import UnknownNameError, VerbError, check_name
-from hasim.session.faults import build_fault
-from hasim.session.frames import build_frame
+from hasim.session.fault_arguments import build_fault
 from hasim.session.inputs import (
     KEPT,
     Action,
@@ -39,22 +41,20 @@ from hasim.session.inputs import (
     read_lines,
     write_lines,
 )
-from hasim.session.link import pack, unpack
-from hasim.session.prepared import prepared
 from hasim.session.scenarios import start_world
+from hasim.session.setup_steps import prepared
+from hasim.session.share_link import pack, unpack
 from hasim.session.steps import Step, count_joined, find_last_group, play
 from hasim.session.storage import storage
 from hasim.session.verbs import VerbMixin
-from hasim.text import LANGUAGES, say
-from hasim.text.display import display_text
-from hasim.tools.runner import Result
+from hasim.tools.shell_runner import Result
 
 if TYPE_CHECKING:
     import networkx as nx
     import pandas as pd
 
     from hasim.explain import Receipt
-    from hasim.explain.answer import Answer, Remedy
+    from hasim.explain.explanation import Answer, Remedy
     from hasim.linux.world import Record
     from hasim.plotting.accessor import PlotAccessor
     from hasim.session.timeline import Timeline, TimelineBuilder
@@ -194,7 +194,7 @@ class Session(VerbMixin):
 
         Raises
         ------
-        hasim.intake.IntakeError
+        hasim.importers.IntakeError
             If `source` is invalid, too large to simulate, or conflicts with `nodes`.
         hasim.cib.Unsupported
             If it uses a feature that is not simulated.
@@ -212,7 +212,7 @@ class Session(VerbMixin):
         >>> Session.from_config(text, nodes=["a", "b", "c"]).running()
         {'app': ['a']}
         """
-        from hasim.intake.importing import import_config
+        from hasim.importers.loader import import_config
 
         taken = import_config(source, nodes, lang)
         return cls("own", cib=taken.cib.text(), dialect=dialect or str(taken.dialect), lang=lang, **options)
@@ -1232,7 +1232,7 @@ class Session(VerbMixin):
         ('node1',)
         """
         from hasim.explain import receipt
-        from hasim.explain.why import answer
+        from hasim.explain.live_cluster import answer
 
         lang = self._choose_language(lang)
         if moment is not None and abs(moment) > len(self._steps):
@@ -1263,7 +1263,7 @@ class Session(VerbMixin):
         >>> Session("tutorial").troubles()
         []
         """
-        from hasim.explain.why import troubles
+        from hasim.explain.live_cluster import troubles
 
         return troubles(self.world, self.records(), self._choose_language(lang))
 
@@ -1296,7 +1296,7 @@ class Session(VerbMixin):
         >>> session.remedies("httpd")[0].commands
         ('crm resource meta web set target-role Started',)
         """
-        from hasim.explain.asking import remedies
+        from hasim.explain.resource import remedies
 
         if node is None:
             return list(self.why(resource, lang=lang).remedies)

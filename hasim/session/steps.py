@@ -7,12 +7,12 @@ from dataclasses import dataclass, field
 from itertools import takewhile
 from typing import TYPE_CHECKING, Any
 
-from hasim.linux.budget import Interrupted, limited
+from hasim.i18n.display import truncate
+from hasim.linux.execution_budget import Interrupted, limited
 from hasim.pacemaker import Stage, World, apply_fault, settle
-from hasim.pacemaker.view import View, running, views
+from hasim.pacemaker.cluster_status import View, running, views
 from hasim.session.inputs import Fault, Input, Run, Settle, Wait, Write
-from hasim.text.display import truncate
-from hasim.tools.runner import Result, run_line, write_file
+from hasim.tools.shell_runner import Result, run_line, write_file
 
 if TYPE_CHECKING:
     from hasim.linux.world import Record
@@ -73,7 +73,7 @@ def _plain(found: View) -> dict[str, Any]:
 def play(world: World, given: Input, watch: Callable[[Stage], bool] | None = None) -> Step:
     """Play one input on a world, which itself is not changed.
 
-    Every input has a budget (:mod:`hasim.linux.budget`): if it causes too many events, it is interrupted.
+    Every input has a budget (:mod:`hasim.linux.execution_budget`): if it causes too many events, it is interrupted.
     `watch` is called with the stage before each event, and at the end. It may look, and change nothing; where it says
     true, the input ends there, as if it had reached its limit. The machines of a world that is watched write no logs.
     """

@@ -1,6 +1,6 @@
 """Where sessions are saved.
 
-Sessions, and all packages below them, touch no real files. `hasim.host` installs the storage for real files when the
+Sessions, and all packages below them, touch no real files. `hasim.host_files` installs the storage for real files when the
 package is loaded; a program can install another one.
 """
 

@@ -12,7 +12,7 @@ from typing import NamedTuple, TypeVar
 
 from hasim.pacemaker import World
 from hasim.session.inputs import Fault, Run
-from hasim.session.sampling import StateSample, StateSampler
+from hasim.session.state_sampling import StateSample, StateSampler
 from hasim.session.steps import Step
 
 Key = TypeVar("Key")

@@ -7,15 +7,15 @@ from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from typing import Self
 
+from hasim.i18n import say
 from hasim.pacemaker import World
+from hasim.pacemaker.cluster_status import cib, configuration, unpacked
 from hasim.pacemaker.kill import build_kill_command, can_kill, find_kill_targets, index_resources
 from hasim.pacemaker.scheduler.resource import Resource
-from hasim.pacemaker.view import cib, configuration, unpacked
-from hasim.session.commands import CRM, LOW, NODE, PCS, PROMOTABLE, RESOURCE, Command, line
 from hasim.session.errors import VerbError, check_name
 from hasim.session.inputs import Action, Fault, Run, SessionError, Settle
 from hasim.session.steps import Step
-from hasim.text import say
+from hasim.tools.equivalents.verbs import CRM, LOW, NODE, PCS, PROMOTABLE, RESOURCE, Command, line
 
 
 def find_admin_node(world: World) -> str | None:

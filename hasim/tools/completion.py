@@ -10,23 +10,23 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from hasim.cib import Cib
-from hasim.linux.files import normal
+from hasim.linux.filesystem import normal
 from hasim.linux.shell.interpreter import BUILTINS
 from hasim.pacemaker import World
-from hasim.pacemaker.view import cib
-from hasim.tools.catalogue import tool
-from hasim.tools.crm.root import ROOT
-from hasim.tools.crm.tree import Command, Level
+from hasim.pacemaker.cluster_status import cib
+from hasim.tools.crm.command_tree import Command, Level
+from hasim.tools.crm.root_level import ROOT
 from hasim.tools.crm_mon.options import SECTIONS
-from hasim.tools.crmsh.vocabulary import CONSTRAINT_TAGS
+from hasim.tools.crmsh.object_kinds import CONSTRAINT_TAGS
 from hasim.tools.options import Option, Takes
-from hasim.tools.pcs.command import NOUNS, continuations, find
+from hasim.tools.pcs.command_registry import NOUNS, continuations, find
 from hasim.tools.pcs.help import main_usage
 from hasim.tools.pcs.help import usage as pcs_usage
 from hasim.tools.pcs.lookup import RESOURCE_TAGS
 from hasim.tools.pcs.options import OPTIONS as PCS_OPTIONS
-from hasim.tools.runner import PATH
-from hasim.tools.tool import Tool
+from hasim.tools.shell_runner import PATH
+from hasim.tools.tool_registry import tool
+from hasim.tools.tool_spec import Tool
 
 __all__ = ["Candidate", "Scene", "complete", "help_at"]
 

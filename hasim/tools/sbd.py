@@ -10,12 +10,12 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from hasim.cib import Unsupported
-from hasim.linux.kernel import WATCHDOG, WATCHDOGS, has_watchdog
+from hasim.linux.kernel_modules import WATCHDOG, WATCHDOGS, has_watchdog
 from hasim.linux.programs.context import Context
 from hasim.linux.programs.registry import program
 from hasim.pacemaker.sbd.disk import EXIT, SLOTS, Disk, Slot, Times, enough, initialise, path_of, readable, send, write
 from hasim.pacemaker.sbd.state import DEFAULT_WATCHDOG, devices_in
-from hasim.tools.live import NodeContext, on_node
+from hasim.tools.live_access import NodeContext, on_node
 
 USAGE = """\
 Shared storage fencing tool.

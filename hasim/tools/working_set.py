@@ -8,11 +8,11 @@ from hasim.cib import Cib, Dialect
 from hasim.pacemaker.scheduler.history.failcount import PREFIX
 from hasim.pacemaker.scheduler.history.outcome import RECORDED_TASKS
 from hasim.pacemaker.scheduler.model import Cluster
-from hasim.pacemaker.scheduler.policy import PACEMAKER_2_1, PACEMAKER_3_0, ReadingPolicy
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.unpack.location import unpack_location
 from hasim.pacemaker.scheduler.unpack.tickets import unpack_ticket
-from hasim.tools.listing.words import RECORDED_RC, RECORDED_TASK
+from hasim.pacemaker.scheduler.version_policy import PACEMAKER_2_1, PACEMAKER_3_0, ReadingPolicy
+from hasim.tools.status_format.labels import RECORDED_RC, RECORDED_TASK
 
 __all__ = ["add_constraints", "old_failures", "reading_policy", "working_set"]
 

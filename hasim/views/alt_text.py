@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from hasim.cib import INFINITY
-from hasim.text import join, say
+from hasim.i18n import join, say
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
 
 

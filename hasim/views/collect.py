@@ -7,12 +7,12 @@ from dataclasses import replace
 from typing import Final, TypeAlias, TypeVar
 
 from hasim.cib import Cib
-from hasim.cib.moment import moment_of
-from hasim.linux.clock import local
+from hasim.cib.timestamp import moment_of
+from hasim.linux.time_formats import local
 from hasim.pacemaker import Stage, World
-from hasim.pacemaker.clients import asked, floating_address
+from hasim.pacemaker.cluster_status import View, configuration, read_thresholds, running, view_of, views
+from hasim.pacemaker.http_client import asked, floating_address
 from hasim.pacemaker.sbd.state import storages
-from hasim.pacemaker.view import View, configuration, read_thresholds, running, view_of, views
 from hasim.views.cluster import (
     MEMBER_STATES,
     ROLE_OPERATIONS,

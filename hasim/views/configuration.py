@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from hasim.cib import Cib, Element
-from hasim.pacemaker.clients import AGENTS
+from hasim.pacemaker.http_client import AGENTS
 from hasim.pacemaker.scheduler.remote import is_connection
 from hasim.views.cluster import ADDRESS, CLONE, CONNECTION, FENCE
 

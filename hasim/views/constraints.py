@@ -10,13 +10,13 @@ from hasim.cib import INFINITY, Element
 from hasim.cib.score import parse_score
 from hasim.cib.values import parse_boolean
 from hasim.pacemaker.scheduler.cluster import Cluster
-from hasim.pacemaker.scheduler.names import resolve, resource_sets, set_members
+from hasim.pacemaker.scheduler.lookup import resolve, resource_sets, set_members
 from hasim.pacemaker.scheduler.ordering.configured import Kind, read_order_kind
 from hasim.pacemaker.scheduler.resource import Clone, Group, Resource
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import CauseKind
 from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
-from hasim.tools.crmsh.writing.phrases import Setting, rule
+from hasim.tools.crmsh.formatter.clauses import Setting, rule
 from hasim.views.scheduler_input import SchedulerSource, find_scheduler_input
 
 if TYPE_CHECKING:

@@ -1,7 +1,7 @@
 """Format values for labels and alternative text."""
 
 from hasim.cib import INFINITY
-from hasim.text import join, say
+from hasim.i18n import join, say
 
 
 def abbreviate_list(items: list[str], limit: int, lang: str) -> str:

@@ -8,8 +8,8 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from hasim.cib import INFINITY
+from hasim.i18n import join, say
 from hasim.session.timeline import ActionMarker, PlacementInterval, Timeline
-from hasim.text import join, say
 
 RECENT_ACTIONS = 12
 """The number of actions that the figure after a step covers."""

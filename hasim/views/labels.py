@@ -1,7 +1,7 @@
 """Localized labels that the live view, the animated SVG and the summaries share."""
 
 from hasim.cib import INFINITY
-from hasim.text import join, say
+from hasim.i18n import join, say
 from hasim.views.cluster import ABSENT_STATES, CONNECTION, ClientView, ClusterView, InstanceView, NodeView, ResourceView
 
 _STATE_MESSAGES = {

@@ -5,11 +5,11 @@ from functools import lru_cache
 from typing import TypeAlias
 
 from hasim.cib import Cib
-from hasim.cib.moment import moment_of
-from hasim.linux.clock import zone
+from hasim.cib.timestamp import moment_of
+from hasim.linux.time_formats import zone
 from hasim.pacemaker import World
+from hasim.pacemaker.cluster_status import cib, view
 from hasim.pacemaker.scheduler import Decision, schedule
-from hasim.pacemaker.view import cib, view
 from hasim.views.source import SessionLike, get_world
 
 SchedulerSource: TypeAlias = SessionLike | World | Cib

@@ -7,12 +7,12 @@ from itertools import product
 from typing import TYPE_CHECKING, Any, Final
 
 from hasim.cib import Cib
+from hasim.i18n import say
 from hasim.linux.world import Record
 from hasim.pacemaker import World
 from hasim.pacemaker.scheduler import Decision, Transition
 from hasim.pacemaker.scheduler.transition import GraphAction
 from hasim.session import Session
-from hasim.text import say
 from hasim.views.formatting import abbreviate_list
 from hasim.views.scheduler_input import SchedulerInput, SchedulerSource, find_scheduler_input
 from hasim.views.source import get_language

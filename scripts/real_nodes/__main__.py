@@ -18,8 +18,8 @@ from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 
 from scripts.real_nodes.compare import REMARKS, differences, last_line
-from scripts.real_nodes.generator import make
-from scripts.real_nodes.player import Unlucky, record
+from scripts.real_nodes.recorder import Unlucky, record
+from scripts.real_nodes.session_generator import make
 
 
 def main() -> None:

@@ -12,7 +12,7 @@ from hasim.pacemaker import World
 from hasim.session import Session
 from hasim.session.inputs import read_input
 from hasim.session.steps import play
-from scripts.real_nodes.facts import facts
+from scripts.real_nodes.cluster_state import facts
 
 REPLIES = re.compile(r"^(\.\.\. got reply.*|Waiting for \d+ repl.*)\n", re.MULTILINE)
 """How many answers a clean-up still waits for after its last request is chance."""

@@ -21,7 +21,7 @@ from pathlib import Path
 from hasim.cib import Dialect
 from hasim.linux.power import BOOT_MS
 from hasim.pacemaker.fencing.hardware import POWER_SWITCH, board_of
-from hasim.session.scenarios.files import SERVER_STATUS, corosync_conf
+from hasim.session.scenarios.config_files import SERVER_STATUS, corosync_conf
 from scripts.real_nodes.switch import Outlets, Switch, door_in
 
 HERE = Path(__file__).parent

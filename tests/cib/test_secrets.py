@@ -7,7 +7,7 @@ import pytest
 from hasim.cib import Cib
 from hasim.cib.secrets import MASK, masked, without_secrets
 from tests.support.cib_xml import primitive
-from tests.support.hostile import document
+from tests.support.malformed_cibs import document
 
 PARAMETERS = {
     "token": "S3CRET",

@@ -3,8 +3,8 @@
 import pytest
 
 from hasim.course import find
-from hasim.course.exam import PRACTICE, build, maintain, paper, protect
-from hasim.course.exam.draw import draw
+from hasim.course.exam import PRACTICE, build_site, fencing, paper, rolling_reboot
+from hasim.course.exam.variants import draw
 from hasim.session import Session, SessionError
 from tests.course.solutions.x_exam import exam
 from tests.support.exercise_cases import Case, Inputs
@@ -50,7 +50,7 @@ def test_the_solution_of_another_number_does_not_pass(case: Case) -> None:
 
 
 def test_a_site_of_dummies_is_no_site() -> None:
-    one = build.site(PRACTICE)
+    one = build_site.site(PRACTICE)
     away = "node1" if one.home == "node2" else "node2"
     lines = (
         "crm configure property stonith-enabled=false no-quorum-policy=ignore",
@@ -68,7 +68,7 @@ def test_a_site_of_dummies_is_no_site() -> None:
 
 @pytest.mark.parametrize("number", NUMBERS)
 def test_rebooting_one_node_after_the_other_is_not_maintenance(number: int) -> None:
-    one = maintain.site_of(number)
+    one = rolling_reboot.site_of(number)
     for order in ((one.at, one.away), (one.away, one.at), (one.away, one.at, one.away)):
         session = find("exam/maintain", number).start.session()
         for node in order:
@@ -78,7 +78,7 @@ def test_rebooting_one_node_after_the_other_is_not_maintenance(number: int) -> N
 
 
 def test_a_service_is_not_protected_by_claims_or_by_changing_it() -> None:
-    name = protect.service(PRACTICE).name
+    name = fencing.service(PRACTICE).name
     stop = "crm configure property no-quorum-policy=stop"
     claim = ("crm configure primitive f stonith:fence_dummy", f"{stop} stonith-enabled=true")
     assert not done(PRACTICE, "exam/protect", *claim)

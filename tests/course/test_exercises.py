@@ -6,9 +6,9 @@ import pytest
 
 from hasim.course import Question, Task, catalogue, find
 from hasim.course.exercise import Exercise
-from hasim.course.facts import as_good
+from hasim.course.predicates import as_good
+from hasim.i18n import LANGUAGES
 from hasim.session import Session
-from hasim.text import LANGUAGES
 from tests.support.exercise_cases import SETTLE, Inputs, cases
 
 CASES = cases()

@@ -18,10 +18,10 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, ru
 
 from hasim.cib import Cib, Element
 from tests.support import DATA, real_program
+from tests.support.cib_strategies import NOW, Features, clusters, name_value_set, often
+from tests.support.digest_file import DigestFile
 from tests.support.known_differences import DIFFERENCES, differences
-from tests.support.oracle import our_answer, real, real_answer, real_version
-from tests.support.snapshots import DigestFile
-from tests.support.strategies import NOW, Features, clusters, name_value_set, often
+from tests.support.scheduler_oracle import our_answer, real, real_answer, real_version
 
 KINDS = {
     "primitives": Features(groups=False, clones=False),

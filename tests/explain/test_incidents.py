@@ -15,7 +15,7 @@ import pytest
 
 from hasim import Session
 from tests.support import DATA
-from tests.support.oracle import ours
+from tests.support.scheduler_oracle import ours
 
 
 def get_headline(answer: object) -> str:

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from hasim import Session
-from hasim.pacemaker.view import unpacked
-from tests.explain.small import NOW, cluster, primitive
+from hasim.pacemaker.cluster_status import unpacked
+from tests.explain.cib_builders import NOW, cluster, primitive
 
 EVENING = "location l d rule -inf: date spec hours=18-20"
 

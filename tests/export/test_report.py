@@ -11,8 +11,8 @@ import pytest
 from hasim.cli import main
 from hasim.export.report import Prediction, report
 from hasim.export.report.pieces import LONGEST
+from hasim.i18n import LANGUAGES
 from hasim.session import Session
-from hasim.text import LANGUAGES
 
 VOID = {"meta", "br", "link", "img", "hr", "input"}
 NASTY = '<script>alert(1)</script> & "quoted" 日本 \x1b[31m'

@@ -15,7 +15,7 @@ from hasim.lab import Board
 from hasim.session import Session
 from scripts import browser
 from tests.lab.journey import Journey
-from tests.support.lesson_runs import LessonRunner
+from tests.support.lesson_runner import LessonRunner
 
 collect_ignore = ["test_hub.py"] if sys.platform == "win32" else []
 """JupyterHub does not run on Windows."""

@@ -11,10 +11,10 @@ from pathlib import Path
 from typing import Any
 
 from scripts import browser
-from tests.support.lesson_runs import NOTEBOOKS
+from tests.support.lesson_runner import NOTEBOOKS
 
 _numbers = count(1)
-TRUTH = "[(b.title, b.session.world.time) for b in [__import__('hasim.lab.current').lab.current.CURRENT.board] if b]"
+TRUTH = "[(b.title, b.session.world.time) for b in [__import__('hasim.lab.kernel').lab.current.CURRENT.board] if b]"
 """Asks the kernel which Board speaks for the notebook, and which moment it is there."""
 
 SHOWN = """() => {

@@ -5,9 +5,10 @@ import gc
 import pytest
 from ipywidgets.widgets import widget
 
-from hasim.lab import Board, magics
+from hasim.lab import Board
+from hasim.lab.magics import shell
 from hasim.session import Session
-from tests.lab.seen import barred, items
+from tests.lab.board_inspection import barred, items
 
 
 def where(board: Board, resource: str) -> list[str]:
@@ -117,7 +118,7 @@ def test_a_session_moved_by_other_means_is_followed_after_the_cell(board: Board)
     board.session.run("node1", "crm node standby node1")
     board.session.settle()
     assert board.behind
-    magics.follow()
+    shell.follow()
     assert not board.behind
     assert "httpd" in items(board)["node2"]
 

@@ -194,8 +194,8 @@ def test_a_server_makes_the_working_copy_as_it_starts_and_leaves_what_is_there(t
 def test_two_learners_on_a_real_hub(tmp_path: Path) -> None:
     """The first part of lesson 1 through the proxy: nothing fails, everything is measured, nothing is left running."""
     from benchmarks import hub
-    from benchmarks.hub_course import Options
-    from benchmarks.hub_table import table
+    from benchmarks.hub_measurements import Options
+    from benchmarks.hub_report import table
 
     if reason := hub.missing():
         pytest.skip(reason)

@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from hasim.intake.incident import Incident, incident
-from hasim.lab.keeping.incident import page
+from hasim.export.incident_page import page
+from hasim.importers.pe_inputs import Incident, incident
 from hasim.session import Session
 from tests.support.pe_inputs import inputs
 

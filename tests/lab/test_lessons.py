@@ -5,8 +5,8 @@ from typing import Any
 
 import pytest
 
-from hasim.text import LANGUAGES
-from tests.support.lesson_runs import NOTEBOOKS, LessonRunner, printed
+from hasim.i18n import LANGUAGES
+from tests.support.lesson_runner import NOTEBOOKS, LessonRunner, printed
 
 LESSONS = sorted(path.name for path in (NOTEBOOKS / "en").glob("*.ipynb"))
 

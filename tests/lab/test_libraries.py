@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from hasim.check.years.estimate import Estimate
+from hasim.analysis.availability.estimate import Estimate
 from hasim.lab.board import Board
 from hasim.lab.libraries import LIBRARY_USE, get_plot_status
 from hasim.session import Session

@@ -14,9 +14,9 @@ from urllib.parse import urlsplit
 import pytest
 from filelock import FileLock
 
+from hasim.i18n import say
 from hasim.lab.libraries import LIBRARIES
-from hasim.text import say
-from scripts import browser, lite
+from scripts import browser, jupyterlite
 from tests.lab.journey import BACK, RESTART
 from tests.support import ROOT, real_program
 
@@ -53,16 +53,16 @@ def folder(run_folder: Path) -> Path:
     target, complete = run_folder / "site", run_folder / "site.complete"
     with FileLock(run_folder / "site.lock"):
         if not target.exists():
-            lite.build(target)
+            jupyterlite.build(target)
             complete.touch()
     assert complete.exists(), "the site could not be built"
     return target / "live"
 
 
 @pytest.fixture
-def site(folder: Path) -> Iterator[lite.Site]:
+def site(folder: Path) -> Iterator[jupyterlite.Site]:
     """The whole site, served; its address is that of the live lessons."""
-    with lite.served(folder.parent) as served:
+    with jupyterlite.served(folder.parent) as served:
         served.address += "/live"
         yield served
 
@@ -79,40 +79,40 @@ def test_every_lesson_runs_in_the_browsers_interpreter(folder: Path) -> None:
 
 
 def test_lock_file_defers_plotting_libraries(folder: Path) -> None:
-    packages = json.loads((folder / lite.LOCK).read_text(encoding="utf-8"))["packages"]
-    remote = lite.read_remote_packages(folder)
+    packages = json.loads((folder / jupyterlite.LOCK).read_text(encoding="utf-8"))["packages"]
+    remote = jupyterlite.read_remote_packages(folder)
     assert set(LIBRARIES) <= remote.keys()
     assert packages["hasim"]["depends"] == []
     assert "fontja" not in (folder / "waiting.js").read_text(encoding="utf-8")
     for name, package in packages.items():
         assert set(package["depends"]) <= packages.keys()
         if name not in remote:
-            path = (folder / lite.LOCK).parent / package["file_name"]
+            path = (folder / jupyterlite.LOCK).parent / package["file_name"]
             assert package["sha256"] == hashlib.sha256(path.read_bytes()).hexdigest()
 
 
 def test_only_cells_that_use_libraries_wait_for_download(page: Any, folder: Path, tmp_path: Path) -> None:
-    with lite.served(lite.copy_with_stubs(folder, tmp_path / "site")) as site:
+    with jupyterlite.served(jupyterlite.copy_with_stubs(folder, tmp_path / "site")) as site:
         page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")
         page.wait_for_selector(".hs-picture", timeout=4 * MINUTES)
         assert site.stub_requested.wait(60)
-        assert lite.run_cell(page, STATUS)["text/plain"] == repr(say("libraries.loading", "en"))
-        lite.run_cell(
+        assert jupyterlite.run_cell(page, STATUS)["text/plain"] == repr(say("libraries.loading", "en"))
+        jupyterlite.run_cell(
             page, "seen = []; libraries.call_when_loaded(lambda: seen.append(libraries.get_plot_status('en')))"
         )
 
         page.wait_for_function(browser.READY)
         source = "Session.failcounts; loaded = __import__(libraries.LIBRARIES[-1])"
-        page.evaluate(f"source => void ({lite.RUN_CELL})(source)", source)
+        page.evaluate(f"source => void ({jupyterlite.RUN_CELL})(source)", source)
         page.wait_for_function(f"() => !({browser.READY})()")
         site.stubs_released.set()
-        assert lite.run_cell(page, "loaded.__name__, seen")["text/plain"] == "('pandas', [''])"
+        assert jupyterlite.run_cell(page, "loaded.__name__, seen")["text/plain"] == "('pandas', [''])"
         fonts = "import glob, site; glob.glob(site.getsitepackages()[0] + '/matplotlib_fontja/fonts/*')"
-        assert ".ttf" in lite.run_cell(page, fonts)["text/plain"]
+        assert ".ttf" in jupyterlite.run_cell(page, fonts)["text/plain"]
     assert site.elsewhere == []
 
 
-def test_lesson_1_runs_when_download_fails(folder: Path, site: lite.Site, page: Any) -> None:
+def test_lesson_1_runs_when_download_fails(folder: Path, site: jupyterlite.Site, page: Any) -> None:
     requests: list[str] = []
     errors: list[str] = []
     page.context.on("request", lambda request: requests.append(request.url))
@@ -130,16 +130,16 @@ def test_lesson_1_runs_when_download_fails(folder: Path, site: lite.Site, page: 
     clicked(page)
     photograph(page)
     failure = say("libraries.download_failed", "en", names=", ".join(LIBRARIES))
-    assert lite.run_cell(page, f"Session.failcounts; {STATUS}")["text/plain"] == repr(failure)
+    assert jupyterlite.run_cell(page, f"Session.failcounts; {STATUS}")["text/plain"] == repr(failure)
     assert [] == errors
-    remote = set(lite.read_remote_packages(folder).values())
+    remote = set(jupyterlite.read_remote_packages(folder).values())
     assert {url for url in requests if url.startswith("http") and urlsplit(url).hostname != "127.0.0.1"} <= remote
     while not remote <= set(site.elsewhere):
         assert site.reported.acquire(timeout=60)
     assert set(site.elsewhere) == remote
 
 
-def test_from_the_front_page_to_the_first_failover(folder: Path, site: lite.Site, page: Any) -> None:
+def test_from_the_front_page_to_the_first_failover(folder: Path, site: jupyterlite.Site, page: Any) -> None:
     """Two clicks and three kills; there is something to see all the time."""
     page.set_viewport_size({"width": 1280, "height": 720})
     page.emulate_media(reduced_motion="no-preference")
@@ -157,10 +157,10 @@ def test_from_the_front_page_to_the_first_failover(folder: Path, site: lite.Site
         browser.click(page, ".hasim-act-kill")
     assert "from node2" in page.inner_text(".hs-visitor")
     photograph(page)
-    assert set(site.elsewhere) <= set(lite.read_remote_packages(folder).values())
+    assert set(site.elsewhere) <= set(jupyterlite.read_remote_packages(folder).values())
 
 
-def test_the_cluster_comes_back_after_a_restart_and_a_reload(site: lite.Site, page: Any) -> None:
+def test_the_cluster_comes_back_after_a_restart_and_a_reload(site: jupyterlite.Site, page: Any) -> None:
     """The kernel lives in the page: both end it, and one click brings the session back."""
     page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")
     page.wait_for_selector(".hs-picture", timeout=4 * MINUTES)  # the lesson has begun by itself
@@ -177,7 +177,7 @@ def test_the_cluster_comes_back_after_a_restart_and_a_reload(site: lite.Site, pa
         page.wait_for_selector(FAILED)
 
 
-def test_a_request_to_elsewhere_would_be_seen(site: lite.Site, page: Any) -> None:
+def test_a_request_to_elsewhere_would_be_seen(site: jupyterlite.Site, page: Any) -> None:
     """From the page and from a worker: what the other test holds could fail."""
     script = "fetch('http://localhost:9/{}').catch(() => 0)"
     page.goto(f"{site.address}/nothing-is-here")  # the site's own pages lead on to others and may drop the script

@@ -9,21 +9,23 @@ from typing import Any
 import pytest
 from matplotlib.image import imread
 
-from scripts import lite
+from scripts import jupyterlite
 
 SITE = os.environ.get("HASIM_ONLINE_SITE", "")
 pytestmark = pytest.mark.browser
 
 
 def check_notebook_api(page: Any, lang: str) -> None:
-    lite.run_cell(page, "import warnings; warnings.filterwarnings('error', 'Glyph .* missing')")
-    lite.run_cell(page, f"from hasim import Session; smoke = Session('tutorial', lang={lang!r}); smoke.kill('httpd')")
-    pixels = imread(BytesIO(b64decode(lite.run_cell(page, "smoke.plot()")["image/png"])))
+    jupyterlite.run_cell(page, "import warnings; warnings.filterwarnings('error', 'Glyph .* missing')")
+    jupyterlite.run_cell(
+        page, f"from hasim import Session; smoke = Session('tutorial', lang={lang!r}); smoke.kill('httpd')"
+    )
+    pixels = imread(BytesIO(b64decode(jupyterlite.run_cell(page, "smoke.plot()")["image/png"])))
     assert min(pixels.shape[:2]) > 100
     assert pixels.std(axis=(0, 1)).max() > 0.01, "the image is blank"
     page.wait_for_selector(".jp-Cell.jp-mod-active .jp-RenderedImage img")
-    assert "<td>httpd</td>" in lite.run_cell(page, "smoke.failcounts().reset_index()")["text/html"]
-    assert lite.run_cell(page, "smoke.placement_graph().has_edge('httpd', 'node1')")["text/plain"] == "True"
+    assert "<td>httpd</td>" in jupyterlite.run_cell(page, "smoke.failcounts().reset_index()")["text/html"]
+    assert jupyterlite.run_cell(page, "smoke.placement_graph().has_edge('httpd', 'node1')")["text/plain"] == "True"
 
 
 def test_same_checks_pass_in_jupyterlab(journey: Any) -> None:
@@ -35,7 +37,7 @@ def test_same_checks_pass_in_jupyterlab(journey: Any) -> None:
 @pytest.mark.skipif(not SITE, reason="not applicable: needs internet access and a built site in HASIM_ONLINE_SITE")
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_site_displays_plot(page: Any, lang: str) -> None:
-    with lite.served(Path(SITE), isolated=False) as site:
+    with jupyterlite.served(Path(SITE), isolated=False) as site:
         page.goto(f"{site.address}/live/lab/index.html?path={lang}/01-failover.ipynb")
         page.wait_for_selector(".hs-picture", timeout=240_000)
         check_notebook_api(page, lang)

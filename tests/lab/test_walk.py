@@ -7,9 +7,9 @@ import pytest
 
 from scripts import browser
 from tests.lab.journey import PLOT_IN_VIEW, PRESENT, SHOWN, TRUTH, Journey
-from tests.support import lesson_runs
+from tests.support import lesson_runner
 
-LESSONS = sorted(f"{name}.ipynb" for name in lesson_runs.LESSONS)
+LESSONS = sorted(f"{name}.ipynb" for name in lesson_runner.LESSONS)
 
 
 def walk(journey: Journey, lang: str, name: str) -> list[str]:

@@ -2,9 +2,9 @@
 
 import pytest
 
-from hasim.host import HostFiles
+from hasim.host_files import HostFiles
 from hasim.linux.programs.context import Context
-from hasim.tools.filehost import NoCluster
+from hasim.tools.cib_file import NoCluster
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.linux.packages.commands import BASE_PROGRAMS
+from hasim.linux.packages.executables import BASE_PROGRAMS
 from hasim.linux.programs.registry import lookup
 from hasim.pacemaker import apply_fault
 from tests.support.machines import run, stage

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.linux.mounts import Mount, mounted, mounts
+from hasim.linux.mount_table import Mount, mounted, mounts
 from hasim.pacemaker import Stage, World
-from hasim.tools.runner import Result, run_line
+from hasim.tools.shell_runner import Result, run_line
 from tests.support.clusters import after, commit, servers
 from tests.support.storage import BASE, FS, shared_disk
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.linux.packages.packages import version_key
+from hasim.linux.packages.manager import version_key
 from tests.support.machines import run, stage
 
 RPM = "pacemaker-repo-1.1.21-1.1.el7.x86_64.rpm"

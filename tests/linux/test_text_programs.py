@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from tests.support import real_program
+from tests.support.digest_file import DigestFile
 from tests.support.machines import in_folder, output, run
-from tests.support.snapshots import DigestFile
 
 FILES = {
     "repo": "[base]\nname=CentOS-$releasever - Base\nenabled=1\n"

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim.cib import Cib
-from hasim.linux.services import units
+from hasim.linux.services import systemd
 from hasim.pacemaker import Stage, World, views
 from hasim.pacemaker.daemons.cibstore import PATH
 from tests.support.clusters import after, commit, fault, kill_httpd, tutorial
@@ -17,11 +17,11 @@ def restart(node: str, *, meanwhile: str = "") -> object:
     """Stop the cluster on a node, remove a file, start it again."""
 
     def deed(stage: Stage) -> None:
-        units.stop(stage, node, "corosync.service")
-        units.finish_jobs(stage, node, ("pacemaker.service", "corosync.service"))
+        systemd.stop(stage, node, "corosync.service")
+        systemd.finish_jobs(stage, node, ("pacemaker.service", "corosync.service"))
         if meanwhile:
             stage.machines[node] = stage.machines[node].without_file(meanwhile)
-        units.start(stage, node, "pacemaker.service")
+        systemd.start(stage, node, "pacemaker.service")
 
     return deed
 
@@ -70,11 +70,11 @@ def test_a_node_without_its_file_gets_it_from_the_others() -> None:
 def test_removed_everywhere_the_configuration_is_gone() -> None:
     def wipe(stage: Stage) -> None:
         for node in stage.nodes:
-            units.stop(stage, node, "corosync.service")
-            units.finish_jobs(stage, node, ("pacemaker.service", "corosync.service"))
+            systemd.stop(stage, node, "corosync.service")
+            systemd.finish_jobs(stage, node, ("pacemaker.service", "corosync.service"))
             stage.machines[node] = stage.machines[node].without_file(PATH)
         for node in stage.nodes:
-            units.start(stage, node, "pacemaker.service")
+            systemd.start(stage, node, "pacemaker.service")
 
     world = after(tutorial(), wipe)
     assert views(world)["node1"].resources == {}

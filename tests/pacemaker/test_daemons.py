@@ -101,11 +101,11 @@ def test_a_watchdog_resets_the_machine_six_seconds_after_corosync_died() -> None
     def load(stage: Stage) -> None:
         from dataclasses import replace
 
-        from hasim.linux.services import units
+        from hasim.linux.services import systemd
 
         stage.machines["node1"] = replace(stage.machines["node1"], modules=frozenset({"softdog"}))
-        units.restart(stage, "node1", "corosync.service")
-        units.finish_jobs(stage, "node1", ("corosync.service", "pacemaker.service"))
+        systemd.restart(stage, "node1", "corosync.service")
+        systemd.finish_jobs(stage, "node1", ("corosync.service", "pacemaker.service"))
 
     world = after(tutorial(Dialect.V1_1), load)
     world = after(world, kill_daemon("node1", "corosync"))
@@ -116,12 +116,12 @@ def test_a_watchdog_resets_the_machine_six_seconds_after_corosync_died() -> None
 
 def test_when_corosync_comes_back_everywhere_at_once_every_node_is_back() -> None:
     def both(stage: Stage) -> None:
-        from hasim.linux.services import units
+        from hasim.linux.services import systemd
 
         for node in stage.nodes:
             kill_daemon(node, "corosync")(stage)
         for node in stage.nodes:
-            units.start(stage, node, "pacemaker.service")
+            systemd.start(stage, node, "pacemaker.service")
 
     world = after(tutorial(), both)
     assert views(world)["node1"].nodes == views(world)["node2"].nodes == BOTH

@@ -117,11 +117,11 @@ def test_maintenance_hides_a_failure_until_it_ends() -> None:
 
 def test_servers_started_by_hand_on_both_nodes_are_found_and_one_is_kept() -> None:
     def by_hand(stage: Stage) -> None:
-        from hasim.linux.services import units
+        from hasim.linux.services import systemd
 
         for node in stage.nodes:
-            units.start(stage, node, "httpd.service")
-            units.finish_jobs(stage, node, ("httpd.service",))
+            systemd.start(stage, node, "httpd.service")
+            systemd.finish_jobs(stage, node, ("httpd.service",))
 
     world = after(servers(), by_hand, commit(ONE_BY_ONE))
     assert len(places(world)["httpd"]) == 1

@@ -6,8 +6,8 @@ import pytest
 
 from hasim.cib import Dialect, Element
 from hasim.pacemaker import Record, Stage, World, running, settle, views
-from hasim.pacemaker.access import LiveCluster
 from hasim.pacemaker.fencing.devices import host_map
+from hasim.pacemaker.live_cluster import LiveCluster
 from tests.support.clusters import Deed, after, commit, fault, kill_daemon, servers, wait
 
 BASE = """\

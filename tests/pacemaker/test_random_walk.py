@@ -13,7 +13,7 @@ from hasim.linux.process import running as processes
 from hasim.pacemaker import Stage, World, apply_fault, running, settle, views
 from hasim.pacemaker.daemons.pacemakerd import ROLES, daemon_name
 from hasim.pacemaker.scheduler import schedule
-from hasim.tools.runner import run_line
+from hasim.tools.shell_runner import run_line
 from tests.support import seeds
 from tests.support.clusters import tutorial
 

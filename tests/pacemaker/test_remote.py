@@ -9,9 +9,9 @@ from collections.abc import Callable
 
 import pytest
 
-from hasim.intake import take
+from hasim.i18n import LANGUAGES
+from hasim.importers import take
 from hasim.session import Session
-from hasim.text import LANGUAGES
 
 REMOTE = """\
 property stonith-enabled=false no-quorum-policy=ignore

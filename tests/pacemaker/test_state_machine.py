@@ -23,14 +23,14 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, ru
 from hasim.cib import Cib, Dialect
 from hasim.linux.process import running as processes
 from hasim.pacemaker import World
+from hasim.pacemaker.cluster_status import View, view
 from hasim.pacemaker.scheduler import schedule
 from hasim.pacemaker.scheduler.model import Cluster as WorkingSet
-from hasim.pacemaker.view import View, view
 from hasim.pacemaker.world import Stage
 from hasim.session import Session, Step
 from hasim.tools.working_set import working_set
 from tests.support import SEED, oracle_cache, real_program
-from tests.support.random_inputs import begin, concrete, inputs, worlds
+from tests.support.input_strategies import begin, concrete, inputs, worlds
 
 INPUTS = int(os.environ.get("HASIM_INPUTS", 3_000))
 SHARES = 8

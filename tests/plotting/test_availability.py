@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 from hasim import Session
-from hasim.check.years import availability
-from hasim.check.years.estimate import Interval
+from hasim.analysis.availability import availability
+from hasim.analysis.availability.estimate import Interval
 from hasim.cli import main
 from hasim.plotting.availability import plot_availability
 from tests.plotting.inspection import find_defects

@@ -7,13 +7,13 @@ from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 
 from hasim.cib import INFINITY
+from hasim.i18n import LANGUAGES
 from hasim.plotting.placement import plot_placement
-from hasim.text import LANGUAGES
 from hasim.views.cluster import ClusterView, HostView, NodeView, ResourceView
 from hasim.views.collect import ViewSource
 from hasim.views.placement import build_placement_graph
 from tests.plotting.inspection import find_defects, read_texts
-from tests.support.scenarios import RECORDED, STORIES, decidable, recorded, story
+from tests.support.sample_sessions import RECORDED, STORIES, decidable, recorded, story
 
 BAN = {"node1": "cli-ban-web-on-node1"}
 BROKEN = ClusterView(

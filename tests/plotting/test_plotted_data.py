@@ -6,8 +6,8 @@ from itertools import product
 import pytest
 
 from tests import support
+from tests.support.input_strategies import begin
 from tests.support.plot_oracle import assert_plots_match
-from tests.support.random_inputs import begin
 
 SAMPLE, *OTHERS = product(["fenced 2.1", "tutorial 1.1", "rich 2.1"], support.seeds(2))
 

@@ -11,13 +11,13 @@ from matplotlib.figure import Figure
 
 from hasim import Session
 from hasim.cib import Cib
+from hasim.i18n import LANGUAGES, say
 from hasim.plotting.constraints import plot_constraints
 from hasim.plotting.scores import plot_scores
 from hasim.plotting.transition import plot_transition
-from hasim.text import LANGUAGES, say
 from tests.plotting.inspection import find_defects, read_texts
 from tests.support.configurations import ALL_CONSTRAINT_KINDS, load_case
-from tests.support.scenarios import RECORDED, large, story
+from tests.support.sample_sessions import RECORDED, large, story
 
 Plot = Callable[..., Axes]
 each_plot = pytest.mark.parametrize("plot", [plot_constraints, plot_transition, plot_scores])

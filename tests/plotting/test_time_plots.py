@@ -7,13 +7,13 @@ from matplotlib import pyplot as plt
 from matplotlib.axes import Axes
 
 from hasim import Session
+from hasim.i18n import CATALOGUE
 from hasim.pacemaker.faults import FAULTS
 from hasim.plotting.accessor import PLOT_KINDS
 from hasim.plotting.overview import plot_timelines
-from hasim.text import CATALOGUE
 from tests.plotting.inspection import find_defects, read_texts
 from tests.support.plot_oracle import assert_plots_match, read_failcounts
-from tests.support.scenarios import story
+from tests.support.sample_sessions import story
 
 
 def read_extents(ax: Axes, gid: str) -> list[tuple[float, ...]]:

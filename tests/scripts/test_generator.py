@@ -8,7 +8,7 @@ from hasim.session import Session
 from hasim.session.inputs import read_input
 from hasim.session.steps import play
 from scripts.real_nodes.compare import state_of
-from scripts.real_nodes.generator import make
+from scripts.real_nodes.session_generator import make
 from tests.support import seeds
 
 NOT_MODELLED = 3

@@ -10,7 +10,7 @@ import pytest
 from IPython.lib import pretty
 
 from hasim import Session
-from hasim.intake import IntakeError
+from hasim.importers import IntakeError
 from hasim.session import SessionError
 
 CRM = "primitive app ocf:pacemaker:Dummy\nlocation pin app 100: c\nproperty stonith-enabled=false\n"

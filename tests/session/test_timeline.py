@@ -4,9 +4,9 @@ import pytest
 from pandas.testing import assert_frame_equal
 
 from hasim import Session
-from hasim.lab.offers import killable
-from hasim.pacemaker.clients import outages
-from tests.support.random_inputs import begin
+from hasim.lab.model.resource_choices import killable
+from hasim.pacemaker.http_client import outages
+from tests.support.input_strategies import begin
 
 NO_FENCING = "property stonith-enabled=false no-quorum-policy=ignore\n"
 

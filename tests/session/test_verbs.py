@@ -6,7 +6,7 @@ from importlib.resources import files
 import pytest
 
 from hasim import Session
-from hasim.pacemaker.clients import outages
+from hasim.pacemaker.http_client import outages
 from hasim.session import SessionError, VerbError
 from hasim.session.inputs import read_lines
 from hasim.session.verbs import read_resources

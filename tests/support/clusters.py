@@ -7,16 +7,16 @@ from collections.abc import Callable
 from hasim.cib import Dialect
 from hasim.linux.process import kill, running
 from hasim.pacemaker import Stage, World, apply_fault, settle
-from hasim.pacemaker.access import LiveCluster
+from hasim.pacemaker.live_cluster import LiveCluster
 from hasim.session.scenarios import start_world
-from hasim.tools import runner
-from hasim.tools.crmsh.draft import Draft
+from hasim.tools import shell_runner
+from hasim.tools.crmsh.draft_cib import Draft
 from hasim.tools.crmsh.load import load
 
 Deed = Callable[[Stage], object]
 PID_FILE = "/etc/httpd/run/httpd.pid"
 CONF = "/etc/corosync/corosync.conf"
-assert runner, "units run commands, which the shell provides"
+assert shell_runner, "units run commands, which the shell provides"
 
 
 def tutorial(dialect: Dialect = Dialect.V2_1, **head: object) -> World:

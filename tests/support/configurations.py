@@ -5,7 +5,7 @@ import pytest
 from hasim.cib import Cib
 from hasim.pacemaker.scheduler import Decision
 from hasim.views.scheduler_input import find_scheduler_input
-from tests.support.scenarios import decidable, recorded
+from tests.support.sample_sessions import decidable, recorded
 
 ALL_CONSTRAINT_KINDS = """<cib validate-with="pacemaker-3.9"><configuration><crm_config/>
 <nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes>

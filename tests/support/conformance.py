@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from tests.support import RECORDINGS
-from tests.support.oracle import ours
+from tests.support.scheduler_oracle import ours
 
 SUITE = Path(os.environ.get("HASIM_CTS", RECORDINGS / "pacemaker-cts"))
 RATCHET = Path(__file__).parents[1] / "data" / "conformance.json"

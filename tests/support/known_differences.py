@@ -2,7 +2,7 @@
 
 Every difference is a rule with a name. It says for which inputs it may show, and what it may change; the rest of the
 answer is still compared. Differences of text alone (labels, bullets, the words for maintenance, the score of inactive
-promotable instances) are levelled in `tests.support.oracle`.
+promotable instances) are levelled in `tests.support.scheduler_oracle`.
 """
 
 from __future__ import annotations
@@ -15,8 +15,8 @@ from itertools import pairwise
 from hasim.cib import Cib, Element
 from hasim.pacemaker.scheduler import unpack_cluster
 from hasim.pacemaker.scheduler.model import Cluster, Group
-from tests.support.oracle import Answer
-from tests.support.strategies import NOW
+from tests.support.cib_strategies import NOW
+from tests.support.scheduler_oracle import Answer
 
 PLACEMENT = frozenset({"scores", "summary", "actions", "status", "exit"})
 """What another placement changes: everything but the present status."""

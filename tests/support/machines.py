@@ -7,7 +7,7 @@ from functools import cache
 
 from hasim.pacemaker import Stage, World
 from hasim.session.scenarios import start_world
-from hasim.tools.runner import Result, run_line
+from hasim.tools.shell_runner import Result, run_line
 
 
 @cache

@@ -10,9 +10,9 @@ from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 
 from hasim import Session
-from hasim.lab import current
+from hasim.lab import kernel
 from hasim.pacemaker import Stage
-from hasim.tools.runner import run_line
+from hasim.tools.shell_runner import run_line
 
 
 def read_failcounts(ax: Axes) -> dict[str, str]:
@@ -70,7 +70,7 @@ class NotebookVerifier:
         shell.events.register("post_run_cell", self._collect)
 
     def _collect(self, _: object) -> None:
-        candidates = [*self._shell.user_ns.values(), *(board.session for board in current.BOARDS)]
+        candidates = [*self._shell.user_ns.values(), *(board.session for board in kernel.BOARDS)]
         for session in (each for each in candidates if isinstance(each, Session)):
             session.timeline()  # Forks share the samples.
             cursor = session.fork()
@@ -80,7 +80,7 @@ class NotebookVerifier:
                     self._states[id(cursor.world)] = cursor.fork()
 
     def verify(self) -> None:
-        assert self._states or not current.BOARDS
+        assert self._states or not kernel.BOARDS
         gc.freeze()  # Discarded figures trigger full collections, which would traverse all states.
         for session in self._states.values():
             assert_plots_match(session)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.linux.storage.making import format_device
+from hasim.linux.storage.mkfs import format_device
 from hasim.pacemaker import Stage
 
 BASE = "property stonith-enabled=false no-quorum-policy=ignore\n"

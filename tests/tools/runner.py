@@ -12,7 +12,7 @@ from pathlib import PurePath, PurePosixPath
 from hasim.cib import CibError, parse_xml
 from hasim.linux.programs.context import Context
 from hasim.linux.programs.registry import run_program
-from hasim.tools.filehost import CibFile, MemoryFiles
+from hasim.tools.cib_file import CibFile, MemoryFiles
 from tests.tools.low_level.tool_differences import Outcome
 from tests.tools.low_level.tool_sequences import PATCH, cib, other_cib
 

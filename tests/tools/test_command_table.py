@@ -8,8 +8,8 @@ import subprocess
 import pytest
 
 from docs.generators.command_table import PAGE, page
-from hasim.tools.catalogue import tools
-from hasim.tools.tool import Manner
+from hasim.tools.tool_registry import tools
+from hasim.tools.tool_spec import Manner
 from tests.support import real_program
 
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from hasim.session import Session
-from hasim.tools.catalogue import tool, tools
 from hasim.tools.completion import Scene, complete, help_at
+from hasim.tools.tool_registry import tool, tools
 
 
 @pytest.fixture(scope="module")

@@ -9,11 +9,11 @@ from pathlib import Path
 import pytest
 
 from hasim.cib import Cib
-from hasim.tools.equivalents import Language, deeds, equivalents, same_as, same_meaning
-from hasim.tools.filehost import CibFile
+from hasim.tools.cib_file import CibFile
+from hasim.tools.equivalents import Language, equivalents, runtime_commands, same_as, same_meaning
 from tests.support import oracle_cache, real_program, seeds
-from tests.tools.low_level.changes import BASE, drawn_change
-from tests.tools.low_level.tools import run
+from tests.tools.low_level.config_change_fuzzer import BASE, drawn_change
+from tests.tools.low_level.harness import run
 
 OURS = tuple(Language)
 
@@ -93,7 +93,7 @@ def test_deeds_have_names_in_every_language(line: str, language: Language, said:
 
 def test_every_deed_is_found_by_what_it_is_told_as() -> None:
     names = {"resource": "vip", "node": "node1", "agent": "ocf:heartbeat:apache"}
-    for row in deeds.ROWS:
+    for row in runtime_commands.ROWS:
         for language, spoken in zip(Language, row, strict=True):
             for line in (each.format(**names) for each in spoken):
                 said = same_as(line)
@@ -104,11 +104,13 @@ def test_every_deed_is_found_by_what_it_is_told_as() -> None:
 @pytest.mark.parametrize("program", ["crm", "pcs"])
 def test_every_deed_is_a_command_that_there_is(program: str) -> None:
     """The words of the table lead to a command of hasim's crm or pcs."""
-    from hasim.tools.crm.root import ROOT
-    from hasim.tools.crm.tree import Level
-    from hasim.tools.pcs.command import find
+    from hasim.tools.crm.command_tree import Level
+    from hasim.tools.crm.root_level import ROOT
+    from hasim.tools.pcs.command_registry import find
 
-    for line in (each for row in deeds.ROWS for spoken in row for each in spoken if each.startswith(f"{program} ")):
+    for line in (
+        each for row in runtime_commands.ROWS for spoken in row for each in spoken if each.startswith(f"{program} ")
+    ):
         words = [word for word in line.split()[1:] if not word.startswith("-")]
         if program == "pcs":
             assert find(words)[0] is not None, line

@@ -10,7 +10,7 @@ import pytest
 
 from docs.generators.option_specs import PAGE, PCS_IDLE, Spec, page, specs, unread_by_pcs
 from hasim.pacemaker import Stage, World, settle
-from hasim.tools.runner import run_line
+from hasim.tools.shell_runner import run_line
 from tests.support.clusters import tutorial
 from tests.support.machines import bare_world
 

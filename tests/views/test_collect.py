@@ -3,13 +3,13 @@
 import pytest
 
 from hasim.cib import Cib
-from hasim.cib.moment import moment_of
+from hasim.cib.timestamp import moment_of
 from hasim.pacemaker.scheduler import unpack_cluster
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.session import Session
 from hasim.views.alt_text import describe_placement
 from hasim.views.collect import build_cluster_view
-from tests.support.scenarios import RECORDED, STORIES, decidable, recorded, story
+from tests.support.sample_sessions import RECORDED, STORIES, decidable, recorded, story
 
 
 @pytest.fixture(scope="module")

@@ -6,10 +6,10 @@ import pytest
 
 from hasim import Session
 from hasim.cib import INFINITY, Cib
-from hasim.pacemaker.scheduler.names import resolve
+from hasim.pacemaker.scheduler.lookup import resolve
 from hasim.views.constraints import build_constraint_graph
 from tests.support.configurations import ALL_CONSTRAINT_KINDS, load_case
-from tests.support.scenarios import RECORDED
+from tests.support.sample_sessions import RECORDED
 
 
 def test_all_constraint_kinds() -> None:

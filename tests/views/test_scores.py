@@ -5,7 +5,7 @@ import pytest
 from hasim.cib import INFINITY
 from hasim.views.scores import build_score_matrix
 from tests.support.configurations import load_case
-from tests.support.scenarios import RECORDED, story
+from tests.support.sample_sessions import RECORDED, story
 
 
 @pytest.mark.conformance

@@ -8,7 +8,7 @@ import pytest
 from hasim import Session
 from hasim.views.transition import build_transition_graph, simplify_transition
 from tests.support.configurations import load_case
-from tests.support.scenarios import RECORDED, story
+from tests.support.sample_sessions import RECORDED, story
 
 
 def read_states(graph: nx.DiGraph[int]) -> dict[str, str]:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from functools import cache
 from typing import Final
 
-from hasim.course.exam import build, find, maintain, protect
+from hasim.course.exam import build_site, fencing, rolling_reboot, troubleshooting
 from hasim.course.exercise import Task
 
 PRACTICE: Final = 1
@@ -19,4 +19,4 @@ PRACTICE: Final = 1
 @cache
 def paper(number: int) -> tuple[Task, ...]:
     """The tasks of the exam with that number, the same ones on every machine."""
-    return tuple(each.task(number) for each in (build, find, protect, maintain))
+    return tuple(each.task(number) for each in (build_site, troubleshooting, fencing, rolling_reboot))

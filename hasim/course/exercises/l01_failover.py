@@ -3,12 +3,12 @@
 from typing import Final
 
 from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.facts import all_online, constraints, count, meta, move_leftovers, place, site, state
+from hasim.course.predicates import all_online, constraints, count, meta, move_leftovers, place, site, state
 from hasim.course.question import Misreading, Question, where
 from hasim.course.start import Start
 from hasim.course.tutorial import NODES, killed, other
+from hasim.i18n.message import Message
 from hasim.session import Session
-from hasim.text.message import Message
 
 BRING_BACK = Task(
     name="failover/bring-back",

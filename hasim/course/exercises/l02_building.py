@@ -3,11 +3,11 @@
 from typing import Final
 
 from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.facts import constraints, count, crashed, place, site, tried
+from hasim.course.predicates import constraints, count, crashed, place, site, tried
 from hasim.course.start import Start
 from hasim.course.tutorial import NODES, killed
+from hasim.i18n.message import Message
 from hasim.session import Session
-from hasim.text.message import Message
 
 STATUS: Final = "/etc/httpd/conf.d/server-status.conf"
 HALF: Final = """\

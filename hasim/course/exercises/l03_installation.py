@@ -4,11 +4,11 @@ import re
 from typing import Final
 
 from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.facts import tried
+from hasim.course.predicates import tried
 from hasim.course.start import Inputs, Start
 from hasim.course.tutorial import NODES
+from hasim.i18n.message import Message
 from hasim.session import Session
-from hasim.text.message import Message
 
 CONF: Final = """\
 totem {

@@ -3,11 +3,11 @@
 from typing import Final
 
 from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.facts import constraints, crashed, meta, place, places, returned
+from hasim.course.predicates import constraints, crashed, meta, place, places, returned
 from hasim.course.question import NOWHERE, Misreading, Question, where
 from hasim.course.start import Start
+from hasim.i18n.message import Message
 from hasim.session import Session
-from hasim.text.message import Message
 
 THREE: Final = ["node1", "node2", "node3"]
 DUMMIES: Final = """\

@@ -4,12 +4,12 @@ from typing import Final
 
 from hasim.cib import INFINITY
 from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.facts import count, meta, place, site, state, tried, twice, view
+from hasim.course.predicates import count, meta, place, site, state, tried, twice, view
 from hasim.course.question import Misreading, Question, where
 from hasim.course.start import Start
 from hasim.course.tutorial import killed, other
+from hasim.i18n.message import Message
 from hasim.session import Session
-from hasim.text.message import Message
 
 HOUR: Final = 3600
 RECHECK: Final = 16 * 60

@@ -4,11 +4,11 @@ from collections.abc import Mapping
 from typing import Any, Final
 
 from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.facts import constraints, place, site, tried
+from hasim.course.predicates import constraints, place, site, tried
 from hasim.course.question import Misreading, Question, where
 from hasim.course.tutorial import other
+from hasim.i18n.message import Message
 from hasim.session import Session
-from hasim.text.message import Message
 
 GATEWAY: Final = "192.168.0.1"
 DEAD: Final = {"fault": "host-down", "host": GATEWAY}

@@ -3,11 +3,11 @@
 from typing import Final
 
 from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.facts import option, place, places, tried
+from hasim.course.predicates import option, place, places, tried
 from hasim.course.question import NOWHERE, Misreading, Question
 from hasim.course.start import Start
+from hasim.i18n.message import Message
 from hasim.session import Session
-from hasim.text.message import Message
 
 FIVE: Final = ["node1", "node2", "node3", "node4", "node5"]
 ONE: Final = """\

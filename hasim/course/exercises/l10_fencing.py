@@ -3,12 +3,12 @@
 from typing import Final
 
 from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.facts import cib, happened, option, place, site
+from hasim.course.predicates import cib, happened, option, place, site
 from hasim.course.question import Misreading, Question, where
 from hasim.course.start import Start
 from hasim.course.tutorial import other
+from hasim.i18n.message import Message
 from hasim.session import Session
-from hasim.text.message import Message
 
 CUT: Final = {"fault": "cut", "between": ["node1", "node2"]}
 SWITCH: Final = "192.168.0.250"

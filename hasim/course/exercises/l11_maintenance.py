@@ -3,7 +3,7 @@
 from typing import Final
 
 from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.facts import (
+from hasim.course.predicates import (
     all_online,
     downtime,
     happened,
@@ -17,8 +17,8 @@ from hasim.course.facts import (
 )
 from hasim.course.question import NOWHERE, Misreading, Question
 from hasim.course.start import Start
+from hasim.i18n.message import Message
 from hasim.session import Session
-from hasim.text.message import Message
 
 GOOD_ORDER: Final = 2.5
 """Seconds for which a client may miss the site in an orderly move; noticing a dead node takes longer."""

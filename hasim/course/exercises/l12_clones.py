@@ -3,11 +3,11 @@
 from typing import Final
 
 from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.facts import constraints, place, roles, tried, view
+from hasim.course.predicates import constraints, place, roles, tried, view
 from hasim.course.question import Misreading, Question
 from hasim.course.start import Inputs, Start
+from hasim.i18n.message import Message
 from hasim.session import Session
-from hasim.text.message import Message
 
 DATA: Final = "mkdir -p /var/lib/pgsql/data /var/lib/pgsql/tmp; echo 15 > /var/lib/pgsql/data/PG_VERSION"
 LOCK: Final = "/var/lib/pgsql/tmp/PGSQL.lock"

@@ -3,12 +3,12 @@
 from typing import Final
 
 from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.facts import all_online, constraints, crashed, move_leftovers, place, site, state, tried
+from hasim.course.predicates import all_online, constraints, crashed, move_leftovers, place, site, state, tried
 from hasim.course.question import Misreading, Question, where
 from hasim.course.start import Start
 from hasim.course.tutorial import killed, other
+from hasim.i18n.message import Message
 from hasim.session import Session
-from hasim.text.message import Message
 
 LOOSE: Final = (
     {"at": "node1", "run": "crm configure rsc_defaults resource-stickiness=100"},

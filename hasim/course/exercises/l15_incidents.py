@@ -3,7 +3,7 @@
 from typing import Final
 
 from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.facts import (
+from hasim.course.predicates import (
     all_online,
     attribute,
     constraints,
@@ -19,8 +19,8 @@ from hasim.course.facts import (
 )
 from hasim.course.start import Start
 from hasim.course.tutorial import NODES, killed
+from hasim.i18n.message import Message
 from hasim.session import Session
-from hasim.text.message import Message
 
 RUNS: Final = Goal(
     Message(en="the site is up, all of it, on one node", ja="サイトが丸ごと、1 台のノードで動いている"),

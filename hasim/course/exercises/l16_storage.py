@@ -3,11 +3,11 @@
 from typing import Final
 
 from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.facts import cib, configured, count, option, place, tried
+from hasim.course.predicates import cib, configured, count, option, place, tried
 from hasim.course.question import NOWHERE, Misreading, Question, where
 from hasim.course.start import Inputs, Start
+from hasim.i18n.message import Message
 from hasim.session import Session
-from hasim.text.message import Message
 
 FENCING: Final = """\
 property stonith-enabled=true

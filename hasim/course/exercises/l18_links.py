@@ -3,12 +3,12 @@
 from typing import Final
 
 from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.facts import place, places, tried
+from hasim.course.predicates import place, places, tried
 from hasim.course.question import NOWHERE, Misreading, Question
 from hasim.course.start import Start
 from hasim.course.tutorial import NODES, other
+from hasim.i18n.message import Message
 from hasim.session import Session
-from hasim.text.message import Message
 
 CLUSTER: Final = """\
 property stonith-enabled=false no-quorum-policy=ignore

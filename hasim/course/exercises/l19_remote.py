@@ -3,11 +3,11 @@
 from typing import Final
 
 from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.facts import count, place, places
+from hasim.course.predicates import count, place, places
 from hasim.course.question import Misreading, Question, where
 from hasim.course.start import Start
+from hasim.i18n.message import Message
 from hasim.session import Session
-from hasim.text.message import Message
 
 KEY: Final = "/etc/pacemaker/authkey"
 CLUSTER: Final = """\

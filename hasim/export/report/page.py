@@ -5,12 +5,12 @@ from dataclasses import dataclass
 from typing import Final
 
 import hasim
-from hasim.explain.why import troubles
+from hasim.explain.live_cluster import troubles
 from hasim.export.report.look import STYLE
 from hasim.export.report.pieces import events, printed, render_figure, table, text, title
-from hasim.linux.clock import local
+from hasim.i18n import say
+from hasim.linux.time_formats import local
 from hasim.session import Session, Step
-from hasim.text import say
 from hasim.views.alt_text import describe_placement
 from hasim.views.cluster import ClusterView
 from hasim.views.collect import build_cluster_view

@@ -4,12 +4,12 @@ import re
 from collections.abc import Iterable
 from html import escape
 
+from hasim.i18n import say
 from hasim.pacemaker import World
-from hasim.pacemaker.telling import told
+from hasim.pacemaker.event_text import told
 from hasim.plotting.rendering import render_plot
 from hasim.session.inputs import Action, Fault, Run, Settle, Wait, Write
 from hasim.session.steps import Step
-from hasim.text import say
 
 LONGEST = 20_000
 """The greatest number of characters of an output that are shown."""

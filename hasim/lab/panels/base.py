@@ -10,9 +10,9 @@ from typing import Any, Protocol
 
 import ipywidgets as widgets
 
-from hasim.lab.controls import SMALL, change
+from hasim.i18n import say
+from hasim.lab.widgets.base import SMALL, change
 from hasim.session import Session
-from hasim.text import say
 from hasim.views.palette import LIGHT
 
 SHEET = (

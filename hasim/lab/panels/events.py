@@ -7,13 +7,13 @@ from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
-from hasim.lab.controls import change
+from hasim.i18n import say
 from hasim.lab.panels.base import SHEET, choose, named
-from hasim.lab.parts.listing import Listing
+from hasim.lab.widgets.base import change
+from hasim.lab.widgets.clickable_html import Listing
 from hasim.linux.world import Record
-from hasim.pacemaker.telling import kind_text, told
+from hasim.pacemaker.event_text import kind_text, told
 from hasim.session import Session
-from hasim.text import say
 from hasim.views.palette import LIGHT
 
 if TYPE_CHECKING:

@@ -4,15 +4,15 @@ from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
-from hasim.lab.controls import button, change
+from hasim.i18n import say
+from hasim.lab.model.user_actions import run, save
 from hasim.lab.panels.base import SHEET, named
-from hasim.lab.panels.configure import FONT
-from hasim.lab.parts.difference import difference, html
-from hasim.lab.typing.deeds import run, save
-from hasim.linux.files import Kind
+from hasim.lab.panels.configuration import FONT
+from hasim.lab.widgets.base import button, change
+from hasim.lab.widgets.text_diff import difference, html
+from hasim.linux.filesystem import Kind
 from hasim.linux.machine import Machine
-from hasim.text import say
-from hasim.text.typed import typed
+from hasim.tools.quoting import typed
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board

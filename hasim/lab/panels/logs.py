@@ -6,15 +6,15 @@ from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
-from hasim.lab.controls import change
+from hasim.i18n import say
 from hasim.lab.panels.base import SHEET, choose, named
-from hasim.lab.parts.listing import Listing
-from hasim.linux.files import Kind
+from hasim.lab.widgets.base import change
+from hasim.lab.widgets.clickable_html import Listing
+from hasim.linux.filesystem import Kind
 from hasim.linux.machine import Machine
 from hasim.pacemaker import World
 from hasim.session import Session
 from hasim.session.steps import find_last_group
-from hasim.text import say
 from hasim.views.palette import LIGHT
 
 if TYPE_CHECKING:

@@ -5,16 +5,16 @@ from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
-from hasim.lab.controls import change
+from hasim.i18n import say
+from hasim.lab.model.shell_input import commands
+from hasim.lab.model.shell_input import complete as is_complete
+from hasim.lab.model.user_actions import Deed, prompt, run
 from hasim.lab.panels.base import label, named
 from hasim.lab.typing.completion import complete
-from hasim.lab.typing.deeds import Deed, prompt, run
-from hasim.lab.typing.lines import commands
-from hasim.lab.typing.lines import complete as is_complete
-from hasim.lab.typing.terminal import Terminal
+from hasim.lab.widgets.base import change
+from hasim.lab.widgets.terminal import Terminal
 from hasim.session import Session
 from hasim.session.inputs import Run
-from hasim.text import say
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board

@@ -3,10 +3,10 @@
 from collections.abc import Iterable, Mapping
 from html import escape
 
-from hasim.intake import Forecast, Mode, Taken
-from hasim.intake.asked import Asked
+from hasim.i18n import join, say
+from hasim.importers import Forecast, Mode, Taken
+from hasim.importers.cib_explainer import Asked
 from hasim.lab.panels.base import SHEET
-from hasim.text import join, say
 from hasim.views.palette import LIGHT
 
 CELL = f"border:1px solid {LIGHT.divider};padding:3px 8px;text-align:left;vertical-align:top"

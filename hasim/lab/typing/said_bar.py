@@ -2,10 +2,10 @@
 
 from typing import TYPE_CHECKING
 
-from hasim.lab.controls import change
 from hasim.lab.dock import title_of
-from hasim.lab.typing.command_list import CommandList
-from hasim.lab.typing.other_words import Said, last_command
+from hasim.lab.model.equivalent_commands import Said, last_command
+from hasim.lab.widgets.base import change
+from hasim.lab.widgets.command_list import CommandList
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board

@@ -8,15 +8,15 @@ from typing import TYPE_CHECKING, Final
 
 import ipywidgets as widgets
 
-from hasim.check.words import sentence
-from hasim.lab.controls import button, change, dispose
-from hasim.lab.weakness.page import finding_html, state_html, table_html
-from hasim.linux.clock import local
-from hasim.text import say
+from hasim.analysis.formatters.outages_text import sentence
+from hasim.i18n import say
+from hasim.lab.widgets.base import button, change, dispose
+from hasim.lab.widgets.outage_report import finding_html, state_html, table_html
+from hasim.linux.time_formats import local
 
 if TYPE_CHECKING:
-    from hasim.lab.weakness.finder import Finder
-    from hasim.lab.weakness.hunt import Hunt, Told
+    from hasim.lab.model.background_search import Hunt, Told
+    from hasim.lab.widgets.outage_search import Finder
 
 CALM: Final = 0.3
 """Seconds between two changes of the numbers."""

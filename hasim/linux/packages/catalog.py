@@ -5,10 +5,10 @@ from __future__ import annotations
 from functools import cache
 
 from hasim.cib import Dialect
-from hasim.linux.packages import settings, unit_texts
-from hasim.linux.packages.commands import AGENTS, BASE_PROGRAMS, CLUSTER_PROGRAMS, DAEMONS
-from hasim.linux.packages.packages import Package, rpm_text
-from hasim.linux.packages.servers import SERVERS
+from hasim.linux.packages import config_files, unit_files
+from hasim.linux.packages.executables import AGENTS, BASE_PROGRAMS, CLUSTER_PROGRAMS, DAEMONS
+from hasim.linux.packages.manager import Package, rpm_text
+from hasim.linux.packages.server_packages import SERVERS
 
 _UNITS = "/usr/lib/systemd/system"
 
@@ -83,7 +83,7 @@ def _daemon(
     clients: tuple[str, ...] = (),
 ) -> Package:
     service = f"{unit}.service"
-    text = unit_texts.plain(description, f"{path}{arguments}")
+    text = unit_files.plain(description, f"{path}{arguments}")
     return Package(
         name,
         "1-1",
@@ -101,22 +101,26 @@ def _base_system(dialect: Dialect) -> list[Package]:
         "multi-user.target": "Multi-User System",
         "time-sync.target": "System Time Synchronized",
     }
-    files = {f"{_UNITS}/{name}": unit_texts.target(text) for name, text in targets.items()}
+    files = {f"{_UNITS}/{name}": unit_files.target(text) for name, text in targets.items()}
     base = Package(
         "centos-release",
         _BASE[dialect],
         files={
             **files,
-            f"{_UNITS}/systemd-modules-load.service": unit_texts.MODULES_LOAD,
-            "/etc/yum.repos.d/CentOS-Base.repo": settings.CENTOS_BASE_REPO,
-            "/etc/redhat-release": f"{settings.RELEASES[dialect]}\n",
-            "/etc/os-release": settings.os_release(settings.RELEASES[dialect]),
+            f"{_UNITS}/systemd-modules-load.service": unit_files.MODULES_LOAD,
+            "/etc/yum.repos.d/CentOS-Base.repo": config_files.CENTOS_BASE_REPO,
+            "/etc/redhat-release": f"{config_files.RELEASES[dialect]}\n",
+            "/etc/os-release": config_files.os_release(config_files.RELEASES[dialect]),
         },
         summary="Release files",
     )
     programs = [
         Package(
-            name, "1-1", programs=tuple(paths), summary=f"The {name} programs", files=settings.BASE_FILES.get(name, {})
+            name,
+            "1-1",
+            programs=tuple(paths),
+            summary=f"The {name} programs",
+            files=config_files.BASE_FILES.get(name, {}),
         )
         for name, paths in BASE_PROGRAMS.items()
     ]
@@ -153,11 +157,11 @@ def _firewalld() -> Package:
 
 def _httpd(dialect: Dialect) -> Package:
     modules = {
-        f"/etc/httpd/conf.modules.d/{name}": settings.load_modules(names)
-        for name, names in settings.HTTPD_MODULES.items()
+        f"/etc/httpd/conf.modules.d/{name}": config_files.load_modules(names)
+        for name, names in config_files.HTTPD_MODULES.items()
     }
     processing = "mpm_prefork" if dialect.has_centos_7_programs else "mpm_event"
-    modules["/etc/httpd/conf.modules.d/00-mpm.conf"] = settings.load_modules(processing)
+    modules["/etc/httpd/conf.modules.d/00-mpm.conf"] = config_files.load_modules(processing)
     return Package(
         "httpd",
         _HTTPD[dialect],
@@ -166,9 +170,9 @@ def _httpd(dialect: Dialect) -> Package:
         programs=("/usr/sbin/httpd", "/usr/sbin/apachectl"),
         directories=("/etc/httpd/conf", "/etc/httpd/conf.d", "/var/www/html", "/var/www/cgi-bin", "/var/log/httpd"),
         files={
-            "/etc/httpd/conf/httpd.conf": settings.HTTPD_CONF,
-            "/etc/sysconfig/httpd": settings.HTTPD_SYSCONFIG,
-            f"{_UNITS}/httpd.service": unit_texts.HTTPD,
+            "/etc/httpd/conf/httpd.conf": config_files.HTTPD_CONF,
+            "/etc/sysconfig/httpd": config_files.HTTPD_SYSCONFIG,
+            f"{_UNITS}/httpd.service": unit_files.HTTPD,
             **modules,
         },
         links={
@@ -219,10 +223,10 @@ def _pacemaker(dialect: Dialect, version: str, repository: str) -> list[Package]
         requires=("corosync", "pacemaker-cli", "pacemaker-cluster-libs", "pacemaker-libs", "resource-agents"),
         programs=("/usr/sbin/pacemakerd", *CLUSTER_PROGRAMS["pacemaker"], *daemons, *agents),
         files={
-            "/etc/sysconfig/pacemaker": settings.pacemaker_sysconfig(dialect),
-            f"{_UNITS}/pacemaker.service": unit_texts.pacemaker(dialect),
-            f"{settings.ALERTS}/alert_file.sh.sample": settings.ALERT_FILE,
-            f"{settings.ALERTS}/alert_smtp.sh.sample": settings.ALERT_SMTP,
+            "/etc/sysconfig/pacemaker": config_files.pacemaker_sysconfig(dialect),
+            f"{_UNITS}/pacemaker.service": unit_files.pacemaker(dialect),
+            f"{config_files.ALERTS}/alert_file.sh.sample": config_files.ALERT_FILE,
+            f"{config_files.ALERTS}/alert_smtp.sh.sample": config_files.ALERT_SMTP,
         },
         directories=("/etc/pacemaker", *(f"/var/lib/pacemaker/{name}" for name in state), *logs),
         users=("hacluster:x:189:189:cluster user:/home/hacluster:/sbin/nologin",),
@@ -237,8 +241,8 @@ def _pacemaker(dialect: Dialect, version: str, repository: str) -> list[Package]
         requires=("pacemaker-cli", "pacemaker-libs", "resource-agents"),
         programs=(f"/usr/sbin/{program}", *CLUSTER_PROGRAMS["pacemaker"], *agents),
         files={
-            "/etc/sysconfig/pacemaker": settings.pacemaker_sysconfig(dialect),
-            f"{_UNITS}/pacemaker_remote.service": unit_texts.pacemaker_remote(program),
+            "/etc/sysconfig/pacemaker": config_files.pacemaker_sysconfig(dialect),
+            f"{_UNITS}/pacemaker_remote.service": unit_files.pacemaker_remote(program),
         },
         directories=("/etc/pacemaker", *logs),
         users=("hacluster:x:189:189:cluster user:/home/hacluster:/sbin/nologin",),
@@ -273,9 +277,9 @@ def _corosync(dialect: Dialect, version: str, repository: str) -> list[Package]:
         requires=("corosynclib", "libqb"),
         programs=(*CLUSTER_PROGRAMS["corosync"], *script),
         files={
-            "/etc/corosync/corosync.conf.example": settings.COROSYNC_EXAMPLE,
-            "/etc/sysconfig/corosync": settings.COROSYNC_SYSCONFIG,
-            f"{_UNITS}/corosync.service": unit_texts.corosync(dialect),
+            "/etc/corosync/corosync.conf.example": config_files.COROSYNC_EXAMPLE,
+            "/etc/sysconfig/corosync": config_files.COROSYNC_SYSCONFIG,
+            f"{_UNITS}/corosync.service": unit_files.corosync(dialect),
         },
         directories=("/etc/corosync", "/var/lib/corosync", "/var/log/cluster"),
     )
@@ -293,7 +297,7 @@ def _corosync(dialect: Dialect, version: str, repository: str) -> list[Package]:
 def _resource_agents(dialect: Dialect, version: str, repository: str) -> list[Package]:
     agents = tuple(f"/usr/lib/ocf/resource.d/heartbeat/{name}" for name in AGENTS["heartbeat"])
     summary = "Open Source HA Reusable Cluster Resource Scripts"
-    target = {f"{_UNITS}/resource-agents-deps.target": unit_texts.target("resource-agents dependencies")}
+    target = {f"{_UNITS}/resource-agents-deps.target": unit_files.target("resource-agents dependencies")}
     return [
         Package("resource-agents", version, repository, size=460_000, summary=summary, programs=agents, files=target)
     ]
@@ -333,7 +337,7 @@ def _drbd_utils(dialect: Dialect, version: str, repository: str) -> list[Package
 def _pcs(dialect: Dialect, version: str, repository: str) -> list[Package]:
     requires = ("corosync", "pacemaker", "pacemaker-cli")
     programs = ("/usr/sbin/pcs", "/usr/sbin/pcsd")
-    daemon = unit_texts.plain("PCS GUI and remote configuration interface", "/usr/sbin/pcsd")
+    daemon = unit_files.plain("PCS GUI and remote configuration interface", "/usr/sbin/pcsd")
     return [
         Package(
             "pcs",
@@ -357,7 +361,7 @@ def _sbd(dialect: Dialect, version: str, repository: str) -> list[Package]:
             size=200_000,
             summary="Storage-based death",
             programs=("/usr/sbin/sbd",),
-            files={"/etc/sysconfig/sbd": settings.SBD_SYSCONFIG, f"{_UNITS}/sbd.service": unit_texts.SBD},
+            files={"/etc/sysconfig/sbd": config_files.SBD_SYSCONFIG, f"{_UNITS}/sbd.service": unit_files.SBD},
         )
     ]
 
@@ -372,7 +376,7 @@ def _repository(dialect: Dialect) -> list[Package]:
         "file",
         size=36_000_000,
         summary="Repository of Pacemaker and the software that belongs to it",
-        files={"/etc/yum.repos.d/pacemaker.repo": settings.PACEMAKER_REPO},
+        files={"/etc/yum.repos.d/pacemaker.repo": config_files.PACEMAKER_REPO},
         directories=("/opt/linux-ha/pacemaker/rpm",),
     )
     everything = Package(

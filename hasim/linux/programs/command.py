@@ -8,8 +8,8 @@ from dataclasses import dataclass, field
 from functools import wraps
 
 from hasim.cib import Unsupported
-from hasim.linux.budget import spend
-from hasim.linux.files import normal
+from hasim.linux.execution_budget import spend
+from hasim.linux.filesystem import normal
 from hasim.linux.programs.context import Context
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.options import OptionError, Takes, read_options

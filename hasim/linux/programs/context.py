@@ -14,8 +14,8 @@ from datetime import UTC, datetime, tzinfo
 from typing import Protocol
 
 from hasim.cib import Dialect
-from hasim.cib.access import ClusterAccess
-from hasim.linux.values import replace
+from hasim.cib.connection import ClusterAccess
+from hasim.linux.fast_replace import replace
 
 __all__ = ["Context", "Files", "calendar_time", "date_text"]
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
-from hasim.linux.files import File, FileSystem, Kind, normal
+from hasim.linux.fast_replace import replace
+from hasim.linux.filesystem import File, FileSystem, Kind, normal
 from hasim.linux.programs.command import Given, UsageFault, command, getopt, path_of
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.values import replace
 
 
 def _shown(name: str) -> str:

@@ -6,11 +6,11 @@ import hashlib
 import sys
 from collections.abc import Callable
 
-from hasim.linux.clock import MONTHS, local
-from hasim.linux.files import File, Kind, normal
+from hasim.linux.filesystem import File, Kind, normal
 from hasim.linux.programs.command import Given, UsageFault, command, getopt, inputs, path_of, whole_number
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.shell import patterns
+from hasim.linux.shell import globbing
+from hasim.linux.time_formats import MONTHS, local
 
 _HALF_YEAR = 15_778_476
 _LETTERS = {Kind.FILE: "-", Kind.DIRECTORY: "d", Kind.LINK: "l", Kind.DEVICE: "c"}
@@ -307,10 +307,10 @@ def _test(word: str, words: list[str]) -> _Test:
         kinds = {"f": Kind.FILE, "d": Kind.DIRECTORY, "l": Kind.LINK, "c": Kind.DEVICE}
         return lambda path, entry: entry.kind is kinds.get(value)
     if word == "-path":
-        return lambda path, entry: patterns.matches(value, path)
+        return lambda path, entry: globbing.matches(value, path)
     if word == "-name":
-        return lambda path, entry: patterns.matches(value, path.rpartition("/")[2])
-    return lambda path, entry: patterns.matches(value.lower(), path.rpartition("/")[2].lower())
+        return lambda path, entry: globbing.matches(value, path.rpartition("/")[2])
+    return lambda path, entry: globbing.matches(value.lower(), path.rpartition("/")[2].lower())
 
 
 def _negated(test: _Test) -> _Test:

@@ -6,14 +6,14 @@ import errno
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
-from hasim.linux.budget import remembered, spend
-from hasim.linux.files import FileSystem, file_error
+from hasim.linux.execution_budget import remembered, spend
+from hasim.linux.fast_replace import replace
+from hasim.linux.filesystem import FileSystem, file_error
 from hasim.linux.machine import Machine
+from hasim.linux.mutable_world import Stage
 from hasim.linux.programs.context import Context
 from hasim.linux.shell.state import State, Streams
-from hasim.linux.stage import Stage
 from hasim.linux.storage.mounting import spread
-from hasim.linux.values import replace
 
 _DISK = 50_000_000
 """The most characters that the files of a machine may hold together."""

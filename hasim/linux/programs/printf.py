@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from hasim.linux.budget import measure, spend
+from hasim.linux.execution_budget import measure, spend
 from hasim.linux.programs.command import UsageFault, command
 from hasim.linux.programs.machine_context import MachineContext
 

@@ -1,7 +1,7 @@
 """The registry of programs: maps the name of each program to the function that implements it.
 
 A program is a function `(context, arguments) -> exit status`, marked with `@program("name")`. Two tables say which
-module each name is in, `hasim.linux.programs.table` for the base system and `hasim.tools.PROGRAMS` for the cluster's
+module each name is in, `hasim.linux.programs.module_index` for the base system and `hasim.tools.PROGRAMS` for the cluster's
 tools, so that a module is imported only when one of its programs is first run.
 """
 

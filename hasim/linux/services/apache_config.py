@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from functools import lru_cache
 
-from hasim.linux.files import FileSystem, normal
+from hasim.linux.filesystem import FileSystem, normal
 from hasim.linux.services.apache_directives import CORE, MODULES, SECTIONS
 
 _LOCAL_ONLY = frozenset({"order", "allow", "deny", "require", "satisfy"})

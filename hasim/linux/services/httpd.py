@@ -10,17 +10,17 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from hasim.linux.clock import DAYS, MONTHS, local
+from hasim.linux.fast_replace import replace
 from hasim.linux.log import append_log, syslog
 from hasim.linux.machine import Machine
+from hasim.linux.mutable_world import on
 from hasim.linux.process import HUP, INT, SIGNALS, TERM, WINCH, Process, finish, spawn
 from hasim.linux.services.apache_config import ConfigError, Configuration, parse
 from hasim.linux.services.launch import Launch, Launched, daemon
-from hasim.linux.stage import on
-from hasim.linux.values import replace
+from hasim.linux.time_formats import DAYS, MONTHS, local
 
 if TYPE_CHECKING:
-    from hasim.linux.stage import Stage
+    from hasim.linux.mutable_world import Stage
     from hasim.linux.world import Event
 
 PROGRAM = "/usr/sbin/httpd"

@@ -14,7 +14,7 @@ from hasim.linux.process import spawn
 from hasim.linux.services.unitfile import UnitFile
 
 if TYPE_CHECKING:
-    from hasim.linux.stage import Stage
+    from hasim.linux.mutable_world import Stage
 
 EXEC_FAILED = 203
 """The exit status that systemd reports for a command that it cannot execute."""

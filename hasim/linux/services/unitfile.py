@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from functools import lru_cache
 
-from hasim.linux.files import FileSystem, Kind
+from hasim.linux.filesystem import FileSystem, Kind
 from hasim.linux.process import SIGNALS
 
 LOCAL = "/etc/systemd/system"

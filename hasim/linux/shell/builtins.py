@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import re
 
-from hasim.linux.files import normal
+from hasim.linux.filesystem import normal
 from hasim.linux.shell.arithmetic import ArithmeticFault, evaluate
 from hasim.linux.shell.expansion import ExpansionError, separators
 from hasim.linux.shell.interpreter import BUILTINS, Interpreter, builtin
 from hasim.linux.shell.state import FunctionReturn, LoopJump, ShellExit, Streams
 from hasim.linux.shell.tokens import RESERVED
-from hasim.linux.shell.words import Unmodelled
+from hasim.linux.shell.word_parser import Unmodelled
 
 _OPTIONS = {"e": "errexit", "u": "nounset", "x": "xtrace", "f": "noglob"}
 _ALSO_BUILT_IN = frozenset({"echo", "printf", "test", "[", "pwd", "true", "false", "kill"})

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from hasim.linux.budget import nested
+from hasim.linux.execution_budget import nested
 from hasim.linux.shell.conditions import BINARY, UNARY
+from hasim.linux.shell.syntax_tree import Condition, Joined, Literal, Test, Word
 from hasim.linux.shell.tokens import TokenReader
-from hasim.linux.shell.tree import Condition, Joined, Literal, Test, Word
-from hasim.linux.shell.words import WordReader
+from hasim.linux.shell.word_parser import WordReader
 
 
 class ConditionReader(TokenReader):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from hasim.linux.files import FileSystem, Kind, normal
+from hasim.linux.filesystem import FileSystem, Kind, normal
 
 UNARY = frozenset(f"-{letter}" for letter in "abcdefghkLnOGprsSuvwxzt")
 NUMERIC = frozenset({"-eq", "-ne", "-lt", "-le", "-gt", "-ge"})

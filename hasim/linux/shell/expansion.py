@@ -8,13 +8,13 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable
 
-from hasim.linux.budget import spend
-from hasim.linux.files import FileSystem
-from hasim.linux.pattern import Match
-from hasim.linux.shell import patterns
+from hasim.linux.execution_budget import spend
+from hasim.linux.filesystem import FileSystem
+from hasim.linux.posix_regex import Match
+from hasim.linux.shell import globbing
 from hasim.linux.shell.arithmetic import evaluate
 from hasim.linux.shell.state import State
-from hasim.linux.shell.tree import Arithmetic, Literal, Parameter, Part, Sequence, Substitution, Word
+from hasim.linux.shell.syntax_tree import Arithmetic, Literal, Parameter, Part, Sequence, Substitution, Word
 
 _HOLE = "\ue000"
 
@@ -49,7 +49,7 @@ class Expander:
         pieces = []
         for part in self._with_home(word):
             value = self._value(part)
-            pieces.append(patterns.escape(value) if part.quoted else value)
+            pieces.append(globbing.escape(value) if part.quoted else value)
         return "".join(pieces)
 
     def expression(self, word: Word) -> str:
@@ -57,7 +57,7 @@ class Expander:
         pieces = []
         for part in self._with_home(word):
             value = self._value(part)
-            pieces.append(patterns.quoted(value) if part.quoted else value)
+            pieces.append(globbing.quoted(value) if part.quoted else value)
         return "".join(pieces)
 
     def _with_home(self, word: Word) -> Word:
@@ -82,12 +82,12 @@ class Expander:
         current: str | None = None
         for part in self._with_home(word):
             if isinstance(part, Literal):
-                current = (current or "") + (patterns.escape(part.text) if part.quoted else part.text)
+                current = (current or "") + (globbing.escape(part.text) if part.quoted else part.text)
             elif isinstance(part, Parameter) and (part.name, part.quoted, part.operator) == ("@", True, ""):
-                pieces = [patterns.escape(each) for each in self.state.positional]
+                pieces = [globbing.escape(each) for each in self.state.positional]
                 done, current = _attach(done, current, pieces)
             elif part.quoted:
-                current = (current or "") + patterns.escape(self._value(part))
+                current = (current or "") + globbing.escape(self._value(part))
             else:
                 done, current = self._split_value(done, current, self._value(part))
         return done if current is None else [*done, current]
@@ -109,11 +109,11 @@ class Expander:
         return done, (current or "") + value[place:] if place < len(value) else current
 
     def _file_names(self, field: str) -> list[str]:
-        if patterns.is_pattern(field) and "noglob" not in self.state.options:
-            found = patterns.file_names(self.tree(), self.state.cwd, field)
+        if globbing.is_pattern(field) and "noglob" not in self.state.options:
+            found = globbing.file_names(self.tree(), self.state.cwd, field)
             if found:
                 return found
-        return [patterns.unescape(field)]
+        return [globbing.unescape(field)]
 
     def calculate(self, expression: Word) -> int:
         """The value of an arithmetic expression, which may assign to variables."""
@@ -193,7 +193,7 @@ class Expander:
             return change(value) if len(operator) == 2 else change(value[:1]) + value[1:]
         if operator in ("/", "//"):
             return self._replaced(part, value)
-        pattern = patterns.compiled(self.pattern(part.argument))
+        pattern = globbing.compiled(self.pattern(part.argument))
         if operator in ("#", "##"):
             ends = pattern.ends(value)
             return value[next(ends, 0) if operator == "#" else max(ends, default=0) :]
@@ -217,10 +217,10 @@ class Expander:
         first, second = _halves(part.argument)
         old, new = self.pattern(first), self.text(second)
         if old[:1] == "#" and part.operator == "/":
-            end = max(patterns.compiled(old[1:]).ends(value), default=-1)
+            end = max(globbing.compiled(old[1:]).ends(value), default=-1)
             return value if end < 0 else new + value[end:]
         if old[:1] == "%" and part.operator == "/":
-            pattern = patterns.compiled(old[1:])
+            pattern = globbing.compiled(old[1:])
             start = next((n for n in range(len(value) + 1) if pattern.matches_all(value, n)), None)
             return value if start is None else value[:start] + new
         if not old:
@@ -230,7 +230,7 @@ class Expander:
             spend(1, len(new))
             return new
 
-        return patterns.compiled(old).replace(value, replacement, most=0 if part.operator == "//" else 1)[0]
+        return globbing.compiled(old).replace(value, replacement, most=0 if part.operator == "//" else 1)[0]
 
 
 def separators(marks: str) -> str:
@@ -270,7 +270,7 @@ def _braced(word: Word) -> list[Word]:
         else:
             text += f"{_HOLE}{len(holes)}{_HOLE}"
             holes.append(part)
-    return [_filled(each, holes) for each in patterns.braces(text)]
+    return [_filled(each, holes) for each in globbing.braces(text)]
 
 
 def _filled(text: str, holes: list[Part]) -> Word:

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from hasim.linux.budget import nested, remembered, spend
-from hasim.linux.files import Kind, normal
-from hasim.linux.pattern import PatternError, compile_pattern
-from hasim.linux.shell import patterns
+from hasim.linux.execution_budget import nested, remembered, spend
+from hasim.linux.filesystem import Kind, normal
+from hasim.linux.posix_regex import PatternError, compile_pattern
+from hasim.linux.shell import globbing
 from hasim.linux.shell.arithmetic import ArithmeticFault
 from hasim.linux.shell.conditions import NUMERIC, binary, unary
 from hasim.linux.shell.expansion import Expander, ExpansionError
@@ -25,7 +25,7 @@ from hasim.linux.shell.state import (
     Streams,
     collect,
 )
-from hasim.linux.shell.tree import (
+from hasim.linux.shell.syntax_tree import (
     AndOr,
     Calculation,
     Case,
@@ -44,7 +44,7 @@ from hasim.linux.shell.tree import (
     Simple,
     While,
 )
-from hasim.linux.shell.words import ShellSyntaxError, Unmodelled
+from hasim.linux.shell.word_parser import ShellSyntaxError, Unmodelled
 
 _COMMAND = 40
 """The steps of the budget that every command costs."""
@@ -235,7 +235,7 @@ class Interpreter:
                 return left in self.state.variables
             return unary(self.host.tree, self.state.cwd, operator, left)
         if condition.operator in ("=", "==", "!="):
-            return patterns.matches(expander.pattern(condition.operands[1]), left) == (condition.operator != "!=")
+            return globbing.matches(expander.pattern(condition.operands[1]), left) == (condition.operator != "!=")
         if condition.operator == "=~":
             source = expander.expression(condition.operands[1])
             expression = remembered(("=~", source), lambda: compile_pattern(source, count=spend))
@@ -313,7 +313,7 @@ class Interpreter:
         expander = self._expander(streams)
         subject = expander.text(tree.word)
         for choices, body in tree.clauses:
-            if any(patterns.matches(expander.pattern(choice), subject) for choice in choices):
+            if any(globbing.matches(expander.pattern(choice), subject) for choice in choices):
                 self.state.status = 0
                 return self.sequence(body, streams)
         return 0

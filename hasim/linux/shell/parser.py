@@ -5,10 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator
 
-from hasim.linux.budget import nested
+from hasim.linux.execution_budget import nested
 from hasim.linux.shell.condition_parser import ConditionReader
-from hasim.linux.shell.tokens import REDIRECTIONS
-from hasim.linux.shell.tree import (
+from hasim.linux.shell.syntax_tree import (
     AndOr,
     Assignment,
     Calculation,
@@ -28,7 +27,8 @@ from hasim.linux.shell.tree import (
     While,
     Word,
 )
-from hasim.linux.shell.words import Parse, ShellSyntaxError, Unmodelled, WordReader, arithmetic_end, no_match
+from hasim.linux.shell.tokens import REDIRECTIONS
+from hasim.linux.shell.word_parser import Parse, ShellSyntaxError, Unmodelled, WordReader, arithmetic_end, no_match
 
 _ASSIGNMENT = re.compile(r"([A-Za-z_]\w*)(\+?)=")
 
@@ -46,7 +46,7 @@ def parse_lines(text: str) -> Iterator[Sequence]:
 
 
 def _parse(text: str, place: int, inside: bool) -> tuple[Sequence, int]:
-    """See :data:`hasim.linux.shell.words.Parse`."""
+    """See :data:`hasim.linux.shell.word_parser.Parse`."""
     parser = _Parser(text, _parse, place)
     with nested():
         tree = parser.sequence(frozenset({")"} if inside else ()))

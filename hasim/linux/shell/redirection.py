@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from hasim.linux.files import normal
+from hasim.linux.filesystem import normal
 from hasim.linux.shell.arithmetic import ArithmeticFault
 from hasim.linux.shell.expansion import Expander, ExpansionError
 from hasim.linux.shell.state import Host, Input, Sink, State, Streams
-from hasim.linux.shell.tree import Redirect, Word
+from hasim.linux.shell.syntax_tree import Redirect, Word
 
 
 class RedirectionError(Exception):

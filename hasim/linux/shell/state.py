@@ -7,9 +7,9 @@ from copy import copy
 from dataclasses import dataclass, field
 from typing import Protocol
 
-from hasim.linux.budget import spend
-from hasim.linux.files import FileSystem
-from hasim.linux.shell.tree import Command
+from hasim.linux.execution_budget import spend
+from hasim.linux.filesystem import FileSystem
+from hasim.linux.shell.syntax_tree import Command
 
 NAME = "-bash"
 """The name of a login shell in its messages."""

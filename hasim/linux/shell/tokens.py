@@ -8,8 +8,8 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
-from hasim.linux.shell.tree import Literal, Word
-from hasim.linux.shell.words import Parse, ShellSyntaxError, WordReader, here_document
+from hasim.linux.shell.syntax_tree import Literal, Word
+from hasim.linux.shell.word_parser import Parse, ShellSyntaxError, WordReader, here_document
 
 _OPERATORS = (
     "&>>", "<<<", "<<-", ";;", "&&", "||", "|&", "&>", ">>", "<<", ">&", "<&", ">|", "<>",

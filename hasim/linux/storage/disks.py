@@ -2,7 +2,7 @@
 
 Every machine has a system disk and an empty disk of its own; two more disks are shared by all machines. A
 volume is named by its *place*: the device path for a shared disk, ``node:path`` for a machine's own, and names of their
-own for logical volumes and DRBD devices (:mod:`hasim.linux.storage.places`).
+own for logical volumes and DRBD devices (:mod:`hasim.linux.storage.device_paths`).
 """
 
 from __future__ import annotations
@@ -11,8 +11,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from types import MappingProxyType
 
-from hasim.linux.files import File, Kind
-from hasim.linux.values import replace
+from hasim.linux.fast_replace import replace
+from hasim.linux.filesystem import File, Kind
 
 EXTENT = 4
 """The size of a physical extent in MiB, LVM's default; all sizes here are in MiB."""

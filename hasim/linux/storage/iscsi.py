@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from hasim.linux.machine import Machine
 
 if TYPE_CHECKING:
-    from hasim.linux.stage import Stage
+    from hasim.linux.mutable_world import Stage
 
 TARGETS = "/run/target/iscsi"
 

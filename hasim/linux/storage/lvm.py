@@ -10,18 +10,18 @@ import hashlib
 import re
 from typing import TYPE_CHECKING
 
-from hasim.linux.files import File, Kind
-from hasim.linux.mounts import mounts
+from hasim.linux.fast_replace import replace
+from hasim.linux.filesystem import File, Kind
+from hasim.linux.mount_table import mounts
+from hasim.linux.mutable_world import on
 from hasim.linux.process import running
-from hasim.linux.stage import on
+from hasim.linux.storage.device_paths import MAPPER, mapper_path, reached_groups, resolved
 from hasim.linux.storage.disks import Group
 from hasim.linux.storage.iscsi import exported
-from hasim.linux.storage.places import MAPPER, mapper_path, reached_groups, resolved
-from hasim.linux.values import replace
 
 if TYPE_CHECKING:
     from hasim.linux.machine import Machine
-    from hasim.linux.stage import Stage
+    from hasim.linux.mutable_world import Stage
     from hasim.linux.world import Event
 
 CONFIGURATION = "/etc/lvm/lvm.conf"

@@ -11,18 +11,18 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from hasim.linux.drbd import writable
-from hasim.linux.files import File, FileSystem, Kind
-from hasim.linux.mounts import Mount, below, is_block_device, is_local, mounted, mounted_at, mounts, unmounted
+from hasim.linux.fast_replace import replace
+from hasim.linux.filesystem import File, FileSystem, Kind
+from hasim.linux.mount_table import Mount, below, is_block_device, is_local, mounted, mounted_at, mounts, unmounted
+from hasim.linux.mutable_world import on
 from hasim.linux.process import running
-from hasim.linux.stage import on
+from hasim.linux.storage.device_paths import contents, drbd_place, place_of, reaches, resolved
 from hasim.linux.storage.disks import EMPTY, LVM_MEMBER, Attachment, Volume
 from hasim.linux.storage.nfs import exports, serving
-from hasim.linux.storage.places import contents, drbd_place, place_of, reaches, resolved
-from hasim.linux.values import replace
 
 if TYPE_CHECKING:
     from hasim.linux.machine import Machine
-    from hasim.linux.stage import Stage
+    from hasim.linux.mutable_world import Stage
     from hasim.linux.world import Event
 
 CLUSTER_TYPES = frozenset({"gfs2", "ocfs2"})

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from hasim.linux.machine import Machine
 
 if TYPE_CHECKING:
-    from hasim.linux.stage import Stage
+    from hasim.linux.mutable_world import Stage
 
 TABLE = "/var/lib/nfs/etab"
 SERVER = "nfs-server.service"

@@ -24,7 +24,7 @@ of a stopped one return OK; a monitor of a stopped one returns NOT_RUNNING. The 
 the cluster, to crm and pcs, and to clusters made from a user's own CIB.
 """
 
-from hasim.pacemaker.agents.agent import (
+from hasim.pacemaker.agents.base import (
     ERROR,
     NOT_CONFIGURED,
     NOT_INSTALLED,

@@ -6,7 +6,7 @@ from importlib import import_module
 from pkgutil import walk_packages
 
 from hasim.pacemaker import agents
-from hasim.pacemaker.agents.agent import registered
+from hasim.pacemaker.agents.base import registered
 
 __all__ = ["registered"]
 

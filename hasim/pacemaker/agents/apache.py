@@ -7,10 +7,10 @@ from collections.abc import Mapping
 
 from hasim.linux.machine import Machine
 from hasim.linux.process import HUP, KILL, TERM, WINCH, kill
-from hasim.linux.reach import NoAnswer, http_get, is_address
+from hasim.linux.reachability import NoAnswer, http_get, is_address
 from hasim.linux.services import httpd
-from hasim.pacemaker.agents.agent import ERROR, NOT_INSTALLED, NOT_RUNNING, OK, Again, Agent, Call, Done, Outcome, agent
 from hasim.pacemaker.agents.apache_pid import pid_file
+from hasim.pacemaker.agents.base import ERROR, NOT_INSTALLED, NOT_RUNNING, OK, Again, Agent, Call, Done, Outcome, agent
 
 BINARY = "/usr/sbin/httpd"
 CONFIG = "/etc/httpd/conf/httpd.conf"

@@ -7,10 +7,10 @@ from typing import ClassVar
 
 from hasim.linux import drbd as drbd_state
 from hasim.linux.drbd import DOWN, PRIMARY, SECONDARY
+from hasim.linux.fast_replace import replace
 from hasim.linux.machine import Machine
-from hasim.linux.mounts import mounts, with_device
-from hasim.linux.values import replace
-from hasim.pacemaker.agents.agent import (
+from hasim.linux.mount_table import mounts, with_device
+from hasim.pacemaker.agents.base import (
     ERROR,
     NOT_CONFIGURED,
     NOT_INSTALLED,

@@ -5,18 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.linux.machine import Machine
-from hasim.pacemaker.agents.agent import (
-    ERROR,
-    NOT_CONFIGURED,
-    NOT_RUNNING,
-    OK,
-    Again,
-    Agent,
-    Call,
-    Done,
-    Outcome,
-    agent,
-)
+from hasim.pacemaker.agents.base import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK, Again, Agent, Call, Done, Outcome, agent
 
 DURATION = 30
 SLEEPERS = ("monitor", "start", "stop", "migrate_to", "migrate_from", "reload-agent")

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.cib.values import is_true
+from hasim.linux.fast_replace import replace
 from hasim.linux.log import syslog
 from hasim.linux.machine import Machine
-from hasim.linux.mounts import Mount, below, is_block_device, is_local, mounted_at, mounts
+from hasim.linux.mount_table import Mount, below, is_block_device, is_local, mounted_at, mounts
 from hasim.linux.process import KILL, TERM, kill
+from hasim.linux.storage.device_paths import place_of, reaches
 from hasim.linux.storage.mounting import MountError, holders, mount, unmount_all
-from hasim.linux.storage.places import place_of, reaches
-from hasim.linux.values import replace
-from hasim.pacemaker.agents.agent import (
+from hasim.pacemaker.agents.base import (
     ERROR,
     NOT_CONFIGURED,
     NOT_INSTALLED,

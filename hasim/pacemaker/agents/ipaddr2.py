@@ -6,7 +6,7 @@ import ipaddress
 from collections.abc import Mapping
 
 from hasim.linux.machine import Address, Interface, Machine
-from hasim.pacemaker.agents.agent import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK, Agent, Call, Done, Outcome, agent
+from hasim.pacemaker.agents.base import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK, Agent, Call, Done, Outcome, agent
 
 START, MONITOR, STOP, PROBE = 150, 80, 110, 100
 

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, kill, spawn
-from hasim.pacemaker.agents.agent import ERROR, NOT_INSTALLED, NOT_RUNNING, OK, Agent, Call, Done, Outcome, agent
+from hasim.pacemaker.agents.base import ERROR, NOT_INSTALLED, NOT_RUNNING, OK, Agent, Call, Done, Outcome, agent
 
 DIRECTORY = "/etc/init.d"
 ACTION, STATUS = 150, 30

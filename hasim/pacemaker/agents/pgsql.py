@@ -10,7 +10,7 @@ from collections.abc import Mapping
 
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, kill, spawn
-from hasim.pacemaker.agents.agent import (
+from hasim.pacemaker.agents.base import (
     ERROR,
     NOT_CONFIGURED,
     NOT_INSTALLED,

@@ -9,7 +9,7 @@ from hasim.linux import postgres
 from hasim.linux.machine import Machine
 from hasim.linux.postgres import IN_PRODUCTION, IN_RECOVERY, LABEL, PRIMARY, SHUT_DOWN, SIGNAL
 from hasim.linux.process import TERM, kill, spawn
-from hasim.pacemaker.agents.agent import (
+from hasim.pacemaker.agents.base import (
     ERROR,
     NOT_INSTALLED,
     NOT_RUNNING,

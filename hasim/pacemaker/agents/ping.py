@@ -7,18 +7,7 @@ from typing import TYPE_CHECKING
 
 from hasim.cib.duration import parse_duration
 from hasim.linux.machine import Machine
-from hasim.pacemaker.agents.agent import (
-    ERROR,
-    NOT_CONFIGURED,
-    NOT_RUNNING,
-    OK,
-    Again,
-    Agent,
-    Call,
-    Done,
-    Outcome,
-    agent,
-)
+from hasim.pacemaker.agents.base import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK, Again, Agent, Call, Done, Outcome, agent
 from hasim.pacemaker.daemons import attributes
 
 if TYPE_CHECKING:

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from hasim.linux.log import syslog
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, kill, spawn
-from hasim.pacemaker.agents.agent import (
+from hasim.pacemaker.agents.base import (
     ERROR,
     NOT_CONFIGURED,
     NOT_INSTALLED,
@@ -18,7 +18,7 @@ from hasim.pacemaker.agents.agent import (
     Done,
     Outcome,
 )
-from hasim.pacemaker.agents.agent import agent as register
+from hasim.pacemaker.agents.base import agent as register
 
 QUICK = 60
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.linux.machine import Machine
-from hasim.pacemaker.agents.agent import ERROR, NOT_RUNNING, OK, PROMOTED, Agent, Call, Done, Outcome, agent
+from hasim.pacemaker.agents.base import ERROR, NOT_RUNNING, OK, PROMOTED, Agent, Call, Done, Outcome, agent
 from hasim.pacemaker.daemons import attributes
 
 DURATION = 60

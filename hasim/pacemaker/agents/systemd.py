@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.linux.machine import Machine
-from hasim.linux.services import units
-from hasim.pacemaker.agents.agent import ERROR, NOT_INSTALLED, NOT_RUNNING, OK, Again, Agent, Call, Done, Outcome, agent
+from hasim.linux.services import systemd
+from hasim.pacemaker.agents.base import ERROR, NOT_INSTALLED, NOT_RUNNING, OK, Again, Agent, Call, Done, Outcome, agent
 
 ASK, NEXT_LOOK = 30, 500
 """Durations in ms: a query of a unit's state; between two checks whether a job has ended."""
@@ -24,10 +24,10 @@ class SystemdUnit(Agent):
         return machine.active(self._unit(parameters.get("#type", "")))
 
     def _state(self, call: Call) -> str:
-        return units.state_of(call.machine, self._unit(call.request.type)).active
+        return systemd.state_of(call.machine, self._unit(call.request.type)).active
 
     def _unknown(self, call: Call) -> bool:
-        return units.definition(call.machine, self._unit(call.request.type)) is None
+        return systemd.definition(call.machine, self._unit(call.request.type)) is None
 
     def monitor(self, call: Call) -> Outcome:
         """Return OK if the unit is active; waits while it is activating or reloading."""
@@ -40,7 +40,7 @@ class SystemdUnit(Agent):
 
     def _restarting(self, call: Call) -> bool:
         """Whether the unit only waits for its RestartSec, before systemd starts it again."""
-        return units.state_of(call.machine, self._unit(call.request.type)).sub == "auto-restart"
+        return systemd.state_of(call.machine, self._unit(call.request.type)).sub == "auto-restart"
 
     def start(self, call: Call) -> Outcome:
         """Have systemd start the unit, and wait until the job ends."""
@@ -50,7 +50,7 @@ class SystemdUnit(Agent):
             return Done(OK, after=ASK)
         if call.phase:
             return self._waited(call, failed=("failed", "inactive"))
-        units.start(call.stage, call.node, self._unit(call.request.type))
+        systemd.start(call.stage, call.node, self._unit(call.request.type))
         return Again("look", ASK)
 
     def stop(self, call: Call) -> Outcome:
@@ -59,7 +59,7 @@ class SystemdUnit(Agent):
             return Done(OK, after=ASK)
         if call.phase:
             return self._waited(call, failed=())
-        units.stop(call.stage, call.node, self._unit(call.request.type))
+        systemd.stop(call.stage, call.node, self._unit(call.request.type))
         return Again("look", ASK)
 
     def _waited(self, call: Call, failed: tuple[str, ...]) -> Outcome:

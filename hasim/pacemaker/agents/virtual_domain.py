@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.cib.values import is_true
-from hasim.linux import domains
-from hasim.linux.domains import DomainError, disks_in, name_in, process_of
+from hasim.linux import libvirt
+from hasim.linux.libvirt import DomainError, disks_in, name_in, process_of
 from hasim.linux.machine import Machine
-from hasim.pacemaker.agents.agent import (
+from hasim.pacemaker.agents.base import (
     ERROR,
     NOT_CONFIGURED,
     NOT_INSTALLED,
@@ -80,7 +80,7 @@ class VirtualDomain(Agent):
         try:
             guest = guest_in(call.request.meta)
             inside = {INSIDE: guest} if guest is not None else {}
-            domains.start(call.stage, call.node, self._xml(call.machine, call.parameters), inside)
+            libvirt.start(call.stage, call.node, self._xml(call.machine, call.parameters), inside)
         except DomainError:
             return Done(ERROR, f"Failed to start virtual domain {self._name(call)}.", START)
         self._note_sharing(call)
@@ -104,9 +104,9 @@ class VirtualDomain(Agent):
         if lacking or process is None:
             return lacking or Done(OK, after=QUICK)
         late = call.elapsed >= call.request.timeout - RESERVE
-        done = call.elapsed >= domains.SHUTDOWN and not process.stopped
+        done = call.elapsed >= libvirt.SHUTDOWN and not process.stopped
         if late or done or is_true(call.parameters.get("force_stop")):
-            domains.destroy(call.stage, call.node, name)
+            libvirt.destroy(call.stage, call.node, name)
             return Done(OK, after=QUICK)
         return Again("shutdown", 1000)
 
@@ -121,7 +121,7 @@ class VirtualDomain(Agent):
         if not call.phase:
             return Again("copied", MIGRATION)
         try:
-            domains.migrate(call.stage, call.node, name, target)
+            libvirt.migrate(call.stage, call.node, name, target)
         except DomainError:
             return Done(ERROR, f"{name}: live migration to {target} failed: 1", QUICK)
         return Done(OK, after=QUICK)

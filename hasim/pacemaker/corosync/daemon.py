@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
+from hasim.linux.fast_replace import replace
 from hasim.linux.log import syslog
+from hasim.linux.mutable_world import on
 from hasim.linux.process import finish
-from hasim.linux.stage import on
-from hasim.linux.values import replace
 from hasim.linux.world import Event
-from hasim.pacemaker.chronicle import corosync_log
 from hasim.pacemaker.corosync.conf import LOOPBACK, ConfError, CorosyncConf, is_loopback
-from hasim.pacemaker.corosync.files import StartError, read_files
+from hasim.pacemaker.corosync.startup import StartError, read_files
 from hasim.pacemaker.corosync.totem import form_ring, link_works, links_of, recheck
 from hasim.pacemaker.corosync.votequorum import may_shrink, shrunk
-from hasim.pacemaker.stack import Corosync, NodeStack, change
+from hasim.pacemaker.daemon_log import corosync_log
+from hasim.pacemaker.daemon_state import Corosync, NodeStack, change
 from hasim.pacemaker.world import Stage
 
 STARTUP = 400

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from hasim.pacemaker.corosync.conf import DeviceConf
-from hasim.pacemaker.stack import Corosync
+from hasim.pacemaker.daemon_state import Corosync
 
 if TYPE_CHECKING:
     from hasim.pacemaker.world import Stage

@@ -9,15 +9,15 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from hasim.linux.reach import listed
-from hasim.linux.stage import on
-from hasim.linux.values import replace
+from hasim.linux.fast_replace import replace
+from hasim.linux.mutable_world import on
+from hasim.linux.reachability import listed
 from hasim.linux.world import Event
-from hasim.pacemaker.chronicle import corosync_log
 from hasim.pacemaker.corosync.conf import NodeEntry, is_loopback
 from hasim.pacemaker.corosync.qdevice import gives_vote
 from hasim.pacemaker.corosync.votequorum import adopted, counted, may_shrink
-from hasim.pacemaker.stack import Corosync, Seen, change
+from hasim.pacemaker.daemon_log import corosync_log
+from hasim.pacemaker.daemon_state import Corosync, Seen, change
 from hasim.pacemaker.world import Stage
 
 LEAVE = 60

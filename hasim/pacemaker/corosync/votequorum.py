@@ -1,6 +1,6 @@
 """Counts the votes of a partition and decides whether it has quorum, as votequorum(5) describes it.
 
-The functions are pure: they take a :class:`~hasim.pacemaker.stack.Corosync` and return a changed one or a fact about
+The functions are pure: they take a :class:`~hasim.pacemaker.daemon_state.Corosync` and return a changed one or a fact about
 it.
 """
 
@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from hasim.linux.values import replace
+from hasim.linux.fast_replace import replace
 from hasim.pacemaker.corosync.conf import CorosyncConf
-from hasim.pacemaker.stack import Corosync
+from hasim.pacemaker.daemon_state import Corosync
 
 
 def votes_of(corosync: Corosync, members: Sequence[str], ids: Sequence[int]) -> int:

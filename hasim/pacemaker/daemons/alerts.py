@@ -12,17 +12,17 @@ from dataclasses import dataclass
 
 from hasim.cib import Element
 from hasim.cib.values import is_true
-from hasim.linux.clock import local
+from hasim.linux.fast_replace import replace
+from hasim.linux.mutable_world import on
 from hasim.linux.services.launch import EXEC_FAILED, run_command
-from hasim.linux.stage import on
-from hasim.linux.values import replace
+from hasim.linux.time_formats import local
 from hasim.linux.world import Event
-from hasim.pacemaker.chronicle import pacemaker_log
+from hasim.pacemaker.daemon_log import pacemaker_log
+from hasim.pacemaker.daemon_state import change
 from hasim.pacemaker.daemons.executor import CANCELLED, COMPLETE, MISSING, TIMED_OUT, Result
-from hasim.pacemaker.daemons.oplog import rc_text
+from hasim.pacemaker.daemons.operation_history import rc_text
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
 from hasim.pacemaker.fencing.state import FenceOperation, Phase
-from hasim.pacemaker.stack import change
 from hasim.pacemaker.world import Stage
 
 SENT = 10

@@ -12,16 +12,16 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.cib import INFINITY, Cib, Element
-from hasim.linux.stage import on
-from hasim.linux.values import replace
+from hasim.linux.fast_replace import replace
+from hasim.linux.mutable_world import on
 from hasim.linux.world import Event
-from hasim.pacemaker.chronicle import pacemaker_log
 from hasim.pacemaker.corosync.totem import stalled
-from hasim.pacemaker.daemons import status
+from hasim.pacemaker.daemon_log import pacemaker_log
+from hasim.pacemaker.daemon_state import Attribute, AttributeDaemon, change, peers
+from hasim.pacemaker.daemons import status_edits
 from hasim.pacemaker.daemons.cibstore import update_status
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
-from hasim.pacemaker.remote.keeper import is_remote, keeper
-from hasim.pacemaker.stack import Attribute, AttributeDaemon, change, peers
+from hasim.pacemaker.remote.router_node import is_remote, keeper
 from hasim.pacemaker.world import Stage
 
 FAIL_COUNT = "fail-count-"
@@ -168,7 +168,7 @@ def write(stage: Stage, node: str, name: str, cause: str = "lost") -> None:
 
     def edit(section: Element) -> Element:
         for host, node_id in hosts.items():
-            section = status.put_attribute(section, node_id, name, wanted[host])
+            section = status_edits.put_attribute(section, node_id, name, wanted[host])
         return section
 
     update_status(stage, node, edit)

@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Cib, Dialect, Element
-from hasim.linux.clock import local
-from hasim.pacemaker.stack import change, peers
+from hasim.linux.time_formats import local
+from hasim.pacemaker.daemon_state import change, peers
 from hasim.pacemaker.world import Stage
 
 FEATURE_SETS = {Dialect.V1_1: "3.0.14", Dialect.V2_1: "3.16.1", Dialect.V3_0: "3.20.1"}

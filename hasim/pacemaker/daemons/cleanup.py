@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from hasim.linux.stage import on
+from hasim.linux.mutable_world import on
 from hasim.linux.world import Event
+from hasim.pacemaker.daemon_state import Request, change, controller_of
 from hasim.pacemaker.daemons import executor
 from hasim.pacemaker.daemons.cibstore import cib_of, update_configuration
 from hasim.pacemaker.daemons.controller import controllers
 from hasim.pacemaker.daemons.election import put_property
 from hasim.pacemaker.daemons.executor import COMPLETE, Result
-from hasim.pacemaker.daemons.oplog import drop, history_of
-from hasim.pacemaker.remote.keeper import keeper
+from hasim.pacemaker.daemons.operation_history import drop, history_of
+from hasim.pacemaker.remote.router_node import keeper
 from hasim.pacemaker.scheduler.transition import PrimitiveReference
-from hasim.pacemaker.stack import Request, change, controller_of
 from hasim.pacemaker.world import Stage
 
 REPLY = 40

@@ -7,15 +7,15 @@ from hashlib import md5
 
 from hasim.cib import Element
 from hasim.cib.duration import parse_duration
+from hasim.linux.mutable_world import on
 from hasim.linux.process import finish
-from hasim.linux.stage import on
 from hasim.linux.world import Event
-from hasim.pacemaker.chronicle import pacemaker_log
+from hasim.pacemaker.daemon_log import pacemaker_log
+from hasim.pacemaker.daemon_state import Controller, change, controller_of, peers, set_controller
 from hasim.pacemaker.daemons import attributes
 from hasim.pacemaker.daemons.cibstore import FEATURE_SETS, cib_of, store
+from hasim.pacemaker.daemons.membership_log import log_first_sight
 from hasim.pacemaker.daemons.pacemakerd import child, daemon_name
-from hasim.pacemaker.daemons.peers_log import log_first_sight
-from hasim.pacemaker.stack import Controller, change, controller_of, peers, set_controller
 from hasim.pacemaker.world import Stage
 
 STARTUP, RETRY = 130, 1100

@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from hasim.linux.stage import on
-from hasim.linux.values import replace
+from hasim.linux.fast_replace import replace
+from hasim.linux.mutable_world import on
 from hasim.linux.world import Event
 from hasim.pacemaker.corosync.totem import stalled
+from hasim.pacemaker.daemon_state import Request, Run, controller_of, set_controller
 from hasim.pacemaker.daemons import attributes, executor
 from hasim.pacemaker.daemons.attributes import FAIL_COUNT, LAST_FAILURE
 from hasim.pacemaker.daemons.cibstore import update_status
 from hasim.pacemaker.daemons.controller import controllers, exit_soon, log
-from hasim.pacemaker.daemons.engine import confirm
 from hasim.pacemaker.daemons.executor import COMPLETE, Result
-from hasim.pacemaker.daemons.oplog import (
+from hasim.pacemaker.daemons.operation_history import (
     PENDING,
     PENDING_RC,
     drop,
@@ -25,10 +25,10 @@ from hasim.pacemaker.daemons.oplog import (
     remember,
     usual_id,
 )
-from hasim.pacemaker.daemons.status import put_operation, put_resource, put_state
-from hasim.pacemaker.remote.keeper import keeper, linked
+from hasim.pacemaker.daemons.status_edits import put_operation, put_resource, put_state
+from hasim.pacemaker.daemons.transition_engine import confirm
+from hasim.pacemaker.remote.router_node import keeper, linked
 from hasim.pacemaker.scheduler.transition import GraphAction
-from hasim.pacemaker.stack import Request, Run, controller_of, set_controller
 from hasim.pacemaker.world import Stage
 
 MOVING = frozenset({"stop", "demote", "promote", "migrate_to", "reload", "reload-agent"})

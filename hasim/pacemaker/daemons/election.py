@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, Dialect, Element
-from hasim.linux.stage import on
+from hasim.linux.mutable_world import on
 from hasim.linux.world import Event
-from hasim.pacemaker.daemons import status
+from hasim.pacemaker.daemon_state import controller_of, corosync_of, set_controller
+from hasim.pacemaker.daemons import status_edits
 from hasim.pacemaker.daemons.attributes import FAIL_COUNT, merge, write_all
 from hasim.pacemaker.daemons.cibstore import (
     cib_of,
@@ -26,11 +27,10 @@ from hasim.pacemaker.daemons.controller import (
     request_shutdown,
     turn,
 )
-from hasim.pacemaker.daemons.engine import abort, fail_actions_on
-from hasim.pacemaker.daemons.oplog import identity
-from hasim.pacemaker.daemons.peers_log import log_peers
-from hasim.pacemaker.remote.keeper import is_remote
-from hasim.pacemaker.stack import controller_of, corosync_of, set_controller
+from hasim.pacemaker.daemons.membership_log import log_peers
+from hasim.pacemaker.daemons.operation_history import identity
+from hasim.pacemaker.daemons.transition_engine import abort, fail_actions_on
+from hasim.pacemaker.remote.router_node import is_remote
 from hasim.pacemaker.world import Stage
 
 ELECTION = 30
@@ -222,10 +222,10 @@ def _write_states(stage: Stage, dc: str, members: list[str], new: list[str]) -> 
     def edit(section: Element) -> Element:
         for node_id, name in ids.items():
             values = {"uname": name} | _presence(stage, True) | {"join": "member", "expected": "member"}
-            section = status.put_state(section, node_id, values)
+            section = status_edits.put_state(section, node_id, values)
             if name in new:
                 history = controller_of(stage, name).history
-                section = status.put_section(section, node_id, "lrm", status.lrm(node_id, history))
+                section = status_edits.put_section(section, node_id, "lrm", status_edits.lrm(node_id, history))
         for state in others:
             section = _down(stage, section, state.id, state.get("uname") in unexpected)
         return section
@@ -244,8 +244,8 @@ def _presence(stage: Stage, present: bool) -> dict[str, str | None]:
 
 def _down(stage: Stage, section: Element, node_id: str, unexpected: bool) -> Element:
     expected = {"expected": "down"} if unexpected else {}
-    section = status.put_state(section, node_id, _presence(stage, False) | {"join": "down"} | expected)
-    return status.put_section(section, node_id, "transient_attributes", None)
+    section = status_edits.put_state(section, node_id, _presence(stage, False) | {"join": "down"} | expected)
+    return status_edits.put_section(section, node_id, "transient_attributes", None)
 
 
 def _write_attributes(stage: Stage, dc: str, new: list[str], replaced: bool) -> None:
@@ -304,7 +304,7 @@ def lose(stage: Stage, dc: str, name: str, *, process_only: bool = False, orderl
     The DC also waits if only a controller is gone: that is usually back before anything is done about its node.
     """
     node_id = _known_id(stage, dc, name)
-    state = status.node_state(cib_of(stage, dc).status, node_id) if stage.stacks[dc].cib else None
+    state = status_edits.node_state(cib_of(stage, dc).status, node_id) if stage.stacks[dc].cib else None
     if state is None:
         return
     was_up = state.get("join") == "member"
@@ -314,8 +314,8 @@ def lose(stage: Stage, dc: str, name: str, *, process_only: bool = False, orderl
         values["in_ccm"] = state.get("in_ccm") or "true"
 
     def edit(section: Element) -> Element:
-        section = status.put_state(section, node_id, values)
-        return status.put_section(section, node_id, "transient_attributes", None)
+        section = status_edits.put_state(section, node_id, values)
+        return status_edits.put_section(section, node_id, "transient_attributes", None)
 
     update_status(stage, dc, edit)
     fail_actions_on(stage, dc, name)

@@ -2,20 +2,20 @@
 
 It reports every result of a one-off operation, but a recurring one's result only if it differs from the last one. A
 recurring operation whose result is unchanged is run again only after its machine has changed (see
-:meth:`~hasim.linux.stage.Stage.doze`), so a healthy cluster costs nothing.
+:meth:`~hasim.linux.mutable_world.Stage.doze`), so a healthy cluster costs nothing.
 """
 
 from __future__ import annotations
 
 from dataclasses import dataclass
 
-from hasim.linux.packages.commands import AGENTS
-from hasim.linux.stage import on
-from hasim.linux.values import replace
+from hasim.linux.fast_replace import replace
+from hasim.linux.mutable_world import on
+from hasim.linux.packages.executables import AGENTS
 from hasim.linux.world import Event
 from hasim.pacemaker.agents import NOT_INSTALLED, Again, Call, Done, Outcome, find
-from hasim.pacemaker.refusals import agent_file
-from hasim.pacemaker.stack import Executor, Flight, Recurring, Request, change
+from hasim.pacemaker.daemon_state import Executor, Flight, Recurring, Request, change
+from hasim.pacemaker.unsupported import agent_file
 from hasim.pacemaker.world import Stage
 
 COMPLETE, CANCELLED, TIMED_OUT, MISSING = 0, 1, 2, 7

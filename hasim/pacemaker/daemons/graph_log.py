@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.cib.duration import parse_duration
+from hasim.pacemaker.daemon_state import Run
 from hasim.pacemaker.daemons.controller import log
 from hasim.pacemaker.scheduler.transition import Synapse
-from hasim.pacemaker.stack import Run
 from hasim.pacemaker.world import Stage
 
 _KINDS = {"rsc_op": "resource", "pseudo_event": "pseudo", "crm_event": "cluster"}

@@ -7,14 +7,14 @@ from types import MappingProxyType
 
 from hasim.cib import Dialect
 from hasim.cib.values import is_true
+from hasim.linux.fast_replace import replace
+from hasim.linux.mutable_world import on
 from hasim.linux.power import power_reset
 from hasim.linux.process import finish, spawn
-from hasim.linux.stage import on
-from hasim.linux.values import replace
 from hasim.linux.world import Event
-from hasim.pacemaker.chronicle import pacemaker_log
+from hasim.pacemaker.daemon_log import pacemaker_log
+from hasim.pacemaker.daemon_state import AttributeDaemon, Executor, Launcher, change
 from hasim.pacemaker.daemons.cibstore import start_manager
-from hasim.pacemaker.stack import AttributeDaemon, Executor, Launcher, change
 from hasim.pacemaker.world import Stage
 
 ROLES = ("based", "fenced", "execd", "attrd", "schedulerd", "controld")

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from hasim.cib.duration import parse_duration
+from hasim.pacemaker.daemon_state import controller_of, set_controller
 from hasim.pacemaker.daemons.controller import option
 from hasim.pacemaker.scheduler.cluster import Cluster
-from hasim.pacemaker.stack import controller_of, set_controller
 from hasim.pacemaker.world import Stage
 
 MARGIN = 150

@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from hasim.linux.clock import MONTHS, local
-from hasim.linux.values import replace
-from hasim.pacemaker.chronicle import pacemaker_log
-from hasim.pacemaker.daemons.oplog import rc_text
+from hasim.linux.fast_replace import replace
+from hasim.linux.time_formats import MONTHS, local
+from hasim.pacemaker.daemon_log import pacemaker_log
+from hasim.pacemaker.daemon_state import change
+from hasim.pacemaker.daemons.operation_history import rc_text
 from hasim.pacemaker.daemons.pacemakerd import child, daemon_name
 from hasim.pacemaker.scheduler.cluster import Cluster, FailedOperation
 from hasim.pacemaker.scheduler.decide import Decision
 from hasim.pacemaker.scheduler.history.failcount import fail_count
 from hasim.pacemaker.scheduler.roles import MultipleActive
 from hasim.pacemaker.scheduler.summary_text import column_widths, summary_lines
-from hasim.pacemaker.stack import change
 
 if TYPE_CHECKING:
     from hasim.pacemaker.world import Stage

@@ -4,7 +4,7 @@
 * :mod:`~hasim.pacemaker.fencing.agents`: what fence agents do with this hardware
 * :mod:`~hasim.pacemaker.fencing.devices`: the fence devices in the configuration, and which nodes they can fence
 * :mod:`~hasim.pacemaker.fencing.state`: what the fencer of a node holds in memory
-* :mod:`~hasim.pacemaker.fencing.choice`: which node uses which device, by topology level
+* :mod:`~hasim.pacemaker.fencing.device_selection`: which node uses which device, by topology level
 * :mod:`~hasim.pacemaker.fencing.operation`: a fencing operation from its request to its result
 * :mod:`~hasim.pacemaker.fencing.transition`: how the DC requests fencing, and how it uses the result
 * :mod:`~hasim.pacemaker.fencing.daemon`: the fencer as a process

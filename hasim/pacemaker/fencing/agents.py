@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, ClassVar
 
 from hasim.cib.duration import parse_duration
 from hasim.cib.values import is_true
-from hasim.linux.reach import NoAnswer, reach_ssh, resolve
+from hasim.linux.reachability import NoAnswer, reach_ssh, resolve
 from hasim.pacemaker.daemons.controller import option
 from hasim.pacemaker.fencing import hardware
 from hasim.pacemaker.sbd.disk import CRASHDUMP, OFF, RESET, Disk, enough, initialised, send

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from hasim.linux.stage import on
-from hasim.linux.values import replace
+from hasim.linux.fast_replace import replace
+from hasim.linux.mutable_world import on
 from hasim.linux.world import Event
+from hasim.pacemaker.daemon_state import change
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
 from hasim.pacemaker.fencing.operation import GAVE_UP, finish
 from hasim.pacemaker.fencing.state import Fencer, exchange
-from hasim.pacemaker.stack import change
 from hasim.pacemaker.world import Stage
 
 LOST_STATUS = 1

@@ -15,7 +15,7 @@ from functools import lru_cache
 from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.duration import parse_duration
 from hasim.cib.score import add
-from hasim.linux.clock import zone
+from hasim.linux.time_formats import zone
 from hasim.pacemaker.fencing.agents import DEFAULT_RETRIES, FenceAgent, Use, fence_agent
 from hasim.pacemaker.scheduler.cluster import Cluster
 from hasim.pacemaker.scheduler.parameters import ancestry, parameters

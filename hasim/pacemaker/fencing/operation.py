@@ -9,13 +9,13 @@ from __future__ import annotations
 
 import hashlib
 
-from hasim.linux.stage import on
-from hasim.linux.values import replace
+from hasim.linux.fast_replace import replace
+from hasim.linux.mutable_world import on
 from hasim.linux.world import Event
-from hasim.pacemaker.chronicle import pacemaker_log
+from hasim.pacemaker.daemon_log import pacemaker_log
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
 from hasim.pacemaker.fencing.agents import PAUSE, UNREACHABLE
-from hasim.pacemaker.fencing.choice import steps_for
+from hasim.pacemaker.fencing.device_selection import steps_for
 from hasim.pacemaker.fencing.devices import configured, device_on, use_of
 from hasim.pacemaker.fencing.self_fencing import resets_itself, wait_for_reset
 from hasim.pacemaker.fencing.state import FenceOperation, Phase, Try, fencers, keep, operation_of

@@ -6,10 +6,10 @@ This is what happens with ``stonith-watchdog-timeout`` when there is no fence de
 
 from __future__ import annotations
 
-from hasim.linux.values import replace
+from hasim.linux.fast_replace import replace
 from hasim.pacemaker.fencing.devices import configured
 from hasim.pacemaker.fencing.state import FenceOperation, Phase, fencers, keep
-from hasim.pacemaker.sbd.demand import watchdog_timeout
+from hasim.pacemaker.sbd.watchdog_checks import watchdog_timeout
 from hasim.pacemaker.world import Stage
 
 AGENT = "fence_watchdog"

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import TYPE_CHECKING
 
-from hasim.linux.values import replace
+from hasim.linux.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.pacemaker.world import Stage

@@ -8,21 +8,21 @@ from __future__ import annotations
 
 from hasim.cib import Element
 from hasim.cib.duration import parse_duration
+from hasim.linux.fast_replace import replace
+from hasim.linux.mutable_world import on
 from hasim.linux.power import power_reset
 from hasim.linux.process import finish as end_process
-from hasim.linux.stage import on
-from hasim.linux.values import replace
 from hasim.linux.world import Event
-from hasim.pacemaker.daemons import attributes, status
+from hasim.pacemaker.daemon_state import controller_of, set_controller
+from hasim.pacemaker.daemons import attributes, status_edits
 from hasim.pacemaker.daemons.cibstore import cib_of, update_status
 from hasim.pacemaker.daemons.controller import controllers, dc_of, is_dc, log, option
-from hasim.pacemaker.daemons.engine import abort, confirm
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
+from hasim.pacemaker.daemons.transition_engine import abort, confirm
 from hasim.pacemaker.fencing.operation import GAVE_UP, NO_DEVICE, request
 from hasim.pacemaker.fencing.state import FenceOperation, Phase
 from hasim.pacemaker.remote.connection import fenced as fenced_remote
 from hasim.pacemaker.scheduler.transition import GraphAction
-from hasim.pacemaker.stack import controller_of, set_controller
 from hasim.pacemaker.world import Stage
 
 EXTERNAL = 1000
@@ -180,9 +180,9 @@ def write_down(stage: Stage, dc: str, target: str) -> None:
     gone |= {"in_ccm": absent, "crmd": offline, "join": "down", "expected": "down"}
 
     def edit(section: Element) -> Element:
-        section = status.put_state(section, node_id, gone)
-        section = status.put_section(section, node_id, "lrm", None)
-        return status.put_section(section, node_id, "transient_attributes", None)
+        section = status_edits.put_state(section, node_id, gone)
+        section = status_edits.put_section(section, node_id, "lrm", None)
+        return status_edits.put_section(section, node_id, "transient_attributes", None)
 
     update_status(stage, dc, edit)
 

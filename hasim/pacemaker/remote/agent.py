@@ -8,14 +8,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import ClassVar
 
+from hasim.linux.fast_replace import replace
 from hasim.linux.machine import Machine
-from hasim.linux.reach import NoAnswer, connect, resolve
-from hasim.linux.values import replace
-from hasim.pacemaker.agents.agent import ERROR, NOT_RUNNING, OK, Again, Agent, Call, Done, Outcome, agent
+from hasim.linux.reachability import NoAnswer, connect, resolve
+from hasim.pacemaker.agents.base import ERROR, NOT_RUNNING, OK, Again, Agent, Call, Done, Outcome, agent
+from hasim.pacemaker.daemon_state import controller_of, set_controller
 from hasim.pacemaker.remote import connection
 from hasim.pacemaker.remote.daemon import PORT, key_of
-from hasim.pacemaker.remote.keeper import linked, remoted_of
-from hasim.pacemaker.stack import controller_of, set_controller
+from hasim.pacemaker.remote.router_node import linked, remoted_of
 
 TIMED_OUT, FAILED = 2, 4
 """Execution statuses: no answer in time, and an operation that could not be run to its end."""

@@ -9,18 +9,18 @@ from collections.abc import Iterator
 
 from hasim.cib import Element
 from hasim.cib.duration import parse_duration
-from hasim.linux.stage import on
-from hasim.linux.values import replace
+from hasim.linux.fast_replace import replace
+from hasim.linux.mutable_world import on
 from hasim.linux.world import Event
-from hasim.pacemaker.daemons import attributes, status
+from hasim.pacemaker.daemon_state import Connection, Controller, Request, change, controller_of, set_controller
+from hasim.pacemaker.daemons import attributes, status_edits
 from hasim.pacemaker.daemons.cibstore import cib_of, update_status
 from hasim.pacemaker.daemons.controller import controllers, dc_of, log, option
-from hasim.pacemaker.daemons.engine import abort, fail_actions_on
 from hasim.pacemaker.daemons.executor import Result
-from hasim.pacemaker.daemons.oplog import history_of, remember
+from hasim.pacemaker.daemons.operation_history import history_of, remember
+from hasim.pacemaker.daemons.transition_engine import abort, fail_actions_on
 from hasim.pacemaker.remote import daemon
-from hasim.pacemaker.remote.keeper import is_remote, linked
-from hasim.pacemaker.stack import Connection, Controller, Request, change, controller_of, set_controller
+from hasim.pacemaker.remote.router_node import is_remote, linked
 from hasim.pacemaker.world import Stage
 
 NOT_CONNECTED = 8
@@ -116,8 +116,8 @@ def up(stage: Stage, host: str, node: str) -> None:
     first = Element("node_state", {"remote_node": "true", "id": node, "uname": node})
 
     def edit(section: Element) -> Element:
-        known = section if status.node_state(section, node) is not None else section.with_child(first)
-        return status.put_state(_emptied(known, node), node, present)
+        known = section if status_edits.node_state(section, node) is not None else section.with_child(first)
+        return status_edits.put_state(_emptied(known, node), node, present)
 
     update_status(stage, host, edit)
     stage.record("join", node, f"{host} is connected to {node}", dc=dc_of(stage, host))
@@ -132,11 +132,13 @@ def down(stage: Stage, host: str, node: str, *, erase: bool = False) -> None:
     attributes.forget_host(stage, host, node)
 
     def edit(section: Element) -> Element:
-        if status.node_state(section, node) is None:
+        if status_edits.node_state(section, node) is None:
             return section
-        section = _emptied(section, node) if erase else status.put_section(section, node, "transient_attributes", None)
+        section = (
+            _emptied(section, node) if erase else status_edits.put_section(section, node, "transient_attributes", None)
+        )
         gone = {"in_ccm": _when(stage, False), "crm-debug-origin": "remote_node_down"}
-        return status.put_state(section, node, gone)
+        return status_edits.put_state(section, node, gone)
 
     update_status(stage, host, edit)
     dc = dc_of(stage, host)
@@ -158,11 +160,11 @@ def fenced(stage: Stage, dc: str, node: str) -> bool:
 
     Its connection is given up at once; otherwise only the next monitor would notice the loss.
     """
-    state = status.node_state(cib_of(stage, dc).status, node)
+    state = status_edits.node_state(cib_of(stage, dc).status, node)
     if state is None or not is_remote(state):
         return False
     when = {"node_fenced": str(int(stage.now)), "crm-debug-origin": "send_stonith_update"}
-    update_status(stage, dc, lambda section: status.put_state(_emptied(section, node), node, when))
+    update_status(stage, dc, lambda section: status_edits.put_state(_emptied(section, node), node, when))
     for host in controllers(stage, dc):
         _broken(stage, host, node)
     return True
@@ -170,7 +172,7 @@ def fenced(stage: Stage, dc: str, node: str) -> bool:
 
 def _emptied(section: Element, node: str) -> Element:
     for tag in ("lrm", "transient_attributes"):
-        section = status.put_section(section, node, tag, None)
+        section = status_edits.put_section(section, node, tag, None)
     return section
 
 

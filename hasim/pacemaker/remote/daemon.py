@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
+from hasim.linux.fast_replace import replace
+from hasim.linux.mutable_world import on
 from hasim.linux.process import finish
-from hasim.linux.stage import on
-from hasim.linux.values import replace
 from hasim.linux.world import Event
-from hasim.pacemaker.chronicle import pacemaker_log
-from hasim.pacemaker.remote.keeper import keeper, linked
-from hasim.pacemaker.stack import Executor, Remoted, change
+from hasim.pacemaker.daemon_log import pacemaker_log
+from hasim.pacemaker.daemon_state import Executor, Remoted, change
+from hasim.pacemaker.remote.router_node import keeper, linked
 from hasim.pacemaker.world import Stage
 
 NAMES = ("pacemaker-remoted", "pacemaker_remoted")

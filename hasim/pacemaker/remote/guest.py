@@ -10,17 +10,17 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from hasim.linux.domains import MOVED
+from hasim.linux.fast_replace import replace
+from hasim.linux.libvirt import MOVED
 from hasim.linux.log import syslog
 from hasim.linux.machine import Address, Interface, Machine, Power
-from hasim.linux.packages.installed import install
+from hasim.linux.mutable_world import on
+from hasim.linux.packages.base_image import install
 from hasim.linux.power import power_off, power_on, without_power
 from hasim.linux.process import Process, finish
-from hasim.linux.reach import is_address, listed
-from hasim.linux.stage import on
-from hasim.linux.values import replace
+from hasim.linux.reachability import is_address, listed
 from hasim.linux.world import Event
-from hasim.pacemaker.stack import NodeStack
+from hasim.pacemaker.daemon_state import NodeStack
 from hasim.pacemaker.world import Stage
 
 INSIDE = "inside"

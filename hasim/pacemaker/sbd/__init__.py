@@ -4,6 +4,6 @@
 * :mod:`~hasim.pacemaker.sbd.state`: the settings of sbd, and what the running daemon holds in memory
 * :mod:`~hasim.pacemaker.sbd.health`: whether sbd regards Pacemaker and Corosync on its node as healthy
 * :mod:`~hasim.pacemaker.sbd.daemon`: how sbd starts and ends
-* :mod:`~hasim.pacemaker.sbd.watch`: what sbd checks once a second before it feeds the watchdog
-* :mod:`~hasim.pacemaker.sbd.demand`: what Pacemaker requires of sbd if ``stonith-watchdog-timeout`` is set
+* :mod:`~hasim.pacemaker.sbd.inquisitor`: what sbd checks once a second before it feeds the watchdog
+* :mod:`~hasim.pacemaker.sbd.watchdog_checks`: what Pacemaker requires of sbd if ``stonith-watchdog-timeout`` is set
 """

@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from typing import Any
 
-from hasim.linux import stage as linux
-from hasim.linux.kernel import has_watchdog
+from hasim.linux import mutable_world as linux
+from hasim.linux.fast_replace import replace
+from hasim.linux.kernel_modules import has_watchdog
 from hasim.linux.log import syslog
+from hasim.linux.mutable_world import on
 from hasim.linux.process import TERM, finish, spawn
 from hasim.linux.services.launch import Launch, Launched, daemon
-from hasim.linux.stage import on
-from hasim.linux.values import replace
 from hasim.linux.world import Event
+from hasim.pacemaker.daemon_state import change
 from hasim.pacemaker.sbd.disk import CLEAR, EXIT, Disk, Slot, Times, initialised, write
 from hasim.pacemaker.sbd.state import NONE, Sbd, Settings, read_settings
-from hasim.pacemaker.stack import change
 from hasim.pacemaker.world import Stage
 
 STARTUP = 50

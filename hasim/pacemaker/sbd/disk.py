@@ -12,8 +12,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from hasim.linux.mounts import is_block_device
-from hasim.linux.values import replace
+from hasim.linux.fast_replace import replace
+from hasim.linux.mount_table import is_block_device
 
 if TYPE_CHECKING:
     from hasim.pacemaker.world import Stage

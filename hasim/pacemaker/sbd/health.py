@@ -9,9 +9,9 @@ from __future__ import annotations
 from enum import Enum, auto
 from typing import Final
 
+from hasim.pacemaker.cluster_status import View, view_of
 from hasim.pacemaker.daemons.controller import option
 from hasim.pacemaker.sbd.state import Sbd
-from hasim.pacemaker.view import View, view_of
 from hasim.pacemaker.world import Stage
 
 PACEMAKER, CLUSTER = "pcmk", "cluster"

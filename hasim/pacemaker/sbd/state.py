@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING
 
 from hasim.cib.duration import parse_duration
 from hasim.cib.values import parse_boolean
-from hasim.linux.files import FileSystem
-from hasim.linux.kernel import WATCHDOG
-from hasim.linux.values import replace
+from hasim.linux.fast_replace import replace
+from hasim.linux.filesystem import FileSystem
+from hasim.linux.kernel_modules import WATCHDOG
 from hasim.pacemaker.sbd.disk import Times
 
 if TYPE_CHECKING:

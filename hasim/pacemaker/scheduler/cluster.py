@@ -11,17 +11,17 @@ from enum import StrEnum
 
 from hasim.cib.document import Cib
 from hasim.cib.element import Element
-from hasim.cib.history import Operation
 from hasim.cib.rule import RuleContext
 from hasim.cib.score import INFINITY
+from hasim.cib.status import Operation
 from hasim.cib.values import natural_key
 from hasim.pacemaker.scheduler.constraints import Colocation, Location, OrderingConstraint, Ticket, TicketConstraint
 from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.policy import PACEMAKER_3_0, ReadingPolicy
 from hasim.pacemaker.scheduler.reason import Reason
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
 from hasim.pacemaker.scheduler.roles import OnFail
 from hasim.pacemaker.scheduler.scores import CauseKind, Fact, ScoreCause, ScoreRecord
+from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, ReadingPolicy
 
 
 class EarlyKind(StrEnum):

@@ -15,10 +15,10 @@ from hasim.cib.document import Cib
 from hasim.pacemaker.scheduler.actions.action import Action
 from hasim.pacemaker.scheduler.actions.collective import create_actions
 from hasim.pacemaker.scheduler.actions.config_changes import clear_removed_failcounts, handle_changes, handle_deferred
-from hasim.pacemaker.scheduler.actions.early import replay
 from hasim.pacemaker.scheduler.actions.fencing import fence_and_shut_down
 from hasim.pacemaker.scheduler.actions.plan import Plan
 from hasim.pacemaker.scheduler.actions.probes import create_probes
+from hasim.pacemaker.scheduler.actions.requested import replay
 from hasim.pacemaker.scheduler.cluster import Cluster, Early
 from hasim.pacemaker.scheduler.constraints import Colocation
 from hasim.pacemaker.scheduler.graph import build_transition
@@ -28,12 +28,12 @@ from hasim.pacemaker.scheduler.ordering.interleave import adapt_to_no_node
 from hasim.pacemaker.scheduler.ordering.internal import order_internally
 from hasim.pacemaker.scheduler.ordering.remote import order_remote_actions
 from hasim.pacemaker.scheduler.placement.assignment import assign_all, prepare
-from hasim.pacemaker.scheduler.policy import PACEMAKER_3_0, ReadingPolicy
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import ScoreRecord
 from hasim.pacemaker.scheduler.summary import Summary, summarize
 from hasim.pacemaker.scheduler.transition import Transition
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
+from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, ReadingPolicy
 
 _DEEP = 20_000
 """The recursion limit during a decision: edges between actions are followed recursively, and chains can be long."""

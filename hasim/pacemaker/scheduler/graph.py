@@ -14,7 +14,7 @@ from hasim.pacemaker.scheduler.actions.connection import host_of
 from hasim.pacemaker.scheduler.actions.flags import FORCED, IN_GRAPH, PSEUDO
 from hasim.pacemaker.scheduler.actions.notify import send_notifications
 from hasim.pacemaker.scheduler.actions.operation_meta import action_meta, operation_parameters
-from hasim.pacemaker.scheduler.history.definition import container_host
+from hasim.pacemaker.scheduler.history.parameter_changes import container_host
 from hasim.pacemaker.scheduler.ordering.inputs import is_eligible, is_input
 from hasim.pacemaker.scheduler.parameters import parameters
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Primitive, Resource

@@ -10,8 +10,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from hasim.cib.cache import by_identity
 from hasim.cib.element import Element
-from hasim.cib.identity import by_identity
 from hasim.pacemaker.scheduler.cluster import Cluster
 from hasim.pacemaker.scheduler.node import Node, NodeKind
 from hasim.pacemaker.scheduler.resource import Primitive, Resource

@@ -8,8 +8,8 @@ from hasim.linux.programs.context import Context
 from hasim.linux.programs.registry import program
 from hasim.pacemaker.corosync.conf import PATH, ConfError, NodeEntry, Section, is_loopback, parse
 from hasim.pacemaker.corosync.totem import hears, link_works, links_of
-from hasim.pacemaker.stack import Corosync
-from hasim.tools.live import NodeContext, on_node
+from hasim.pacemaker.daemon_state import Corosync
+from hasim.tools.live_access import NodeContext, on_node
 
 USAGE = "corosync-cfgtool [[-i <interface ip>] [-b] -s] [-n] [-R] [-H] [-h]\n"
 

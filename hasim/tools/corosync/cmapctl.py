@@ -8,8 +8,8 @@ from hasim.cib import Unsupported
 from hasim.linux.programs.context import Context
 from hasim.linux.programs.registry import program
 from hasim.pacemaker.corosync.conf import Section
-from hasim.pacemaker.stack import Corosync
-from hasim.tools.live import NodeContext, on_node
+from hasim.pacemaker.daemon_state import Corosync
+from hasim.tools.live_access import NodeContext, on_node
 
 _NUMBERS = frozenset(
     {

@@ -8,7 +8,7 @@ from hasim.cib import Unsupported
 from hasim.linux.programs.context import Context
 from hasim.linux.programs.registry import program
 from hasim.pacemaker.corosync.conf import AUTHKEY
-from hasim.tools.live import NodeContext, on_node
+from hasim.tools.live_access import NodeContext, on_node
 
 ENTROPY_SECONDS = 30
 """How long the Corosync 2 tool waits for key presses unless ``-l`` is given, in seconds."""

@@ -9,8 +9,8 @@ from hasim.linux.programs.context import Context
 from hasim.linux.programs.registry import program
 from hasim.pacemaker.corosync.totem import expect
 from hasim.pacemaker.corosync.votequorum import flags, may_expect, votes_of
-from hasim.pacemaker.stack import Corosync
-from hasim.tools.live import NodeContext, on_node
+from hasim.pacemaker.daemon_state import Corosync
+from hasim.tools.live_access import NodeContext, on_node
 
 USAGE = """\
 usage: 

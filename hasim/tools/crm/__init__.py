@@ -17,7 +17,7 @@ from __future__ import annotations
 from hasim.linux.programs import registry
 from hasim.linux.programs.context import Context
 from hasim.tools.crm.program import run
-from hasim.tools.crm.root import ROOT
+from hasim.tools.crm.root_level import ROOT
 
 
 @registry.program("crm")

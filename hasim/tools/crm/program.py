@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from hasim.cib import Dialect, Unsupported
 from hasim.linux.programs.context import Context
+from hasim.tools.crm.command_tree import Level
 from hasim.tools.crm.levels import cib
 from hasim.tools.crm.shell import Quit, Shell
-from hasim.tools.crm.tree import Level
-from hasim.tools.crmsh.reading.words import logical_lines
+from hasim.tools.crmsh.parser.tokenizer import logical_lines
 from hasim.tools.options import Option, Takes, UsageError, parse, refused
-from hasim.tools.shadow import shadow_names
+from hasim.tools.shadow_cib import shadow_names
 
 OPTIONS = [
     Option("file", "f", "file", Takes.VALUE, "read lines from a file, - for standard input"),

@@ -6,20 +6,20 @@ import shlex
 from dataclasses import replace
 
 from hasim.cib import Cib, Unsupported
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
 from hasim.linux.programs.context import Context
 from hasim.linux.programs.registry import run_program
+from hasim.tools.crm.command_tree import Command, CommandError, Level
 from hasim.tools.crm.console import Console
 from hasim.tools.crm.preferences import Preferences
-from hasim.tools.crm.tree import Command, CommandError, Level
 from hasim.tools.crm.what_if import WhatIf
-from hasim.tools.crmsh.draft import Draft
+from hasim.tools.crmsh.draft_cib import Draft
+from hasim.tools.crmsh.formatter.configuration import Presenter
 from hasim.tools.crmsh.message import Messages
+from hasim.tools.crmsh.normalize import as_crm_stores, as_told
+from hasim.tools.crmsh.object_kinds import BY_TAG, COMMENT_TAG, DEFAULTS_TAGS
 from hasim.tools.crmsh.schema import Schema
-from hasim.tools.crmsh.tidy import as_crm_stores, as_told
-from hasim.tools.crmsh.vocabulary import BY_TAG, COMMENT_TAG, DEFAULTS_TAGS
-from hasim.tools.crmsh.writing.show import Presenter
-from hasim.tools.shadow import open_shadow
+from hasim.tools.shadow_cib import open_shadow
 
 _COMMENT_NAME = "<cyfunction Comment at 0x7f0000000450>"
 """How the real crm names an XML comment between objects. The memory address in it differs in each real run."""

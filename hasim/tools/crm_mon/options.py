@@ -6,7 +6,7 @@ from dataclasses import dataclass, field, replace
 
 from hasim.cib import Dialect
 from hasim.tools.options import Option, Parsed, Takes, UsageError, parse, refused
-from hasim.tools.tool import HELP, PLAIN_FORMAT, QUIET, VERBOSE, VERSION, Tool
+from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, QUIET, VERBOSE, VERSION, Tool
 
 __all__ = ["TOOL", "Screen", "Section", "SectionError", "read_arguments"]
 

@@ -5,26 +5,26 @@ from __future__ import annotations
 from dataclasses import replace
 
 from hasim.cib import Dialect, Element, write_xml
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
 from hasim.cib.xml import ascii_only
 from hasim.linux.programs.context import Context
 from hasim.linux.programs.registry import program
 from hasim.pacemaker.scheduler.model import Cluster
-from hasim.tools.crm_mon.html import page_text, web_page
-from hasim.tools.crm_mon.old_screen import old_screen_text
+from hasim.tools.crm_mon.html_output import page_text, web_page
+from hasim.tools.crm_mon.legacy_text_output import old_screen_text
+from hasim.tools.crm_mon.one_line_output import simple_line
 from hasim.tools.crm_mon.options import TOOL, Screen, SectionError, read_arguments
-from hasim.tools.crm_mon.page import Page, chosen_style, launcher_line
-from hasim.tools.crm_mon.screen import screen_text
-from hasim.tools.crm_mon.simple import simple_line
-from hasim.tools.crm_mon.xml import screen_elements
-from hasim.tools.html_text import node
-from hasim.tools.listing.counts import count
-from hasim.tools.low_level.fencing_text import fencing_history
+from hasim.tools.crm_mon.status_report import Page, chosen_style, launcher_line
+from hasim.tools.crm_mon.text_output import screen_text
+from hasim.tools.crm_mon.xml_output import screen_elements
+from hasim.tools.html_tree import node
+from hasim.tools.low_level.fencing_history import fencing_history
 from hasim.tools.options import UsageError
-from hasim.tools.report import report
-from hasim.tools.shadow import in_shadow
+from hasim.tools.shadow_cib import in_shadow
+from hasim.tools.status_format.counts import count
 from hasim.tools.version import pacemaker_version, version_element, version_text
 from hasim.tools.working_set import add_constraints, working_set
+from hasim.tools.xml_output import report
 
 __all__ = ["TOOL", "crm_mon"]
 

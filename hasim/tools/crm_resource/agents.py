@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim.cib import Element, Unsupported
-from hasim.tools.crm_resource.run import NO_OBJECT, Run, ToolError
+from hasim.tools.crm_resource.invocation import NO_OBJECT, Run, ToolError
 from hasim.tools.crmsh.agents import agent_names, providers
 
 __all__ = ["list_agents", "list_alternatives", "list_providers", "list_standards", "show_metadata"]

@@ -8,9 +8,9 @@ from hasim.cib import Element
 from hasim.cib.score import score_text
 from hasim.pacemaker.scheduler.model import Colocation, Resource, Role
 from hasim.pacemaker.scheduler.unpack.colocation import unpack_colocation
-from hasim.tools.crm_resource.run import Run
-from hasim.tools.listing.entry import Entry, render
-from hasim.tools.listing.words import role_text
+from hasim.tools.crm_resource.invocation import Run
+from hasim.tools.status_format.labels import role_text
+from hasim.tools.status_format.list_entry import Entry, render
 from hasim.tools.working_set import add_constraints
 
 __all__ = ["constraints"]

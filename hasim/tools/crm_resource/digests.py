@@ -5,15 +5,15 @@ from __future__ import annotations
 from hasim.cib import Element, Operation
 from hasim.cib.duration import parse_duration
 from hasim.cib.nvset import name_values
-from hasim.pacemaker.scheduler.history.definition import DEFAULT_TIMEOUT
 from hasim.pacemaker.scheduler.history.digest import parameter_digest
-from hasim.pacemaker.scheduler.history.order import compare_age
+from hasim.pacemaker.scheduler.history.parameter_changes import DEFAULT_TIMEOUT
+from hasim.pacemaker.scheduler.history.sorting import compare_age
 from hasim.pacemaker.scheduler.history.status import read_entry
 from hasim.pacemaker.scheduler.model import Node, Primitive
 from hasim.pacemaker.scheduler.operations import find_operation, operation_options
 from hasim.pacemaker.scheduler.parameters import parameters
-from hasim.tools.crm_resource.run import USAGE, Run, ToolError
-from hasim.tools.crm_resource.words import overrides
+from hasim.tools.crm_resource.invocation import USAGE, Run, ToolError
+from hasim.tools.crm_resource.parameter_overrides import overrides
 from hasim.tools.hash_order import hash_order
 
 __all__ = ["digests"]

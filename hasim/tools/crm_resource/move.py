@@ -7,9 +7,9 @@ from datetime import datetime
 
 from hasim.cib import Cib, Element
 from hasim.cib.dates import add_period, parse_date
-from hasim.cib.schema.demands import problems
+from hasim.cib.schema.integrity import problems
 from hasim.pacemaker.scheduler.model import Clone, Node, Resource
-from hasim.tools.crm_resource.run import EXISTS, USAGE, Run, ToolError, active_nodes, promoted_instances
+from hasim.tools.crm_resource.invocation import EXISTS, USAGE, Run, ToolError, active_nodes, promoted_instances
 
 __all__ = ["allow", "ban", "clear", "forbid", "move"]
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from hasim.cib import Cib, Element
 from hasim.cib.edits.nvpairs import Found, delete_pair, find_pairs, set_pair
-from hasim.cib.schema.demands import problems
+from hasim.cib.schema.integrity import problems
 from hasim.pacemaker.scheduler.model import Clone, Group, Primitive, Resource
 from hasim.pacemaker.scheduler.parameters import parameters
-from hasim.tools.crm_resource.run import Run, ToolError
+from hasim.tools.crm_resource.invocation import Run, ToolError
 
 __all__ = ["delete_parameter", "delete_resource", "get_parameter", "get_property", "set_parameter", "set_property"]
 

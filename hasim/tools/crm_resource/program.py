@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from hasim.cib import Cib, Dialect
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
 from hasim.linux.programs.context import Context
 from hasim.tools.crm_resource.agents import (
     list_agents,
@@ -15,10 +15,10 @@ from hasim.tools.crm_resource.agents import (
     list_standards,
     show_metadata,
 )
-from hasim.tools.crm_resource.clean import cleanup, fail, refresh
+from hasim.tools.crm_resource.cleanup import cleanup, fail, refresh
 from hasim.tools.crm_resource.constraints import constraints
 from hasim.tools.crm_resource.digests import digests
-from hasim.tools.crm_resource.execute import CONFIGURATION, execute
+from hasim.tools.crm_resource.invocation import USAGE, Run, ToolError, active_nodes
 from hasim.tools.crm_resource.move import ban, clear, move
 from hasim.tools.crm_resource.parameter import (
     delete_parameter,
@@ -28,13 +28,13 @@ from hasim.tools.crm_resource.parameter import (
     set_parameter,
     set_property,
 )
+from hasim.tools.crm_resource.parameter_overrides import TAKING_WORDS, refuse_words
 from hasim.tools.crm_resource.query import list_operations, list_raw, list_resources, locate, query_xml, why
 from hasim.tools.crm_resource.restart import restart
-from hasim.tools.crm_resource.run import USAGE, Run, ToolError, active_nodes
+from hasim.tools.crm_resource.run_agent import CONFIGURATION, execute
 from hasim.tools.crm_resource.wait import settle
-from hasim.tools.crm_resource.words import TAKING_WORDS, refuse_words
 from hasim.tools.options import Option, Parsed, Takes
-from hasim.tools.tool import FORMAT, HELP, VERBOSE, VERSION, Tool, tool_program
+from hasim.tools.tool_spec import FORMAT, HELP, VERBOSE, VERSION, Tool, tool_program
 from hasim.tools.working_set import working_set
 
 __all__ = ["COMMANDS", "TOOL", "crm_resource", "running_on"]

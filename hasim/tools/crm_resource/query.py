@@ -6,17 +6,17 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from hasim.cib import CDATA, Element, Operation, write_xml
-from hasim.pacemaker.scheduler.history.order import active_from, oldest_first
+from hasim.pacemaker.scheduler.history.sorting import active_from, oldest_first
 from hasim.pacemaker.scheduler.history.status import read_entry
 from hasim.pacemaker.scheduler.model import Clone, Group, Node, Primitive, Resource, Role
-from hasim.tools.crm_resource.run import Run, active_nodes
-from hasim.tools.listing import Style, render, resource_entries
-from hasim.tools.listing.collective import resource_entry
-from hasim.tools.listing.primitive import primitive_line
-from hasim.tools.listing.resources import shown_resources
-from hasim.tools.listing.words import agent_text, role_text, status_text
-from hasim.tools.listing.xml import resource_element
-from hasim.tools.report import truth
+from hasim.tools.crm_resource.invocation import Run, active_nodes
+from hasim.tools.status_format import Style, render, resource_entries
+from hasim.tools.status_format.groups_and_clones import resource_entry
+from hasim.tools.status_format.labels import agent_text, role_text, status_text
+from hasim.tools.status_format.primitive import primitive_line
+from hasim.tools.status_format.resources import shown_resources
+from hasim.tools.status_format.xml import resource_element
+from hasim.tools.xml_output import truth
 
 __all__ = ["list_operations", "list_raw", "list_resources", "locate", "query_xml", "running_places", "why"]
 

@@ -6,12 +6,12 @@ from collections.abc import Callable, Sequence
 
 from hasim.cib.duration import parse_duration
 from hasim.cib.edits.nvpairs import delete_pair, find_pairs, set_pair
-from hasim.pacemaker.rehearsal.play import rehearse
 from hasim.pacemaker.scheduler import schedule
 from hasim.pacemaker.scheduler.model import Clone, Cluster, Group, Node, Primitive, Resource
 from hasim.pacemaker.scheduler.operations import operation_options
+from hasim.pacemaker.simulate.transition import rehearse
+from hasim.tools.crm_resource.invocation import NO_OBJECT, Run, ToolError
 from hasim.tools.crm_resource.move import allow, forbid
-from hasim.tools.crm_resource.run import NO_OBJECT, Run, ToolError
 from hasim.tools.crm_resource.wait import time_limit, timed_out
 from hasim.tools.working_set import working_set
 

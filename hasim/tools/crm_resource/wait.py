@@ -6,7 +6,7 @@ from hasim.cib.duration import read_duration
 from hasim.pacemaker.daemons.election import BUILDS
 from hasim.pacemaker.scheduler import schedule
 from hasim.pacemaker.scheduler.actions.action import Action
-from hasim.tools.crm_resource.run import Run, ToolError
+from hasim.tools.crm_resource.invocation import Run, ToolError
 
 __all__ = ["settle", "time_limit", "timed_out"]
 

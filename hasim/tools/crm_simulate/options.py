@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
 
-from hasim.pacemaker.rehearsal.injection import Injections
+from hasim.pacemaker.simulate.injection import Injections
 from hasim.tools.options import Option, Parsed, Takes
-from hasim.tools.tool import PLAIN_FORMAT, QUIET, VERBOSE, VERSION, Tool
+from hasim.tools.tool_spec import PLAIN_FORMAT, QUIET, VERBOSE, VERSION, Tool
 
 __all__ = ["TOOL", "SimulateOptions"]
 

@@ -10,27 +10,27 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 
 from hasim.cib import Cib, CibError, Element, Unsupported
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
 from hasim.cib.dates import parse_date
 from hasim.cib.values import parse_integer
 from hasim.linux.programs.context import Context
-from hasim.pacemaker.rehearsal.injection import UnknownNode, inject
-from hasim.pacemaker.rehearsal.play import OperationSpec, rehearse
 from hasim.pacemaker.scheduler.cluster import Cluster
 from hasim.pacemaker.scheduler.decide import Decision, decide
-from hasim.pacemaker.scheduler.policy import ReadingPolicy
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
+from hasim.pacemaker.scheduler.version_policy import ReadingPolicy
+from hasim.pacemaker.simulate.injection import UnknownNode, inject
+from hasim.pacemaker.simulate.transition import OperationSpec, rehearse
 from hasim.tools.crm_simulate.graph_dot import transition_dot
 from hasim.tools.crm_simulate.graph_xml import transition_xml
 from hasim.tools.crm_simulate.options import TOOL, SimulateOptions
 from hasim.tools.crm_simulate.scores import score_element, score_rows, score_text_of
 from hasim.tools.crm_simulate.status_text import StatusText, status_lines
 from hasim.tools.crm_simulate.transition_text import step_lines, summary_lines
-from hasim.tools.crm_simulate.xml import actions_element, modifications_element, status_element, steps_element
+from hasim.tools.crm_simulate.xml_output import actions_element, modifications_element, status_element, steps_element
 from hasim.tools.options import Parsed
-from hasim.tools.tool import tool_program
+from hasim.tools.tool_spec import tool_program
 from hasim.tools.working_set import old_failures
 
 _ERROR, _UNIMPLEMENTED, _USAGE, _NO_INPUT, _UNREADABLE, _NO_SUCH = 1, 3, 64, 66, 78, 105

@@ -7,10 +7,10 @@ from dataclasses import dataclass
 
 from hasim.cib import Dialect
 from hasim.pacemaker.scheduler.cluster import Cluster
-from hasim.tools.listing import Entry, Style, node_entries, render, resource_entries
-from hasim.tools.listing.attributes import attribute_lines, attribute_nodes
-from hasim.tools.listing.failures import failure_lines, listed_failures
-from hasim.tools.listing.history import failure_summary
+from hasim.tools.status_format import Entry, Style, node_entries, render, resource_entries
+from hasim.tools.status_format.failures import failure_lines, listed_failures
+from hasim.tools.status_format.node_attributes import attribute_lines, attribute_nodes
+from hasim.tools.status_format.operation_history import failure_summary
 
 __all__ = ["StatusText", "status_lines"]
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from hasim.pacemaker.rehearsal.play import Step
 from hasim.pacemaker.scheduler.summary_text import summary_lines
+from hasim.pacemaker.simulate.transition import Step
 
 __all__ = ["step_lines", "summary_lines"]
 

@@ -9,15 +9,14 @@ from hasim.cib import Element, one_line
 from hasim.tools.crmsh import references
 from hasim.tools.crmsh.agents import agent, agent_name
 from hasim.tools.crmsh.delete import remove
-from hasim.tools.crmsh.draft import Draft
+from hasim.tools.crmsh.draft_cib import Draft
 from hasim.tools.crmsh.duration import milliseconds
+from hasim.tools.crmsh.formatter.clauses import Setting
+from hasim.tools.crmsh.formatter.statements import statement
 from hasim.tools.crmsh.ids import assign_ids, new_id, same
-from hasim.tools.crmsh.inventory import Item
-from hasim.tools.crmsh.reading.cursor import SyntaxFault
-from hasim.tools.crmsh.reading.statement import parse_line, parse_words
-from hasim.tools.crmsh.reading.words import QuoteError, Word
-from hasim.tools.crmsh.tidy import tidy
-from hasim.tools.crmsh.vocabulary import (
+from hasim.tools.crmsh.normalize import tidy
+from hasim.tools.crmsh.object_index import Item
+from hasim.tools.crmsh.object_kinds import (
     BY_TAG,
     COMMENT_TAG,
     CONTAINER_TAGS,
@@ -27,8 +26,9 @@ from hasim.tools.crmsh.vocabulary import (
     Kind,
     children_of,
 )
-from hasim.tools.crmsh.writing.phrases import Setting
-from hasim.tools.crmsh.writing.render import statement
+from hasim.tools.crmsh.parser.cursor import SyntaxFault
+from hasim.tools.crmsh.parser.statement import parse_line, parse_words
+from hasim.tools.crmsh.parser.tokenizer import QuoteError, Word
 
 _VALID_ID = re.compile(r"[A-Za-z_][\w._-]*")
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from hasim.tools.crmsh import references
-from hasim.tools.crmsh.draft import Draft
-from hasim.tools.crmsh.inventory import Item
-from hasim.tools.crmsh.vocabulary import CONSTRAINT_TAGS, CONTAINER_TAGS, RESOURCE_TAGS
-from hasim.tools.crmsh.writing.show import shown_order
+from hasim.tools.crmsh.draft_cib import Draft
+from hasim.tools.crmsh.formatter.configuration import shown_order
+from hasim.tools.crmsh.object_index import Item
+from hasim.tools.crmsh.object_kinds import CONSTRAINT_TAGS, CONTAINER_TAGS, RESOURCE_TAGS
 
 
 def delete(draft: Draft, ids: Sequence[str], *, force: bool = False, quiet: bool = False) -> bool:

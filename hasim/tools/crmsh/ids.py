@@ -7,7 +7,7 @@ interval; a number is added if it is already in use.
 from __future__ import annotations
 
 from hasim.cib import Element
-from hasim.tools.crmsh.vocabulary import COMMENT_TAG, ID_SUFFIXES, REFERENCE_TAG
+from hasim.tools.crmsh.object_kinds import COMMENT_TAG, ID_SUFFIXES, REFERENCE_TAG
 
 _FIRST_PREFIX = {
     "node": "node",

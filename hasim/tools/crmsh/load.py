@@ -7,13 +7,10 @@ from collections.abc import Iterable
 from hasim.cib import CibError, Element, parse_xml
 from hasim.tools.crmsh.create import add, create_element, finish, identity, merged_pairs, update, with_id
 from hasim.tools.crmsh.delete import delete, erase
-from hasim.tools.crmsh.draft import Draft
-from hasim.tools.crmsh.inventory import Item
-from hasim.tools.crmsh.reading.cursor import SyntaxFault
-from hasim.tools.crmsh.reading.statement import parse_line
-from hasim.tools.crmsh.reading.words import QuoteError, logical_lines
-from hasim.tools.crmsh.tidy import alike, as_crm_stores, tidy
-from hasim.tools.crmsh.vocabulary import (
+from hasim.tools.crmsh.draft_cib import Draft
+from hasim.tools.crmsh.normalize import alike, as_crm_stores, tidy
+from hasim.tools.crmsh.object_index import Item
+from hasim.tools.crmsh.object_kinds import (
     BY_TAG,
     CHILD_TAGS,
     COMMENT_TAG,
@@ -23,6 +20,9 @@ from hasim.tools.crmsh.vocabulary import (
     SET_KEYWORDS,
     children_of,
 )
+from hasim.tools.crmsh.parser.cursor import SyntaxFault
+from hasim.tools.crmsh.parser.statement import parse_line
+from hasim.tools.crmsh.parser.tokenizer import QuoteError, logical_lines
 
 METHODS = ("update", "replace", "push")
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Element
-from hasim.tools.crmsh.reading.cursor import Surroundings
-from hasim.tools.crmsh.vocabulary import CONSTRAINT_REFERENCES, CONSTRAINT_TAGS, REFERENCE_TAG
+from hasim.tools.crmsh.object_kinds import CONSTRAINT_REFERENCES, CONSTRAINT_TAGS, REFERENCE_TAG
+from hasim.tools.crmsh.parser.cursor import Surroundings
 
 _NOT = ("no", "false", "off", "0")
 

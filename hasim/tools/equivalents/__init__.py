@@ -32,11 +32,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.cib import Cib
-from hasim.tools.equivalents.deeds import same_as
+from hasim.tools.equivalents.command_generator import Speaker
 from hasim.tools.equivalents.diff import changes
+from hasim.tools.equivalents.equivalence import same_meaning
 from hasim.tools.equivalents.language import Command, Language
-from hasim.tools.equivalents.meaning import same_meaning
-from hasim.tools.equivalents.speaker import Speaker
+from hasim.tools.equivalents.runtime_commands import same_as
 
 __all__ = ["Command", "Language", "equivalents", "same_as", "same_meaning"]
 

@@ -6,9 +6,9 @@ from collections.abc import Set
 
 from hasim.cib import Element
 from hasim.tools.crm_resource.program import running_on
-from hasim.tools.crmsh.reading.words import split_words
+from hasim.tools.crmsh.formatter.configuration import Presenter
+from hasim.tools.crmsh.parser.tokenizer import split_words
 from hasim.tools.crmsh.schema import Schema
-from hasim.tools.crmsh.writing.show import Presenter
 from hasim.tools.equivalents.changes import (
     Cleared,
     Created,
@@ -21,10 +21,10 @@ from hasim.tools.equivalents.changes import (
     ValueChange,
     Wrapped,
 )
+from hasim.tools.equivalents.equivalence import says_nothing_new
 from hasim.tools.equivalents.high_level import META_DEFAULTS, HighLevel
 from hasim.tools.equivalents.language import Command, command
 from hasim.tools.equivalents.low_level import LowLevel, moved_or_banned, node_name
-from hasim.tools.equivalents.meaning import says_nothing_new
 
 __all__ = ["Crm"]
 

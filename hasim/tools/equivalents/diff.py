@@ -24,7 +24,7 @@ from hasim.tools.equivalents.changes import (
     ValueChange,
     Wrapped,
 )
-from hasim.tools.equivalents.meaning import SET_TAGS, is_plain, meaning
+from hasim.tools.equivalents.equivalence import SET_TAGS, is_plain, meaning
 
 __all__ = ["changes"]
 

@@ -7,9 +7,9 @@ from typing import ClassVar
 
 from hasim.cib.values import is_true, parse_boolean
 from hasim.tools.equivalents.changes import Change, Cleared, Deleted, ValueChange
+from hasim.tools.equivalents.command_generator import Speaker
 from hasim.tools.equivalents.language import Command
 from hasim.tools.equivalents.low_level import LowLevel
-from hasim.tools.equivalents.speaker import Speaker
 
 __all__ = ["META_DEFAULTS", "HighLevel"]
 

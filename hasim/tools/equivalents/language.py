@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import StrEnum
 
-from hasim.text.typed import typed
+from hasim.tools.quoting import typed
 
 __all__ = ["Command", "Language", "command"]
 

@@ -17,8 +17,8 @@ from hasim.tools.equivalents.changes import (
     ValueChange,
     Wrapped,
 )
+from hasim.tools.equivalents.command_generator import Speaker
 from hasim.tools.equivalents.language import Command, command
-from hasim.tools.equivalents.speaker import Speaker
 
 __all__ = ["LowLevel", "moved_or_banned", "node_name"]
 

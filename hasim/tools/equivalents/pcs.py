@@ -17,10 +17,10 @@ from hasim.tools.equivalents.changes import (
     ValueChange,
     Wrapped,
 )
+from hasim.tools.equivalents.equivalence import says_nothing_new
 from hasim.tools.equivalents.high_level import META_DEFAULTS, HighLevel
 from hasim.tools.equivalents.language import Command, command
 from hasim.tools.equivalents.low_level import moved_or_banned, node_name
-from hasim.tools.equivalents.meaning import says_nothing_new
 from hasim.tools.equivalents.pcs_constraints import constraint_words
 from hasim.tools.equivalents.pcs_resources import assignments, knows, made_container, made_resource, noun_of
 

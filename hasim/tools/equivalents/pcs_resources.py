@@ -6,8 +6,8 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from hasim.cib import Element
 from hasim.tools.crmsh.agents import Agent, agent_of
+from hasim.tools.equivalents.equivalence import SET_TAGS, is_plain
 from hasim.tools.equivalents.language import Command, command
-from hasim.tools.equivalents.meaning import SET_TAGS, is_plain
 
 __all__ = ["assignments", "knows", "made_container", "made_resource", "noun_of"]
 

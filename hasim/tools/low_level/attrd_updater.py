@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 from hasim.cib import Element
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
 from hasim.cib.duration import parse_duration
 from hasim.linux.programs.context import Context
 from hasim.tools.options import Option, Parsed, Takes, refused
-from hasim.tools.tool import HELP, PLAIN_FORMAT, QUIET, VERBOSE, VERSION, Tool, tool_program
+from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, QUIET, VERBOSE, VERSION, Tool, tool_program
 
 __all__ = ["TOOL", "attrd_updater"]
 

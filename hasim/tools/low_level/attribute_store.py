@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from hasim.cib import Cib, Element
-from hasim.cib.edits.edits import counted
+from hasim.cib.edits.elements import counted
 from hasim.cib.edits.nvpairs import Found, add_pair, delete_pair, find_pairs
 
 __all__ = ["Place", "node_id", "stored_value"]

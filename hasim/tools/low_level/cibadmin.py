@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Cib, CibError, Element, parse_xml, write_xml
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
 from hasim.cib.edits.digest import on_disk_digest, versioned_digest
-from hasim.cib.edits.edits import EditError, created, deleted, merged, replaced
+from hasim.cib.edits.elements import EditError, created, deleted, merged, replaced
 from hasim.cib.edits.patchset import PatchError, patched, source_version
 from hasim.cib.edits.xpath import Match, XPathError, select
-from hasim.cib.schema.demands import problems
+from hasim.cib.schema.integrity import problems
 from hasim.linux.programs.context import Context
 from hasim.tools.options import Option, Parsed, Takes, refused
-from hasim.tools.tool import HELP, VERBOSE, VERSION, Manner, Tool, tool_program
+from hasim.tools.tool_spec import HELP, VERBOSE, VERSION, Manner, Tool, tool_program
 from hasim.tools.version import feature_set, newest_schema
 
 __all__ = ["TOOL", "cibadmin"]

@@ -7,13 +7,13 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from hasim.cib import Cib, Element
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
 from hasim.cib.edits.nvpairs import Found, delete_pair
-from hasim.cib.schema.demands import problems
+from hasim.cib.schema.integrity import problems
 from hasim.linux.programs.context import Context
 from hasim.tools.low_level.attribute_store import Place, node_id
 from hasim.tools.options import Option, Parsed, Takes
-from hasim.tools.tool import HELP, PLAIN_FORMAT, VERBOSE, VERSION, Tool, tool_program
+from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, Tool, tool_program
 
 __all__ = ["TOOL", "crm_attribute"]
 

@@ -7,7 +7,7 @@ from hasim.cib.edits.digest import versioned_digest
 from hasim.cib.edits.patchset import PatchError, difference, patched, source_version
 from hasim.linux.programs.context import Context
 from hasim.tools.options import Option, Parsed, Takes
-from hasim.tools.tool import HELP, VERBOSE, VERSION, Tool, tool_program
+from hasim.tools.tool_spec import HELP, VERBOSE, VERSION, Tool, tool_program
 
 __all__ = ["TOOL", "crm_diff"]
 

@@ -7,9 +7,9 @@ from collections.abc import Iterator
 
 from hasim.cib import Element
 from hasim.linux.programs.context import Context
+from hasim.tools.exit_codes import EXITS, LEGACY, RESULTS, SYSTEM
 from hasim.tools.options import Option, Parsed
-from hasim.tools.results import EXITS, LEGACY, RESULTS, SYSTEM
-from hasim.tools.tool import HELP, PLAIN_FORMAT, VERBOSE, VERSION, Tool, tool_program
+from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, Tool, tool_program
 
 __all__ = ["TOOL", "crm_error"]
 

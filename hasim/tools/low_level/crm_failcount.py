@@ -5,14 +5,14 @@ from __future__ import annotations
 import re
 
 from hasim.cib import INFINITY, Cib
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
 from hasim.cib.duration import parse_duration
 from hasim.cib.score import add, parse_score
 from hasim.linux.programs.context import Context
 from hasim.linux.programs.registry import run_program
 from hasim.tools.low_level.attribute_store import Place, node_id
 from hasim.tools.options import Option, Parsed, Takes
-from hasim.tools.tool import HELP, QUIET, VERBOSE, VERSION, Manner, Tool, tool_program
+from hasim.tools.tool_spec import HELP, QUIET, VERBOSE, VERSION, Manner, Tool, tool_program
 
 __all__ = ["TOOL", "crm_failcount"]
 

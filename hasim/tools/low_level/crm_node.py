@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from hasim.cib.access import Member, NotConnected
+from hasim.cib.connection import Member, NotConnected
 from hasim.linux.programs.context import Context
 from hasim.tools.options import Option, Parsed, Takes
-from hasim.tools.tool import HELP, QUIET, VERBOSE, VERSION, Tool, tool_program
+from hasim.tools.tool_spec import HELP, QUIET, VERBOSE, VERSION, Tool, tool_program
 
 __all__ = ["TOOL", "crm_node"]
 

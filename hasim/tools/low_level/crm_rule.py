@@ -6,11 +6,11 @@ import re
 from datetime import UTC, datetime
 
 from hasim.cib import Cib, CibError, Element
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
 from hasim.cib.dates import add_period, parse_date
 from hasim.linux.programs.context import Context
 from hasim.tools.options import Option, Parsed, Takes
-from hasim.tools.tool import HELP, PLAIN_FORMAT, VERBOSE, VERSION, Tool, tool_program
+from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, Tool, tool_program
 
 __all__ = ["TOOL", "crm_rule"]
 

@@ -7,12 +7,12 @@ starts a new shell with this variable unless -b is given; here it always prints 
 from __future__ import annotations
 
 from hasim.cib import Cib, write_xml
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
 from hasim.cib.edits.patchset import difference
 from hasim.linux.programs.context import Context
 from hasim.tools.options import Option, Parsed, Takes, refused
-from hasim.tools.shadow import shadow_file, shadow_name
-from hasim.tools.tool import HELP, VERBOSE, VERSION, Manner, Tool, tool_program
+from hasim.tools.shadow_cib import shadow_file, shadow_name
+from hasim.tools.tool_spec import HELP, VERBOSE, VERSION, Manner, Tool, tool_program
 from hasim.tools.version import feature_set, newest_schema
 
 __all__ = ["TOOL", "crm_shadow"]

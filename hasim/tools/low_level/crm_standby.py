@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
 from hasim.linux.programs.context import Context
 from hasim.linux.programs.registry import run_program
 from hasim.tools.low_level.attribute_store import Place, node_id, stored_value
 from hasim.tools.options import Option, Parsed, Takes
-from hasim.tools.tool import HELP, QUIET, VERBOSE, VERSION, Manner, Tool, tool_program
+from hasim.tools.tool_spec import HELP, QUIET, VERBOSE, VERSION, Manner, Tool, tool_program
 
 __all__ = ["TOOL", "crm_standby"]
 

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, Element, write_xml
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
 from hasim.linux.programs.context import Context
 from hasim.pacemaker.scheduler.model import Ticket
 from hasim.tools.hash_order import hash_order
-from hasim.tools.listing.bans import in_table_order
 from hasim.tools.options import Option, Parsed, Takes
-from hasim.tools.tool import HELP, VERBOSE, VERSION, Tool, tool_program
+from hasim.tools.status_format.bans_and_tickets import in_table_order
+from hasim.tools.tool_spec import HELP, VERBOSE, VERSION, Tool, tool_program
 from hasim.tools.working_set import add_constraints, working_set
 
 __all__ = ["TOOL", "crm_ticket"]

@@ -10,13 +10,13 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from hasim.cib import Cib, CibError, Dialect, parse_xml
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
 from hasim.linux.programs.context import Context
 from hasim.pacemaker.scheduler.decide import schedule
 from hasim.tools.crmsh.duration import milliseconds
-from hasim.tools.low_level.verification import verify_configuration
+from hasim.tools.low_level.verify_config import verify_configuration
 from hasim.tools.options import Option, Parsed, Takes
-from hasim.tools.tool import HELP, PLAIN_FORMAT, VERBOSE, VERSION, Tool, tool_program
+from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, Tool, tool_program
 
 __all__ = ["TOOL", "crm_verify", "verify"]
 

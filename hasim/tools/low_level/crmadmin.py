@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.cib import Element, Unsupported
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
 from hasim.linux.programs.context import Context
 from hasim.pacemaker.scheduler.model import NodeKind
 from hasim.tools.options import Option, Parsed, Takes, refused
-from hasim.tools.tool import FORMAT, HELP, QUIET, VERBOSE, VERSION, Tool, tool_program
+from hasim.tools.tool_spec import FORMAT, HELP, QUIET, VERBOSE, VERSION, Tool, tool_program
 from hasim.tools.working_set import working_set
 
 __all__ = ["TOOL", "crmadmin"]

@@ -6,16 +6,16 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from hasim.cib import Element, Unsupported
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
 from hasim.cib.duration import parse_duration
 from hasim.linux.programs.context import Context
-from hasim.pacemaker.fencing.access import FencingAccess
+from hasim.pacemaker.fencing.client import FencingAccess
 from hasim.pacemaker.fencing.state import Phase
 from hasim.tools.crmsh.agents import agent_names
-from hasim.tools.live import on_node
-from hasim.tools.low_level.fencing_text import event_line, fencing_element, fencing_history
+from hasim.tools.live_access import on_node
+from hasim.tools.low_level.fencing_history import event_line, fencing_element, fencing_history
 from hasim.tools.options import Option, Parsed, Takes, refused
-from hasim.tools.tool import FORMAT, HELP, QUIET, VERBOSE, VERSION, Tool, tool_program
+from hasim.tools.tool_spec import FORMAT, HELP, QUIET, VERBOSE, VERSION, Tool, tool_program
 
 __all__ = ["TOOL", "stonith_admin"]
 

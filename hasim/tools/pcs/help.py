@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from textwrap import wrap
 
-from hasim.tools.pcs.command import NOUNS, Command, commands
+from hasim.tools.pcs.command_registry import NOUNS, Command, commands
 from hasim.tools.pcs.options import OPTIONS
 
 __all__ = ["main_usage", "usage"]

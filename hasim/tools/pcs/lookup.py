@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, Element
-from hasim.pacemaker.references import primitives
+from hasim.pacemaker.primitives import primitives
 from hasim.pacemaker.scheduler.remote import is_connection
 from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
 

@@ -6,7 +6,7 @@ import getopt
 from collections.abc import Sequence
 
 from hasim.tools.options import Option, Takes
-from hasim.tools.pcs.faults import Failure
+from hasim.tools.pcs.errors import Failure
 
 __all__ = ["OPTIONS", "negative_numbers", "read_options"]
 

@@ -8,12 +8,12 @@ from dataclasses import replace
 from hasim.cib import Unsupported
 from hasim.linux.programs.context import Context
 from hasim.linux.programs.registry import program
-from hasim.tools.filehost import CibFile
-from hasim.tools.pcs.command import NOT_MODELLED, NOUNS, Command, find
-from hasim.tools.pcs.faults import Failure, Stop, UsageFault
+from hasim.tools.cib_file import CibFile
+from hasim.tools.pcs.command_registry import NOT_MODELLED, NOUNS, Command, find
+from hasim.tools.pcs.errors import Failure, Stop, UsageFault
 from hasim.tools.pcs.help import main_usage, usage
+from hasim.tools.pcs.invocation import Run
 from hasim.tools.pcs.options import negative_numbers, read_options
-from hasim.tools.pcs.run import Run
 
 __all__ = ["pcs"]
 

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, Element
-from hasim.tools.pcs.edit import replaced
+from hasim.tools.pcs.cib_edits import replaced
+from hasim.tools.pcs.invocation import Run
 from hasim.tools.pcs.lookup import parent, resource
-from hasim.tools.pcs.run import Run
 
 __all__ = ["about", "without_references"]
 

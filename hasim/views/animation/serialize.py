@@ -3,9 +3,9 @@
 from collections.abc import Sequence
 from typing import Any, Final
 
-from hasim.views.animation.hearing import broken, group_connected_nodes
-from hasim.views.animation.outage import explain_inactive
+from hasim.views.animation.outage_text import explain_inactive
 from hasim.views.cluster import ClientView, ClusterView, HostView, InstanceView, NodeView, ResourceView
+from hasim.views.connectivity import broken, group_connected_nodes
 from hasim.views.labels import label_client, label_instance, label_node, label_role, list_node_labels, list_restrictions
 from hasim.views.selection import Selection
 

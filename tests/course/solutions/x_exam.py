@@ -1,7 +1,7 @@
 """The exam: solutions, computed from the number that the teacher has chosen."""
 
-from hasim.course.exam import PRACTICE, build, find, maintain, protect
-from hasim.course.exam.draw import other
+from hasim.course.exam import PRACTICE, build_site, fencing, rolling_reboot, troubleshooting
+from hasim.course.exam.variants import other
 from tests.support.exercise_cases import Case, Inputs, typed
 
 OFF = "crm configure property stonith-enabled=false no-quorum-policy=ignore"
@@ -10,7 +10,7 @@ STOP = "crm configure property no-quorum-policy=stop"
 
 
 def build_case(number: int) -> Case:
-    one = build.site(number)
+    one = build_site.site(number)
     away = other(one.home)
     sticky, threshold = "resource-stickiness=100", f"migration-threshold={one.crashes}"
     apache = (
@@ -57,7 +57,7 @@ def build_case(number: int) -> Case:
 
 
 def find_case(number: int) -> Case:
-    one = find.trouble(number)
+    one = troubleshooting.trouble(number)
     repaired = typed(one.at, f"sed -i '/{one.mistake.line.split()[0]}/d' {one.mistake.file}")
     started = typed(one.at, f"crm resource start {one.stopped}")
     allowed = typed(one.at, one.ban.undone)
@@ -74,7 +74,7 @@ def find_case(number: int) -> Case:
 
 
 def protect_case(number: int) -> Case:
-    one = protect.service(number)
+    one = fencing.service(number)
     outlets = ";".join(f"{node}:{place}" for place, node in enumerate(one.nodes, 1))
     switch = (
         "crm configure primitive switch stonith:fence_apc params ip=192.168.0.250 username=apc password=apc "
@@ -97,7 +97,7 @@ def reboot(node: str) -> Inputs:
 
 
 def maintain_case(number: int) -> Case:
-    one = maintain.site_of(number)
+    one = rolling_reboot.site_of(number)
     repaired = typed(one.away, f"sed -i '/{one.mistake.line.split()[0]}/d' {one.mistake.file}", one.ban.undone)
     both = (*reboot(one.away), *reboot(one.at))
 

@@ -3,8 +3,8 @@
 from collections.abc import Callable, Mapping
 
 from hasim.course.exam import PRACTICE
-from hasim.course.made.cluster import Cluster, cluster
-from hasim.course.made.flaws import flaw
+from hasim.course.generated.base_cluster import Cluster, cluster
+from hasim.course.generated.defects import flaw
 from tests.support.exercise_cases import SETTLE, Case, Inputs, typed
 
 REPAIRS: Mapping[str, Callable[[Cluster], tuple[str, str]]] = {

@@ -5,12 +5,12 @@ from unittest.mock import patch
 
 import pytest
 
+from hasim.i18n import LANGUAGES
 from hasim.lab import Board
 from hasim.lab.libraries import get_plot_status
-from hasim.lab.parts.differences import differences, statements
+from hasim.lab.model.session_diff import differences, statements
 from hasim.plotting.placement import plot_placement
 from hasim.session import Session
-from hasim.text import LANGUAGES
 
 DEEDS = (
     ("placement", [{"at": "node1", "run": "crm node standby node1"}, {"settle": True}]),

@@ -2,10 +2,10 @@
 
 import pytest
 
+from hasim.i18n import LANGUAGES
 from hasim.lab import Board
 from hasim.lab.panels.events import EventsPanel, happenings
 from hasim.session import Session
-from hasim.text import LANGUAGES
 
 
 @pytest.fixture(scope="module")

@@ -3,10 +3,10 @@
 import pytest
 from ipywidgets.widgets import widget
 
-from hasim.lab import Board, current
-from hasim.lab.panels.table import GROUPS, PANELS
+from hasim.i18n import LANGUAGES, say
+from hasim.lab import Board, kernel
+from hasim.lab.panels.registry import GROUPS, PANELS
 from hasim.session import Session
-from hasim.text import LANGUAGES, say
 
 
 def httpd(board: Board) -> list[str]:
@@ -38,7 +38,7 @@ def test_a_fork_keeps_both_futures_and_each_branch_its_clicks(board: Board) -> N
     panel._name.value = "what if"
     panel._fork.click()
     assert board.branches.names == ("main", "what if")
-    assert current.session() is board.session is not main
+    assert kernel.session() is board.session is not main
     board.standby("node1")
     assert httpd(board) == ["node2"]
     board.undo()

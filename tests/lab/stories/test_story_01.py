@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.lesson_runs import LessonRunner, printed
+from tests.support.lesson_runner import LessonRunner, printed
 
 RUNS = {"en": "httpd runs on {}", "ja": "httpd は {} で動いています"}
 NOWHERE = {"en": "httpd runs nowhere", "ja": "httpd はどこでも動いていません"}

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.lesson_runs import LessonRunner, printed
+from tests.support.lesson_runner import LessonRunner, printed
 
 
 @pytest.mark.slow

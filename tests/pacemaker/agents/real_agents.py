@@ -14,7 +14,7 @@ from pathlib import Path
 
 from hasim.pacemaker import Stage, World
 from hasim.pacemaker.agents import Call, Done, find
-from hasim.pacemaker.stack import Request
+from hasim.pacemaker.daemon_state import Request
 from tests.support.clusters import servers
 
 ROOT = Path("/usr/lib/ocf")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim.cib import Unsupported
-from hasim.linux.services import units
+from hasim.linux.services import systemd
 from hasim.pacemaker import Stage, running, views
 from tests.support.clusters import after, commit, fault, servers, tutorial
 
@@ -104,8 +104,8 @@ def test_a_unit_that_somebody_stopped_is_started_again() -> None:
     world = after(servers(), commit(f"{BASE}primitive w systemd:httpd op monitor interval=10s"))
 
     def stop(stage: Stage) -> None:
-        units.stop(stage, "node1", "httpd.service")
-        units.finish_jobs(stage, "node1", ("httpd.service",))
+        systemd.stop(stage, "node1", "httpd.service")
+        systemd.finish_jobs(stage, "node1", ("httpd.service",))
 
     world = after(world, stop)
     assert views(world)["node1"].failcounts == {"w": {"node1": 1}}

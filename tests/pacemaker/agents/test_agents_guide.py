@@ -18,7 +18,7 @@ NAME = "ocf:lesson:Counter"
 @pytest.fixture(autouse=True)
 def _registered(monkeypatch: pytest.MonkeyPatch) -> None:
     """The documented class is defined, for as long as a test lasts."""
-    register = import_module("hasim.pacemaker.agents.agent")
+    register = import_module("hasim.pacemaker.agents.base")
     monkeypatch.setattr(register, "_agents", dict(register._agents))
     exec(compile(PYTHON, str(GUIDE), "exec"), {})
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.linux.mounts import mounts
+from hasim.linux.mount_table import mounts
 from hasim.pacemaker import Stage, World, running, views
 from tests.support.clusters import after, commit, fault, kill_daemon, servers, wait
 from tests.support.storage import BASE, FS, shared_disk

@@ -5,7 +5,7 @@ from __future__ import annotations
 from hasim.cib import Dialect
 from hasim.pacemaker.corosync.conf import understand
 from hasim.pacemaker.corosync.votequorum import counted
-from hasim.pacemaker.stack import Corosync, Seen
+from hasim.pacemaker.daemon_state import Corosync, Seen
 
 
 def daemon(options: str, count: int = 3) -> Corosync:

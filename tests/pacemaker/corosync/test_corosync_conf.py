@@ -6,7 +6,7 @@ import pytest
 
 from hasim.cib import Dialect
 from hasim.pacemaker.corosync.conf import ConfError, node_id_of, understand
-from hasim.session.scenarios.files import corosync_conf
+from hasim.session.scenarios.config_files import corosync_conf
 from tests.support import shared
 
 NODES = {"node1": "192.168.0.201", "node2": "192.168.0.202"}

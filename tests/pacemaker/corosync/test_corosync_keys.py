@@ -11,9 +11,9 @@ import pytest
 from docs.generators.corosync_page import PAGE, page
 from hasim.cib import Dialect
 from hasim.pacemaker.corosync.conf import ConfError, parse, understand
-from hasim.pacemaker.corosync.keys import KEYS, Part, unmodelled
+from hasim.pacemaker.corosync.conf_keys import KEYS, Part, unmodelled
 from hasim.session import Session
-from hasim.session.scenarios.files import corosync_conf
+from hasim.session.scenarios.config_files import corosync_conf
 from tests.support import real_program
 
 CONF = "/etc/corosync/corosync.conf"

@@ -6,7 +6,7 @@ import pytest
 
 from hasim import Session
 from hasim.cib import Dialect
-from hasim.linux.services import units
+from hasim.linux.services import systemd
 from hasim.pacemaker import Stage, World, running, views
 from tests.support.clusters import CONF, after, commit, fault, kill_daemon, kill_httpd, servers, tutorial, wait, write
 
@@ -19,16 +19,16 @@ def time_of(world: World, kind: str, node: str) -> float:
 
 def start_pacemaker(node: str) -> object:
     def deed(stage: Stage) -> None:
-        units.start(stage, node, "pacemaker.service")
-        units.finish_jobs(stage, node, ("pacemaker.service", "corosync.service"))
+        systemd.start(stage, node, "pacemaker.service")
+        systemd.finish_jobs(stage, node, ("pacemaker.service", "corosync.service"))
 
     return deed
 
 
 def stop_cluster(node: str) -> object:
     def deed(stage: Stage) -> None:
-        units.stop(stage, node, "corosync.service")
-        units.finish_jobs(stage, node, ("pacemaker.service", "corosync.service"))
+        systemd.stop(stage, node, "corosync.service")
+        systemd.finish_jobs(stage, node, ("pacemaker.service", "corosync.service"))
 
     return deed
 
@@ -213,8 +213,8 @@ def test_an_empty_quorum_section_leaves_the_nodes_without_membership() -> None:
 
 def test_a_firewall_keeps_corosync_out() -> None:
     def firewall(stage: Stage) -> None:
-        units.start(stage, "node2", "firewalld.service")
-        units.finish_jobs(stage, "node2", ("firewalld.service",))
+        systemd.start(stage, "node2", "firewalld.service")
+        systemd.finish_jobs(stage, "node2", ("firewalld.service",))
 
     world = after(tutorial(), firewall)
     assert views(world)["node1"].nodes["node2"] == "offline"

@@ -5,12 +5,12 @@ from __future__ import annotations
 import pytest
 
 from hasim.linux import power
-from hasim.linux.services import units
+from hasim.linux.services import systemd
 from hasim.pacemaker import Stage, World
 from hasim.pacemaker.corosync.conf import DeviceConf
 from hasim.pacemaker.corosync.qdevice import Side, preferred
-from hasim.session.scenarios.plan import ARBITER
-from hasim.tools.runner import run_line
+from hasim.session.scenarios.options import ARBITER
+from hasim.tools.shell_runner import run_line
 from tests.support.clusters import CONF, Deed, after, fault, servers, write
 
 
@@ -28,11 +28,11 @@ def with_device(world: World, text: str) -> World:
         return f"{head}quorum {{\n provider: corosync_votequorum\n{text}}}\n"
 
     for node in stage.nodes:
-        units.stop(stage, node, "corosync.service")
-        units.finish_jobs(stage, node, ("pacemaker.service", "corosync.service"))
+        systemd.stop(stage, node, "corosync.service")
+        systemd.finish_jobs(stage, node, ("pacemaker.service", "corosync.service"))
         write(node, CONF, edit)(stage)
     for node in stage.nodes:
-        units.start(stage, node, "corosync.service")
+        systemd.start(stage, node, "corosync.service")
     stage.wait(5000)
     return stage.freeze()
 

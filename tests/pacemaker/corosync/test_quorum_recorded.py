@@ -8,7 +8,7 @@ import pytest
 
 from hasim.pacemaker.corosync.conf import ConfError
 from hasim.pacemaker.corosync.votequorum import adopted, counted, flags, may_expect, may_shrink, shrunk
-from hasim.pacemaker.stack import Corosync
+from hasim.pacemaker.daemon_state import Corosync
 from tests.pacemaker.corosync.daemons import daemon, members
 
 Counts = tuple[int, int, int, bool]

@@ -10,7 +10,7 @@ from hypothesis import given
 from hasim.cib import Cib
 from hasim.pacemaker.scheduler import schedule
 from hasim.pacemaker.scheduler.scores import sum_of
-from tests.support.strategies import NOW, Features, clusters, often
+from tests.support.cib_strategies import NOW, Features, clusters, often
 
 
 @often(150)

@@ -9,8 +9,8 @@ import pytest
 from hasim.cib import Cib
 from hasim.pacemaker.scheduler import schedule
 from tests.support import ROOT, real_program
-from tests.support.oracle import ours, parse, real
 from tests.support.scheduler_inputs import NOW
+from tests.support.scheduler_oracle import ours, parse, real
 
 CORPUS = sorted((ROOT / "tests" / "corpus").glob("*.xml"))
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from hasim.pacemaker.scheduler.history.failcount import FailCount, fail_count
-from hasim.pacemaker.scheduler.policy import PACEMAKER_3_0, ReadingPolicy
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
+from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, ReadingPolicy
 from tests.support.scheduler_inputs import NOW, cib, collective, history, operation, primitive
 
 

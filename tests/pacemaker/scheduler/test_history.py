@@ -6,12 +6,12 @@ import pytest
 
 from hasim.cib import parse_xml
 from hasim.pacemaker.scheduler.cluster import Cluster, EarlyKind
-from hasim.pacemaker.scheduler.history.order import active_from, merged_by, oldest_first
+from hasim.pacemaker.scheduler.history.sorting import active_from, merged_by, oldest_first
 from hasim.pacemaker.scheduler.history.status import read_entry
-from hasim.pacemaker.scheduler.policy import PACEMAKER_2_1, PACEMAKER_3_0
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
+from hasim.pacemaker.scheduler.version_policy import PACEMAKER_2_1, PACEMAKER_3_0
 from tests.support.scheduler_inputs import NOW, cib, collective, history, operation, placed, primitive
 
 

@@ -18,8 +18,8 @@ from hasim.pacemaker.scheduler.resource import Clone, Primitive
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.tools.crm_simulate.graph_xml import transition_xml
 from tests.support import ROOT
-from tests.support.oracle import ours
-from tests.support.strategies import NOW, Features, clusters, often
+from tests.support.cib_strategies import NOW, Features, clusters, often
+from tests.support.scheduler_oracle import ours
 
 CALM = Features(failures=False, node_states=False, meta=False, options=False, fencing=False)
 """Nothing has failed, and nobody interferes."""

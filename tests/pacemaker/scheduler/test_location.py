@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from hasim.cib.score import INFINITY
-from hasim.pacemaker.scheduler.policy import PACEMAKER_2_1, PACEMAKER_3_0
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.unpack.location import unpack_location
+from hasim.pacemaker.scheduler.version_policy import PACEMAKER_2_1, PACEMAKER_3_0
 from tests.support.scheduler_inputs import NOW, cib, collective, last_scores, placed, primitive
 
 TAGS = '<tags><tag id="t"><obj_ref id="a"/><obj_ref id="b"/><obj_ref id="a"/><obj_ref id="nothing"/></tag></tags>'

@@ -8,8 +8,8 @@ import pytest
 
 from hasim.cib import Cib
 from hasim.session import Session
-from hasim.tools.crm.levels.everywhere import command_help
-from hasim.tools.crm.root import all_levels
+from hasim.tools.crm.levels.common_commands import command_help
+from hasim.tools.crm.root_level import all_levels
 from tests.support import shared
 
 ANSI = re.compile(r"\x1b\[[0-9;]*m")

@@ -9,14 +9,14 @@ from pathlib import PurePosixPath
 
 import pytest
 
-from hasim.tools.crmsh.reading.words import logical_lines
+from hasim.tools.crmsh.parser.tokenizer import logical_lines
 from tests.support import seeds, shared
-from tests.support.crm_real import Call, Comparison, OurCrm, play
-from tests.support.snapshots import DigestFile
-from tests.tools.crm.crm_author import Author
+from tests.support.crm_oracle import Call, Comparison, OurCrm, play
+from tests.support.digest_file import DigestFile
+from tests.tools.crm.command_fuzzer import found, kind
 from tests.tools.crm.crm_lines import LINES
 from tests.tools.crm.crm_sequences import CIB, SEQUENCES
-from tests.tools.crm.crm_wide import found, kind
+from tests.tools.crm.statement_fuzzer import Author
 
 TOGETHER = 12
 """So many lines are read by one run of crm: it need not ask each agent for its parameters once more for each line."""
@@ -96,7 +96,7 @@ def test_every_kind_of_command_is_played():
 @pytest.mark.unpublished
 @pytest.mark.parametrize("seed", seeds(4, first=1))
 def test_commands_made_up_for_a_recorded_cib(seed, tmp_path):
-    """A sample of what ``python -m tests.tools.crm.crm_wide`` plays by the thousand."""
+    """A sample of what ``python -m tests.tools.crm.command_fuzzer`` plays by the thousand."""
     shared("peer")
     wrong = [each for each in found(seed, tmp_path) if kind(each) in ("different", "refused")]
     assert "\n".join(map(str, wrong)) == ""

@@ -12,8 +12,8 @@ import pytest
 from hasim.cli import main
 from hasim.session import Session
 from tests.support import real_program
-from tests.support.crm_real import real_crm
-from tests.support.snapshots import DigestFile
+from tests.support.crm_oracle import real_crm
+from tests.support.digest_file import DigestFile
 
 LINES = """\
 history info

@@ -7,7 +7,7 @@ from collections import Counter
 import pytest
 
 from tests.support import real_program, seeds
-from tests.support.crm_real import Call, Comparison, crashed, named_fault, play, real_crm
+from tests.support.crm_oracle import Call, Comparison, crashed, named_fault, play, real_crm
 from tests.support.schema_cibs import draw, schemas
 
 CALLS = (Call(("configure", "show")), Call(("configure", "show", "xml")))

@@ -3,14 +3,14 @@
 import pytest
 
 from hasim.cib import Cib, Dialect, Element, write_xml
-from hasim.tools.crmsh.checks import check
 from hasim.tools.crmsh.create import create
 from hasim.tools.crmsh.delete import delete, erase, rename
-from hasim.tools.crmsh.draft import Draft
+from hasim.tools.crmsh.draft_cib import Draft
+from hasim.tools.crmsh.formatter.configuration import show
 from hasim.tools.crmsh.load import load
 from hasim.tools.crmsh.message import Messages
 from hasim.tools.crmsh.schema import Schema
-from hasim.tools.crmsh.writing.show import show
+from hasim.tools.crmsh.validation import check
 from tests.support import recordings
 
 BASE = """

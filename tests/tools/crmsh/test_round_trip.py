@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 
 from hasim.cib import Cib, Element, write_xml
-from hasim.tools.crmsh.draft import Draft
+from hasim.tools.crmsh.draft_cib import Draft
+from hasim.tools.crmsh.formatter.configuration import show
 from hasim.tools.crmsh.load import METHODS, load
+from hasim.tools.crmsh.normalize import alike, as_crm_stores, tidy
 from hasim.tools.crmsh.schema import Schema
-from hasim.tools.crmsh.tidy import alike, as_crm_stores, tidy
-from hasim.tools.crmsh.writing.show import show
 from tests.support import recordings, seeds
 from tests.support.schema_cibs import draw, schemas
 

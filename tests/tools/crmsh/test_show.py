@@ -3,10 +3,10 @@
 import pytest
 
 from hasim.cib import Cib
-from hasim.tools.crmsh.draft import Draft
+from hasim.tools.crmsh.draft_cib import Draft
+from hasim.tools.crmsh.formatter.configuration import show
 from hasim.tools.crmsh.load import load
 from hasim.tools.crmsh.schema import Schema
-from hasim.tools.crmsh.writing.show import show
 from tests.support import RECORDINGS, recordings, shared
 
 ADDRESSES = "unrecognized CIB element <cyfunction Comment at 0x"

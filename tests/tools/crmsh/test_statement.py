@@ -3,8 +3,8 @@
 import pytest
 
 from hasim.cib import write_xml
-from hasim.tools.crmsh.reading.cursor import Surroundings, SyntaxFault
-from hasim.tools.crmsh.reading.statement import parse_line
+from hasim.tools.crmsh.parser.cursor import Surroundings, SyntaxFault
+from hasim.tools.crmsh.parser.statement import parse_line
 from hasim.tools.crmsh.schema import Schema
 
 

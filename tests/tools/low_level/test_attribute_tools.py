@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from hasim.cib import Dialect
-from tests.tools.low_level.tools import NOW, compare_with_real, run, tutorial_cib
+from tests.tools.low_level.harness import NOW, compare_with_real, run, tutorial_cib
 
 SEQUENCES = {
     "options": [

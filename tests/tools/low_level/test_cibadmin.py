@@ -8,7 +8,7 @@ import pytest
 
 from hasim.cib import parse_xml
 from hasim.cib.edits.xpath import XPathError, select
-from tests.tools.low_level.tools import compare_with_real, run, tutorial_cib
+from tests.tools.low_level.harness import compare_with_real, run, tutorial_cib
 
 DUMMY = '<primitive id="d" class="ocf" provider="pacemaker" type="Dummy"/>'
 NESTED = '<primitive id="d"><meta_attributes id="m"><nvpair id="n" name="a" value="b"/></meta_attributes></primitive>'

@@ -8,7 +8,7 @@ import pytest
 
 from hasim.cib import Dialect
 from hasim.pacemaker import Stage, World
-from hasim.tools.runner import Result, run_line
+from hasim.tools.shell_runner import Result, run_line
 from tests.support import shared
 from tests.support.clusters import after, fault, kill_daemon, servers
 

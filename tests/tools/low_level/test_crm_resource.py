@@ -11,7 +11,7 @@ from hasim.cib import Cib, Dialect
 from hasim.pacemaker.scheduler.model import Node
 from hasim.tools.crm_resource.program import running_on
 from hasim.tools.hash_order import hash_order
-from tests.tools.low_level.tools import NOW, LiveFile, compare_with_real, run, tutorial_cib
+from tests.tools.low_level.harness import NOW, LiveFile, compare_with_real, run, tutorial_cib
 
 SEQUENCES = {
     "locate": ["-W -r httpd", "-W -r web", "-W -r clone_ping", "-W -r ping", "-W -r ping:0", "-W -r nosuch", "-W"],

@@ -8,11 +8,11 @@ import pytest
 
 from hasim.cib import Cib, Dialect
 from hasim.linux.programs.context import Context
-from hasim.tools.filehost import CibFile, MemoryFiles
+from hasim.tools.cib_file import CibFile, MemoryFiles
 from hasim.tools.low_level.crm_verify import crm_verify
-from hasim.tools.low_level.verification import verify_configuration
+from hasim.tools.low_level.verify_config import verify_configuration
 from tests.support import real_program, recordings
-from tests.support.snapshots import DigestFile
+from tests.support.digest_file import DigestFile
 
 PLAIN = """\
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.8" epoch="1" num_updates="0" admin_epoch="0" have-quorum="1">

@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 
 from tests.support import oracle_cache, real_program, seeds
-from tests.support.snapshots import DigestFile
+from tests.support.digest_file import DigestFile
+from tests.tools.low_level.command_fuzzer import draw
 from tests.tools.low_level.tool_differences import DIFFERENCES, Outcome, accepted
-from tests.tools.low_level.tool_generator import draw
 from tests.tools.low_level.tool_sequences import sequences
 from tests.tools.runner import ENVIRONMENT, FILES, PATH, Ours, document, level
 

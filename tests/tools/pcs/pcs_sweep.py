@@ -13,9 +13,9 @@ from difflib import unified_diff
 from pathlib import Path
 
 from hasim.cib import Unsupported, write_xml
-from hasim.tools.filehost import MemoryFiles
-from tests.support.pcs_author import drawn_sequence
-from tests.support.pcs_real import Answer, Real, ours
+from hasim.tools.cib_file import MemoryFiles
+from tests.support.pcs_fuzzer import drawn_sequence
+from tests.support.pcs_oracle import Answer, Real, ours
 
 _CANNOT = ("Traceback", "Application of update diff", "validation of configuration is disabled", "not installed")
 _LENGTH = 7

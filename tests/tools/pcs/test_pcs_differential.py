@@ -9,13 +9,13 @@ from collections.abc import Iterable, Iterator
 
 import pytest
 
-from hasim.tools.filehost import MemoryFiles
+from hasim.tools.cib_file import MemoryFiles
 from tests.support import seeds
-from tests.support.pcs_author import STARTED, drawn_sequence
-from tests.support.pcs_real import Real, ours
+from tests.support.digest_file import DigestFile
+from tests.support.pcs_extra_sequences import SECTIONS
+from tests.support.pcs_fuzzer import STARTED, drawn_sequence
+from tests.support.pcs_oracle import Real, ours
 from tests.support.pcs_sequences import BASE, SEQUENCES
-from tests.support.pcs_sequences_sections import SECTIONS
-from tests.support.snapshots import DigestFile
 
 
 @pytest.fixture(scope="module")

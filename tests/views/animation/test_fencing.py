@@ -6,7 +6,7 @@ import pytest
 
 from hasim.session import Session
 from hasim.views.animation import Film
-from tests.views.animation.films import check, made, typed
+from tests.views.animation.helpers import check, made, typed
 
 SWITCH = 'crm configure primitive switch stonith:fence_apc params ip=192.168.0.250 pcmk_host_map="node1:1;node2:2"'
 PERMITTED = "crm configure property stonith-enabled=true no-quorum-policy=stop"

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.support.sbd import cluster
-from tests.views.animation.films import check, made, typed
+from tests.views.animation.helpers import check, made, typed
 
 
 @pytest.mark.parametrize(("lang", "words"), [("en", "node3 lost quorum"), ("ja", "node3 がクォーラムを失い")])

@@ -11,10 +11,10 @@ from collections.abc import Callable
 from hasim.cib import Unsupported
 from hasim.linux import drbd
 from hasim.linux.drbd import DOWN, PRIMARY, SECONDARY, Copy
-from hasim.linux.mounts import mounts, with_device
+from hasim.linux.fast_replace import replace
+from hasim.linux.mount_table import mounts, with_device
 from hasim.linux.programs.command import UsageFault, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.values import replace
 
 _FAILED = 17
 """The exit status for a change that the device refuses."""

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.linux.mounts import is_block_device, mounts
+from hasim.linux.mount_table import is_block_device, mounts
 from hasim.linux.programs.command import UsageFault, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.storage.device_paths import contents, is_system, mapper_path, place_of, reaches, resolved
 from hasim.linux.storage.disks import DISKS, EXTENT, LVM_MEMBER, Volume, partitions, size_of
 from hasim.linux.storage.lvm import is_active
-from hasim.linux.storage.making import format_device, uuid_of
-from hasim.linux.storage.places import contents, is_system, mapper_path, place_of, reaches, resolved
+from hasim.linux.storage.mkfs import format_device, uuid_of
 
 _BLOCK = 4096
 

@@ -8,10 +8,12 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Sequence
 
-from hasim.linux.mounts import is_block_device
+from hasim.linux.fast_replace import replace
+from hasim.linux.mount_table import is_block_device
 from hasim.linux.programs.command import Given, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.storage.lvm_reports import REPORTS
+from hasim.linux.storage.device_paths import contents, is_system, place_of, reached_groups, reaches, resolved
 from hasim.linux.storage.disks import EXTENT, LVM_MEMBER, Group, Volume, partitions
 from hasim.linux.storage.lvm import (
     LvmError,
@@ -26,8 +28,6 @@ from hasim.linux.storage.lvm import (
     system_id,
     uuid_of,
 )
-from hasim.linux.storage.places import contents, is_system, place_of, reached_groups, reaches, resolved
-from hasim.linux.values import replace
 
 YES = "yes y force f quiet q verbose v noudevsync config= debug d"
 UNITS = {"": 1, "m": 1, "g": 1024, "t": 1024 * 1024, "k": 1 / 1024, "e": EXTENT}

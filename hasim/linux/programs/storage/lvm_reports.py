@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from hasim.cib import Unsupported
 from hasim.linux.programs.command import Given, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.storage.device_paths import reached_groups, reaches
 from hasim.linux.storage.disks import EXTENT, LVM_MEMBER, Group, extents_on, size_of
 from hasim.linux.storage.lvm import LvmError, complaint, foreign, group_of, is_active, is_open
-from hasim.linux.storage.places import reached_groups, reaches
 
 UNITS = (("t", 1024 * 1024), ("g", 1024), ("m", 1))
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from hasim.linux.programs.command import UsageFault, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.reach import machine_at, resolve
+from hasim.linux.reachability import machine_at, resolve
 from hasim.linux.storage.nfs import Export, export, exports, serving, set_exports, withdraw
 
 _DEFAULTS = ("sync", "wdelay", "hide", "no_subtree_check")

@@ -9,10 +9,10 @@ from __future__ import annotations
 from hashlib import md5
 
 from hasim.cib import Unsupported
+from hasim.linux.fast_replace import replace
 from hasim.linux.machine import Interface
 from hasim.linux.programs.command import UsageFault, command
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.values import replace
 
 _PATH = "/org/freedesktop/NetworkManager"
 NOT_RUNNING, NOT_FOUND, NOT_ACTIVATED, NOT_DISCONNECTED = 8, 10, 4, 6

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from hasim.cib import Unsupported
-from hasim.linux.clock import systemd_time
 from hasim.linux.programs.command import Given, UsageFault, command, getopt, lines_of
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.programs.system.moments import moment, of_log_line
-from hasim.linux.services import units
+from hasim.linux.programs.system.timespec import moment, of_log_line
+from hasim.linux.services import systemd
 from hasim.linux.services.unitfile import UnitFile, full_name
+from hasim.linux.time_formats import systemd_time
 
 _LONG = ("unit=", "lines=", "follow", "reverse", "boot?", "since=", "until=", "quiet")
 _IDLE = "x catalog e pager-end a all l full no-pager"
@@ -22,7 +22,7 @@ def journalctl(context: MachineContext, arguments: list[str]) -> int:
     lines = _in_time(context, given, lines_of(str(context.machine.journal)))
     names = [full_name(name) for name in (*given.values("u"), *given.values("unit"))]
     if names:
-        found = [units.definition(context.machine, name) for name in names]
+        found = [systemd.definition(context.machine, name) for name in names]
         wanted = {line for unit in found if unit for line in unit_lines(context, unit)}
         lines = [line for line in lines if line in wanted]
     count = given.value("n") or given.value("lines") or ("10" if given.has("f", "follow") else "")

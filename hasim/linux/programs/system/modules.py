@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.linux.kernel import KNOWN, modules_at_boot, with_modules
+from hasim.linux.kernel_modules import KNOWN, modules_at_boot, with_modules
 from hasim.linux.programs.command import UsageFault, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim.cib import Unsupported
-from hasim.linux.mounts import Mount, below, is_local, mounted_at, mounts
+from hasim.linux.mount_table import Mount, below, is_local, mounted_at, mounts
 from hasim.linux.programs.command import UsageFault, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.storage.mounting import MountError, holders, unmount

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from hasim.linux.fast_replace import replace
 from hasim.linux.machine import Address, Interface
 from hasim.linux.programs.command import UsageFault, command
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.reach import answers_ping, is_address
-from hasim.linux.values import replace
+from hasim.linux.reachability import answers_ping, is_address
 
 BRIEF = {"br", "brief"}
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import re
 
-from hasim.linux.budget import spend
+from hasim.linux.execution_budget import spend
 from hasim.linux.programs.command import Given, UsageFault, command, getopt, whole_number
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.reach import answers_ping, machine_at, resolve, source_address
+from hasim.linux.reachability import answers_ping, machine_at, resolve, source_address
 
 _PACKET = 50
 """The steps of the budget that a packet costs."""

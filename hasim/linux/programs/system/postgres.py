@@ -7,11 +7,11 @@ from collections.abc import Callable
 
 from hasim.cib import Unsupported
 from hasim.linux import postgres
-from hasim.linux.files import normal
+from hasim.linux.filesystem import normal
 from hasim.linux.process import TERM, kill, spawn
 from hasim.linux.programs.command import UsageFault, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.reach import machine_at, resolve
+from hasim.linux.reachability import machine_at, resolve
 
 HOME = "/var/lib/pgsql"
 _CONF = "# listen_addresses = 'localhost'\n# wal_level = replica\n"

@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from hasim.linux.clock import local
 from hasim.linux.process import SIGNALS, TERM, Process
 from hasim.linux.process import kill as send
 from hasim.linux.programs.command import Given, UsageFault, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.time_formats import local
 
 _NAMES = {number: name for name, number in SIGNALS.items()}
 

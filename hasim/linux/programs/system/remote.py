@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from hasim.linux.files import FileSystem, Kind, normal
+from hasim.linux.fast_replace import replace
+from hasim.linux.filesystem import FileSystem, Kind, normal
 from hasim.linux.programs.command import UsageFault, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.reach import SSH, NoAnswer, reach_ssh, resolve
+from hasim.linux.reachability import SSH, NoAnswer, reach_ssh, resolve
 from hasim.linux.shell.state import Input, Streams
-from hasim.linux.values import replace
 
 _SSH_IDLE = "4 6 A a C K k n q T t v X x Y y B= E= F= I= S= c= e= i= l= m= o="
 _SSH_REFUSED = "b= D= f G g J= L= M N O= p= Q= R= s V W= w="

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from hasim.linux.files import normal
-from hasim.linux.packages import packages
+from hasim.linux.filesystem import normal
+from hasim.linux.packages import manager
 from hasim.linux.packages.catalog import catalog
-from hasim.linux.packages.packages import Package
+from hasim.linux.packages.manager import Package
 from hasim.linux.programs.command import Given, UsageFault, command, getopt, path_of
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.services import units
+from hasim.linux.services import systemd
 
 _LONG = (
     "query",
@@ -72,7 +72,7 @@ def _chosen(context: MachineContext, given: Given, installed: dict[str, Package]
     status = 0
     for name in given.operands:
         if "p" in given:
-            found = packages.read_rpm(_text(context, name), catalog(context.machine.dialect))
+            found = manager.read_rpm(_text(context, name), catalog(context.machine.dialect))
         elif given.has("f", "file"):
             found = _owner(context, name, installed)
         else:
@@ -114,7 +114,7 @@ def _install(context: MachineContext, given: Given) -> int:
     everything = catalog(context.machine.dialect)
     chosen = []
     for name in given.operands:
-        package = packages.read_rpm(_text(context, name), everything)
+        package = manager.read_rpm(_text(context, name), everything)
         if package is None:
             raise UsageFault(f"error: {name}: not an rpm package (or package manifest)")
         if given.has("F") and package.name not in context.machine.packages:
@@ -133,10 +133,10 @@ def _install(context: MachineContext, given: Given) -> int:
     if given.has("h", "hash"):
         context.out(f"Preparing...                          {marks}Updating / installing...\n")
     for number, package in enumerate(chosen, 1):
-        context.stage.machines[context.node] = packages.add(context.machine, package, context.now)
+        context.stage.machines[context.node] = manager.add(context.machine, package, context.now)
         if given.has("h", "hash"):
             context.out(f"   {number}:{package.name + '-' + package.version:<32} {marks}")
-    units.reload(context.stage, context.node)
+    systemd.reload(context.stage, context.node)
     return 0
 
 
@@ -150,6 +150,6 @@ def _erase(context: MachineContext, given: Given) -> int:
             lines = "".join(f"\t{name} is needed by (installed) {each.full_name}\n" for each in wanting)
             raise UsageFault(f"error: Failed dependencies:\n{lines.rstrip()}")
     for name in given.operands:
-        context.stage.machines[context.node] = packages.drop(context.machine, installed[name])
-    units.reload(context.stage, context.node)
+        context.stage.machines[context.node] = manager.drop(context.machine, installed[name])
+    systemd.reload(context.stage, context.node)
     return 0

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+from hasim.linux.fast_replace import replace
 from hasim.linux.firewall import SERVICES, ZONE, permanent, permanent_text
 from hasim.linux.machine import SELinux
 from hasim.linux.programs.command import Given, UsageFault, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.values import replace
 
 
 @command("getenforce")

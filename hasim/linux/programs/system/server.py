@@ -5,7 +5,7 @@ from __future__ import annotations
 from hasim.linux.process import HUP, SIGNALS, TERM, WINCH, kill
 from hasim.linux.programs.command import UsageFault, command
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.services import httpd, units
+from hasim.linux.services import httpd, systemd
 from hasim.linux.services.apache_config import ConfigError
 
 _SIGNALS = {"stop": TERM, "graceful-stop": WINCH, "restart": HUP, "graceful": SIGNALS["USR1"]}
@@ -75,7 +75,7 @@ def apachectl(context: MachineContext, arguments: list[str]) -> int:
     verb = arguments[0] if arguments else "start"
     if verb == "configtest":
         return run_httpd(context, ["-t"])
-    if verb in ("start", "stop", "restart") and units.definition(context.machine, "httpd.service") is not None:
+    if verb in ("start", "stop", "restart") and systemd.definition(context.machine, "httpd.service") is not None:
         return context.execute(["systemctl", verb, "httpd.service"], "")
     if verb in ("graceful", "graceful-stop"):
         return run_httpd(context, ["-k", verb])

@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 
 from hasim.cib import Dialect, Unsupported
-from hasim.linux.clock import DAYS, MONTHS, date_text, local
-from hasim.linux.files import Kind, normal
+from hasim.linux.filesystem import Kind, normal
 from hasim.linux.log import syslog
 from hasim.linux.programs.command import UsageFault, command, getopt, lines_of
 from hasim.linux.programs.machine_context import MachineContext
+from hasim.linux.time_formats import DAYS, MONTHS, date_text, local
 
 
 @command("date")

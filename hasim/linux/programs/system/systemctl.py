@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.linux import power
-from hasim.linux.files import Kind
+from hasim.linux.filesystem import Kind
 from hasim.linux.process import TERM, kill
 from hasim.linux.programs.command import Given, UsageFault, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.system.unit_status import print_status
-from hasim.linux.services import units
+from hasim.linux.services import systemd
 from hasim.linux.services.launch import run_command
 from hasim.linux.services.unitfile import (
     LOCAL,
@@ -76,33 +76,33 @@ def _change(context: MachineContext, given: Given, verb: str, names: list[str]) 
             status = _NO_PERMISSION
             context.err(_refusal(verb, name))
             continue
-        if units.changed_on_disk(context.machine, name):
+        if systemd.changed_on_disk(context.machine, name):
             context.err(_reload_hint(context, name))
         try:
             _ACTIONS[verb](context.stage, context.node, name)
             waited.append(name)
-        except units.UnknownUnit:
+        except systemd.UnknownUnit:
             status = 5
             context.err(f"Failed to {verb} {name}: {_missing(context, name, verb)}\n")
-        except units.MaskedUnit:
+        except systemd.MaskedUnit:
             status = 1
             context.err(
                 f"Failed to {verb} {name}: Unit {'' if context.dialect.has_systemd_219 else name + ' '}is masked.\n"
             )
     if "no-block" not in given:
-        units.finish_jobs(context.stage, context.node, waited)
+        systemd.finish_jobs(context.stage, context.node, waited)
         context.check_power()
     if verb != "stop":
         status = max([status, *(_report(context, name) for name in waited)])
     return status
 
 
-_ACTIONS = {"start": units.start, "stop": units.stop, "restart": units.restart, "try-restart": units.restart}
+_ACTIONS = {"start": systemd.start, "stop": systemd.stop, "restart": systemd.restart, "try-restart": systemd.restart}
 
 
 def _by_dependency_only(context: MachineContext, verb: str, name: str) -> bool:
     """Whether the unit's file forbids this request by hand, as that of sbd does."""
-    unit = units.definition(context.machine, name)
+    unit = systemd.definition(context.machine, name)
     keys = ("RefuseManualStart",) if verb == "start" else ("RefuseManualStop",) if verb == "stop" else _BOTH_REFUSALS
     return unit is not None and any(unit.value("Unit", key).lower() in ("true", "yes", "on", "1") for key in keys)
 
@@ -132,7 +132,7 @@ def _reload_hint(context: MachineContext, name: str) -> str:
 
 def _report(context: MachineContext, name: str) -> int:
     """Print an error message if the last job of a unit did not succeed; returns the exit status."""
-    outcome = units.state_of(context.machine, name).outcome
+    outcome = systemd.state_of(context.machine, name).outcome
     if outcome == "done":
         return 0
     old = context.dialect.has_systemd_219
@@ -140,7 +140,7 @@ def _report(context: MachineContext, name: str) -> int:
     if outcome == "dependency":
         context.err(f"A dependency job for {name} failed. See 'journalctl -xe' for details.\n")
         return 1
-    state = units.state_of(context.machine, name)
+    state = systemd.state_of(context.machine, name)
     reason = "the control process exited with error code"
     if outcome == "timeout":
         reason = "a timeout was exceeded"
@@ -158,7 +158,7 @@ def _report(context: MachineContext, name: str) -> int:
 def _reload_service(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
     """Run reload or reload-or-restart, with the unit's ExecReload."""
     for name in names:
-        unit = units.definition(context.machine, name)
+        unit = systemd.definition(context.machine, name)
         if unit is None:
             raise UsageFault(f"Failed to reload {name}: {_missing(context, name, 'reload')}", 5)
         commands = unit.commands("ExecReload")
@@ -187,12 +187,12 @@ def _kill(context: MachineContext, given: Given, verb: str, names: list[str]) ->
 
 
 def _reset_failed(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
-    units.reset_failed(context.stage, context.node, names)
+    systemd.reset_failed(context.stage, context.node, names)
     return 0
 
 
 def _daemon_reload(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
-    units.reload(context.stage, context.node)
+    systemd.reload(context.stage, context.node)
     return 0
 
 
@@ -205,7 +205,7 @@ def _enable(context: MachineContext, given: Given, verb: str, names: list[str]) 
         if unit is None:
             raise UsageFault(_no_unit_file(context, verb, name))
         _make_links(context, given, unit)
-    units.reload(context.stage, context.node)
+    systemd.reload(context.stage, context.node)
     return _change(context, given, "start", names) if "now" in given else 0
 
 
@@ -234,7 +234,7 @@ def _disable(context: MachineContext, given: Given, verb: str, names: list[str])
             raise UsageFault(_no_unit_file(context, verb, name))
         for link in enablement_links(unit):
             _remove_link(context, given, link)
-    units.reload(context.stage, context.node)
+    systemd.reload(context.stage, context.node)
     return _change(context, given, "stop", names) if "now" in given else 0
 
 
@@ -266,7 +266,7 @@ def _mask(context: MachineContext, given: Given, verb: str, names: list[str]) ->
             _report_link(
                 context, given, f"Created symlink {'from ' if old else ''}{path} {'to' if old else '→'} /dev/null.\n"
             )
-    units.reload(context.stage, context.node)
+    systemd.reload(context.stage, context.node)
     return 0
 
 
@@ -280,10 +280,10 @@ def _status(context: MachineContext, given: Given, verb: str, names: list[str]) 
 
 def _is_active(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
     wanted = "failed" if verb == "is-failed" else "active"
-    states = [units.state_of(context.machine, name).active for name in names]
+    states = [systemd.state_of(context.machine, name).active for name in names]
     if not given.has("q", "quiet"):
         for name, state in zip(names, states, strict=True):
-            known = units.definition(context.machine, name) is not None or not context.dialect.has_systemd_219
+            known = systemd.definition(context.machine, name) is not None or not context.dialect.has_systemd_219
             context.out(f"{state if known else 'unknown'}\n")
     hit = any(state == wanted for state in states)
     return 0 if hit else 1 if verb == "is-failed" else 3
@@ -316,7 +316,7 @@ def _cat(context: MachineContext, given: Given, verb: str, names: list[str]) -> 
 def _show(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
     wanted = [each for value in (*given.values("p"), *given.values("property")) for each in value.split(",")]
     for name in names:
-        unit, state = units.definition(context.machine, name), units.state_of(context.machine, name)
+        unit, state = systemd.definition(context.machine, name), systemd.state_of(context.machine, name)
         values = {
             "Id": name,
             "LoadState": "loaded" if unit else "not-found",
@@ -340,7 +340,7 @@ def _list_units(context: MachineContext, given: Given, verb: str, names: list[st
     kind = given.value("t") or given.value("type")
     rows = []
     for name, state in sorted(context.machine.units.items()):
-        unit = units.definition(context.machine, name)
+        unit = systemd.definition(context.machine, name)
         shown = state.active != "inactive" or given.has("a", "all")
         if "failed" in given or given.value("state") == "failed":
             shown = state.active == "failed"

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.linux.clock import systemd_time
 from hasim.linux.machine import UnitState
 from hasim.linux.process import Process
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.system.journal import unit_lines
-from hasim.linux.services import units
-from hasim.linux.services.service import signal_name, status_name
+from hasim.linux.services import systemd
+from hasim.linux.services.lifecycle import signal_name, status_name
 from hasim.linux.services.unitfile import UnitFile, enablement
+from hasim.linux.time_formats import systemd_time
 
 
 def print_status(context: MachineContext, name: str, journal_lines: int = 10) -> int:
@@ -19,12 +19,12 @@ def print_status(context: MachineContext, name: str, journal_lines: int = 10) ->
 
     Returns the exit status: 0 for an active unit, 3 for any other, 4 for one that does not exist.
     """
-    unit = units.definition(context.machine, name)
+    unit = systemd.definition(context.machine, name)
     if unit is None:
         context.err(not_found(name))
         return 4
-    state = units.state_of(context.machine, name)
-    if units.changed_on_disk(context.machine, name):
+    state = systemd.state_of(context.machine, name)
+    if systemd.changed_on_disk(context.machine, name):
         context.err(f"Warning: {name} changed on disk. Run 'systemctl daemon-reload' to reload units.\n")
     for line in _lines(context, unit, state):
         context.out(line + "\n")

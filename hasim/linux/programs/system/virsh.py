@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from hasim.cib import Unsupported
-from hasim.linux import domains
-from hasim.linux.domains import DEFINED, DomainError, definition, process_of
+from hasim.linux import libvirt
+from hasim.linux.libvirt import DEFINED, DomainError, definition, process_of
 from hasim.linux.process import CONT, STOP, kill
 from hasim.linux.programs.command import command, getopt
 from hasim.linux.programs.machine_context import MachineContext
@@ -42,7 +42,7 @@ def _named(context: MachineContext, rest: Sequence[str]) -> str:
 
 
 def _list(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
-    running = [str(one.data["domain"]) for one in domains.domains(context.machine)]
+    running = [str(one.data["domain"]) for one in libvirt.domains(context.machine)]
     folder = context.tree.listdir(DEFINED) if context.tree.is_dir(DEFINED) else []
     known = [name.removesuffix(".xml") for name in folder if name.endswith(".xml")]
     rows = [(str(number), name, "running") for number, name in enumerate(running, 1)]
@@ -60,18 +60,18 @@ def _start(context: MachineContext, rest: Sequence[str], options: frozenset[str]
     name = _named(context, rest)
     if process_of(context.machine, name) is not None:
         raise DomainError("Domain is already active")
-    domains.start(context.stage, context.node, definition(context.machine, name))
+    libvirt.start(context.stage, context.node, definition(context.machine, name))
     context.out(f"Domain '{name}' started\n\n")
 
 
 def _create(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
     text = context.tree.read(context.path(rest[0] if rest else ""))
-    domains.start(context.stage, context.node, text)
-    context.out(f"Domain '{domains.name_in(text)}' created from {rest[0]}\n\n")
+    libvirt.start(context.stage, context.node, text)
+    context.out(f"Domain '{libvirt.name_in(text)}' created from {rest[0]}\n\n")
 
 
 def _define(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
-    name = domains.define(context.stage, context.node, context.tree.read(context.path(rest[0] if rest else "")))
+    name = libvirt.define(context.stage, context.node, context.tree.read(context.path(rest[0] if rest else "")))
     context.out(f"Domain '{name}' defined from {rest[0]}\n\n")
 
 
@@ -91,13 +91,13 @@ def _active(context: MachineContext, rest: Sequence[str]) -> str:
 
 def _shutdown(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
     name = _active(context, rest)
-    context.stage.after(domains.SHUTDOWN, "domain-shutdown", context.node, name=name)
+    context.stage.after(libvirt.SHUTDOWN, "domain-shutdown", context.node, name=name)
     context.out(f"Domain '{name}' is being shutdown\n\n")
 
 
 def _destroy(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
     name = _active(context, rest)
-    domains.destroy(context.stage, context.node, name)
+    libvirt.destroy(context.stage, context.node, name)
     context.out(f"Domain '{name}' destroyed\n\n")
 
 
@@ -132,7 +132,7 @@ def _migrate(context: MachineContext, rest: Sequence[str], options: frozenset[st
     if len(rest) < 2:
         raise DomainError("command 'migrate' requires <desturi> option")
     host = rest[1].partition("://")[2].partition("/")[0].rpartition("@")[2]
-    domains.migrate(context.stage, context.node, name, host)
+    libvirt.migrate(context.stage, context.node, name, host)
 
 
 def _uri(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:

@@ -6,8 +6,8 @@ import re
 
 from hasim.linux.programs.command import Given, UsageFault, command, getopt, path_of
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.reach import NoAnswer, http_get, resolve
-from hasim.linux.services.http_answers import Response
+from hasim.linux.reachability import NoAnswer, http_get, resolve
+from hasim.linux.services.http_responses import Response
 
 _URL = re.compile(r"(?:(\w+)://)?([^/:?#]+)(?::(\d+))?([/?][^#]*)?")
 _NO_ROUTE_SECONDS = 3.0

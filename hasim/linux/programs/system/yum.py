@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from fnmatch import fnmatchcase
 
-from hasim.linux.packages import packages
+from hasim.linux.packages import manager
 from hasim.linux.packages.catalog import catalog
-from hasim.linux.packages.packages import MissingDependency, Package, Transaction
+from hasim.linux.packages.manager import MissingDependency, Package, Transaction
 from hasim.linux.programs.command import Given, UsageFault, command, getopt, path_of
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.services import units
+from hasim.linux.services import systemd
 
 _WIDTH = 80
 _SECONDS_A_PACKAGE = 0.5
@@ -58,7 +58,7 @@ def _install(context: MachineContext, given: Given, names: list[str]) -> int:
         return 0
     context.out("Resolving Dependencies\n--> Running transaction check\n")
     try:
-        transaction = packages.resolve(context.machine, everything, wanted)
+        transaction = manager.resolve(context.machine, everything, wanted)
     except MissingDependency as missing:
         return _unresolved(context, missing)
     _resolution(context, transaction)
@@ -88,12 +88,12 @@ def _candidates(context: MachineContext, everything: Sequence[Package], name: st
     names = [name]
     if any(char in name for char in "*?["):
         names = sorted({each.name for each in everything if fnmatchcase(each.name, name)})
-    found = (packages.candidates(context.machine, everything, each)[:1] for each in names)
+    found = (manager.candidates(context.machine, everything, each)[:1] for each in names)
     return [package for each in found for package in each]
 
 
 def _from_file(context: MachineContext, everything: Sequence[Package], name: str) -> list[Package]:
-    package = packages.read_rpm(context.tree.read(path_of(context, name)), everything)
+    package = manager.read_rpm(context.tree.read(path_of(context, name)), everything)
     if package is None:
         context.err(f"Cannot open: {name}. Skipping.\n")
         return []
@@ -113,7 +113,7 @@ def _already(context: MachineContext, names: list[str]) -> bool:
 def _named(context: MachineContext, name: str) -> list[Package]:
     everything = catalog(context.machine.dialect)
     if name.endswith(".rpm") and context.tree.is_file(path_of(context, name)):
-        found = packages.read_rpm(context.tree.read(path_of(context, name)), everything)
+        found = manager.read_rpm(context.tree.read(path_of(context, name)), everything)
         return [found] if found else []
     return [each for each in everything if each.name == name]
 
@@ -184,9 +184,9 @@ def _run(context: MachineContext, transaction: Transaction) -> None:
     total = len(transaction.all)
     for number, package in enumerate(transaction.all, 1):
         context.wait(_SECONDS_A_PACKAGE)
-        context.stage.machines[context.node] = packages.add(context.machine, package, context.now)
+        context.stage.machines[context.node] = manager.add(context.machine, package, context.now)
         _step(context, "Installing", package, number, total)
-    units.reload(context.stage, context.node)
+    systemd.reload(context.stage, context.node)
     for number, package in enumerate(transaction.all, 1):
         _step(context, "Verifying ", package, number, total)
     context.out("\n")
@@ -229,9 +229,9 @@ def _remove(context: MachineContext, given: Given, names: list[str]) -> int:
     for number, package in enumerate(chosen, 1):
         context.wait(_SECONDS_A_PACKAGE)
         _stop_units(context, package)
-        context.stage.machines[context.node] = packages.drop(context.machine, package)
+        context.stage.machines[context.node] = manager.drop(context.machine, package)
         _step(context, "Erasing   ", package, number, len(chosen))
-    units.reload(context.stage, context.node)
+    systemd.reload(context.stage, context.node)
     context.out("\n")
     _summary(context, "Removed:", chosen)
     context.out("Complete!\n")
@@ -242,8 +242,8 @@ def _stop_units(context: MachineContext, package: Package) -> None:
     for path in package.files:
         name = path.rpartition("/")[2]
         if path.startswith("/usr/lib/systemd/system/") and context.machine.active(name):
-            units.stop(context.stage, context.node, name)
-            units.finish_jobs(context.stage, context.node, [name])
+            systemd.stop(context.stage, context.node, name)
+            systemd.finish_jobs(context.stage, context.node, [name])
 
 
 # -- asking --------------------------------------------------------------------------------------------------------
@@ -283,7 +283,7 @@ def _available(context: MachineContext) -> list[Package]:
     everything = catalog(context.machine.dialect)
     held = context.machine.packages
     names = sorted({each.name for each in everything})
-    newest = [each for name in names for each in packages.candidates(context.machine, everything, name)[:1]]
+    newest = [each for name in names for each in manager.candidates(context.machine, everything, name)[:1]]
     return [each for each in newest if held.get(each.name) != each.version]
 
 
@@ -301,7 +301,7 @@ def _info(context: MachineContext, given: Given, names: list[str]) -> int:
 def _repolist(context: MachineContext, given: Given, names: list[str]) -> int:
     everything = catalog(context.machine.dialect)
     context.out(f"{'repo id':<30} {'status':>8}\n")
-    for repository in packages.repositories(context.tree):
+    for repository in manager.repositories(context.tree):
         if repository.enabled:
             context.out(f"{repository.name:<30} {sum(map(repository.offers, everything)):>8}\n")
     return 0
@@ -313,14 +313,14 @@ def _check_update(context: MachineContext, given: Given, names: list[str]) -> in
         for each in _available(context)
         if each.name in context.machine.packages
         and (not names or each.name in names)
-        and packages.version_key(each.version) > packages.version_key(context.machine.packages[each.name])
+        and manager.version_key(each.version) > manager.version_key(context.machine.packages[each.name])
     ]
     if not newer:
         context.out("No packages marked for update\n")
         return 0
     context.out("Resolving Dependencies\n--> Running transaction check\n")
     everything = catalog(context.machine.dialect)
-    transaction = packages.resolve(context.machine, everything, newer)
+    transaction = manager.resolve(context.machine, everything, newer)
     _resolution(context, transaction)
     return _carry_out(context, given, transaction)
 

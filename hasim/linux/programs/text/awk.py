@@ -6,8 +6,8 @@ import re
 
 from hasim.linux.programs.command import UsageFault, command, getopt, lines_of, path_of, read
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.programs.text.awk_program import Rule, parse_program
-from hasim.linux.programs.text.awk_run import Finish, NextRecord, Run
+from hasim.linux.programs.text.awk_parser import Rule, parse_program
+from hasim.linux.programs.text.awk_runtime import Finish, NextRecord, Run
 from hasim.linux.programs.text.awk_values import AwkFault, InputText, truth
 
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
-from hasim.linux.programs.text import awk_forms as forms
-from hasim.linux.programs.text import awk_run
-from hasim.linux.programs.text.awk_forms import Expression
-from hasim.linux.programs.text.awk_run import Run
+from hasim.linux.programs.text import awk_operations as forms
+from hasim.linux.programs.text import awk_runtime
+from hasim.linux.programs.text.awk_operations import Expression
+from hasim.linux.programs.text.awk_runtime import Run
 from hasim.linux.programs.text.awk_tokens import WORDS, TokenReader
 from hasim.linux.programs.text.awk_values import AwkFault, InputText, Value, number, text, truth
 
@@ -200,14 +200,14 @@ class ExpressionReader(TokenReader):
 
     def _function(self, name: str) -> Expression:
         if not self._take("("):
-            return lambda run: awk_run.call(run, name, [])
+            return lambda run: awk_runtime.call(run, name, [])
         if name in ("split", "sub", "gsub"):
             return self._changing(name)
         arguments = [self._argument()] if self._text != ")" else []
         while self._take(","):
             arguments.append(self._argument())
         self._need(")")
-        return lambda run: awk_run.call(run, name, [each(run) for each in arguments])
+        return lambda run: awk_runtime.call(run, name, [each(run) for each in arguments])
 
     def _argument(self) -> Expression:
         if self._token.kind == "regex":

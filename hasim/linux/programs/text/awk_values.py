@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 import re
 
-from hasim.linux.budget import measure, spend
+from hasim.linux.execution_budget import measure, spend
 
 _NUMBER = re.compile(r"\s*[-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d+)?")
 

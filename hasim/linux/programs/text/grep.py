@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from hasim.linux.files import normal
-from hasim.linux.pattern import BASIC, EGREP, Pattern, PatternError
+from hasim.linux.filesystem import normal
+from hasim.linux.posix_regex import BASIC, EGREP, Pattern, PatternError
 from hasim.linux.programs.command import Given, UsageFault, command, getopt, lines_of, path_of, whole_number
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.text.regex import expression
-from hasim.linux.shell import patterns
+from hasim.linux.shell import globbing
 
 _SHORT = "EFGPivnclLqshHrRowxe:f:m:A:B:C:"
 _LONG = [
@@ -103,7 +103,7 @@ class _Search:
             raise UsageFault("grep: this version does not support Perl-compatible expressions (-P)", 2)
         grammar = BASIC if self.kind == "G" else EGREP
         try:
-            source = patterns.quoted(text) if self.kind == "F" else text
+            source = globbing.quoted(text) if self.kind == "F" else text
             return expression(source, grammar, ignore_case="i" in self.given)
         except PatternError as fault:
             raise UsageFault(f"grep: {fault}", 2) from None
@@ -146,9 +146,9 @@ class _Search:
     def _is_wanted(self, name: str) -> bool:
         """Whether a file found by a recursive search is to be searched, by --include and --exclude."""
         included = self.given.values("include")
-        if included and not any(patterns.matches(each, name) for each in included):
+        if included and not any(globbing.matches(each, name) for each in included):
             return False
-        return not any(patterns.matches(each, name) for each in self.given.values("exclude"))
+        return not any(globbing.matches(each, name) for each in self.given.values("exclude"))
 
     def _file(self, prefix: str, name: str, text: str) -> bool:
         given, lines = self.given, lines_of(text)

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.linux.budget import remembered, spend
-from hasim.linux.pattern import Grammar, Pattern, compile_pattern
+from hasim.linux.execution_budget import remembered, spend
+from hasim.linux.posix_regex import Grammar, Pattern, compile_pattern
 
 
 def expression(text: str, grammar: Grammar, *, ignore_case: bool = False) -> Pattern:

@@ -6,11 +6,11 @@ import re
 from collections.abc import Iterator
 
 from hasim.cib import Unsupported
-from hasim.linux.budget import spend
-from hasim.linux.pattern import Match, Pattern
+from hasim.linux.execution_budget import spend
+from hasim.linux.posix_regex import Match, Pattern
 from hasim.linux.programs.command import UsageFault, command, getopt, inputs, path_of
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.programs.text.sed_script import Address, Command, SedFault, parse_script
+from hasim.linux.programs.text.sed_parser import Address, Command, SedFault, parse_script
 
 _LONG = ("expression=", "quiet", "silent", "in-place?", "regexp-extended", "file=")
 

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cmp_to_key
 
-from hasim.linux.budget import spend
+from hasim.linux.execution_budget import spend
 from hasim.linux.programs.command import Given, UsageFault, command, getopt, inputs, lines_of, path_of
 from hasim.linux.programs.machine_context import MachineContext
 

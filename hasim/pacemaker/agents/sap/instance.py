@@ -9,7 +9,7 @@ from typing import ClassVar
 from hasim.cib.values import is_true
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, Process, kill, spawn
-from hasim.pacemaker.agents.agent import ERROR, NOT_RUNNING, OK, Agent, Call, Done, Outcome, agent
+from hasim.pacemaker.agents.base import ERROR, NOT_RUNNING, OK, Agent, Call, Done, Outcome, agent
 from hasim.pacemaker.daemons import attributes
 
 QUICK, START, STOP = 250, 6000, 4000

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.linux.machine import Machine
-from hasim.linux.mounts import is_block_device
+from hasim.linux.mount_table import is_block_device
 from hasim.linux.storage.iscsi import add_target, drop_target, has_target, set_unit, units
-from hasim.pacemaker.agents.agent import (
+from hasim.pacemaker.agents.base import (
     ERROR,
     NOT_CONFIGURED,
     NOT_INSTALLED,

@@ -6,8 +6,10 @@ import re
 from collections.abc import Mapping
 from typing import ClassVar
 
+from hasim.linux.fast_replace import replace
 from hasim.linux.machine import Machine
 from hasim.linux.process import running
+from hasim.linux.storage.device_paths import MAPPER, mapper_path, reached_groups, reaches
 from hasim.linux.storage.disks import Group
 from hasim.linux.storage.lvm import (
     LvmError,
@@ -19,19 +21,7 @@ from hasim.linux.storage.lvm import (
     start_locks,
     system_id,
 )
-from hasim.linux.storage.places import MAPPER, mapper_path, reached_groups, reaches
-from hasim.linux.values import replace
-from hasim.pacemaker.agents.agent import (
-    ERROR,
-    NOT_CONFIGURED,
-    NOT_RUNNING,
-    OK,
-    Agent,
-    Call,
-    Done,
-    Outcome,
-    agent,
-)
+from hasim.pacemaker.agents.base import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK, Agent, Call, Done, Outcome, agent
 
 QUICK, START, STOP = 120, 450, 300
 ARGUMENTS = 2

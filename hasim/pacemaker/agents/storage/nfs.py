@@ -8,10 +8,10 @@ from typing import ClassVar
 from hasim.cib.values import is_true
 from hasim.linux.log import syslog
 from hasim.linux.machine import Machine
-from hasim.linux.mounts import Mount, mounted, mounted_at, unmounted
-from hasim.linux.services import units
+from hasim.linux.mount_table import Mount, mounted, mounted_at, unmounted
+from hasim.linux.services import systemd
 from hasim.linux.storage.nfs import SERVER, Export, export, exports, serving, set_exports, withdraw
-from hasim.pacemaker.agents.agent import (
+from hasim.pacemaker.agents.base import (
     ERROR,
     NOT_CONFIGURED,
     NOT_INSTALLED,
@@ -48,7 +48,7 @@ class NfsServer(Agent):
         return serving(machine)
 
     def _lacking(self, call: Call) -> Done | None:
-        if units.definition(call.machine, SERVER) is None:
+        if systemd.definition(call.machine, SERVER) is None:
             return Done(NOT_INSTALLED, "No init script or systemd unit file detected for nfs server", QUICK)
         if call.parameters.get("nfs_shared_infodir") and "CRM_meta_clone" in call.request.meta:
             text = "This RA does not support clone mode when a shared info directory is in use."
@@ -73,9 +73,9 @@ class NfsServer(Agent):
             self._bind(call)
             set_exports(call.stage, call.node, [])
             for unit in ("rpcbind.service", *HELPERS, SERVER):
-                units.start(call.stage, call.node, unit)
+                systemd.start(call.stage, call.node, unit)
             return Again("look", LOOK)
-        if units.state_of(call.machine, SERVER).active == "failed":
+        if systemd.state_of(call.machine, SERVER).active == "failed":
             return Done(ERROR, "Failed to start NFS server", QUICK)
         return Done(OK, after=QUICK) if serving(call.machine) else Again("look", LOOK)
 
@@ -94,7 +94,7 @@ class NfsServer(Agent):
         if not call.phase:
             for unit in (SERVER, *HELPERS):
                 if call.machine.active(unit):
-                    units.stop(call.stage, call.node, unit)
+                    systemd.stop(call.stage, call.node, unit)
             return Again("look", LOOK)
         if serving(call.machine):
             return Again("look", LOOK)

@@ -20,10 +20,10 @@ from hasim.pacemaker.scheduler.actions.flags import (
 )
 from hasim.pacemaker.scheduler.actions.notify import announce_fencing
 from hasim.pacemaker.scheduler.actions.plan import set_reason
-from hasim.pacemaker.scheduler.fence_marks import can_fence
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Requires
+from hasim.pacemaker.scheduler.unclean_nodes import can_fence
 
 if TYPE_CHECKING:
     from hasim.pacemaker.scheduler.actions.action import Action

@@ -14,16 +14,16 @@ from typing import TYPE_CHECKING
 from hasim.pacemaker.scheduler.actions.action import Action, Relation, operation_key
 from hasim.pacemaker.scheduler.actions.flags import MIGRATABLE, ON_DC, OPTIONAL, PSEUDO, RUNNABLE
 from hasim.pacemaker.scheduler.actions.migration import shadow
-from hasim.pacemaker.scheduler.fence_marks import can_fence, note_unclean, unstarted_guest
 from hasim.pacemaker.scheduler.history.device_digests import device_digests
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.operations import find_operation
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Requires, Role
+from hasim.pacemaker.scheduler.unclean_nodes import can_fence, note_unclean, unstarted_guest
 
 if TYPE_CHECKING:
-    from hasim.cib.history import Operation
+    from hasim.cib.status import Operation
     from hasim.pacemaker.scheduler.actions.notify import Notifications
     from hasim.pacemaker.scheduler.cluster import Cluster
 

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 from hasim.pacemaker.scheduler.banning import ban
 from hasim.pacemaker.scheduler.cluster import Early, EarlyKind
-from hasim.pacemaker.scheduler.fence_marks import ask_for_stop, mark
-from hasim.pacemaker.scheduler.history.recorded import Reading
+from hasim.pacemaker.scheduler.history.evaluation import Reading
 from hasim.pacemaker.scheduler.history.running import add_running
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.resource import Resource
 from hasim.pacemaker.scheduler.roles import OnFail, Role
 from hasim.pacemaker.scheduler.scores import CauseKind, Fact
+from hasim.pacemaker.scheduler.unclean_nodes import ask_for_stop, mark
 
 
 def settle_state(reading: Reading) -> None:

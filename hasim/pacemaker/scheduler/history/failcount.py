@@ -11,8 +11,8 @@ from functools import lru_cache
 
 from hasim.cib.duration import parse_duration
 from hasim.cib.element import Element
-from hasim.cib.history import Operation
 from hasim.cib.score import add, parse_score
+from hasim.cib.status import Operation
 from hasim.cib.values import parse_integer
 from hasim.pacemaker.scheduler.history.outcome import expected_rc
 from hasim.pacemaker.scheduler.node import Node

@@ -7,10 +7,10 @@ Corresponds to `unpack_migrate_to_success` in Pacemaker.
 
 from __future__ import annotations
 
-from hasim.cib.history import Operation
+from hasim.cib.status import Operation
 from hasim.pacemaker.scheduler.cluster import Cluster
-from hasim.pacemaker.scheduler.history.order import compare_age
 from hasim.pacemaker.scheduler.history.running import add_running
+from hasim.pacemaker.scheduler.history.sorting import compare_age
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role

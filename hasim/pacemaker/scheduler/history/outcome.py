@@ -10,7 +10,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final
 
-from hasim.cib.history import Operation
+from hasim.cib.status import Operation
 
 UNREADABLE = -2
 """The status of an entry whose numbers cannot be read; it is ignored."""

@@ -8,24 +8,24 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
+from hasim.cib.cache import by_identity
 from hasim.cib.element import Element
-from hasim.cib.history import Operation
-from hasim.cib.identity import by_identity
+from hasim.cib.status import Operation
 from hasim.cib.values import parse_integer
 from hasim.pacemaker.scheduler.banning import ban_everywhere
 from hasim.pacemaker.scheduler.cluster import Cluster, Early, EarlyKind, ResourceHistory
-from hasim.pacemaker.scheduler.fence_marks import ask_for_stop
 from hasim.pacemaker.scheduler.history.end_state import settle_state
+from hasim.pacemaker.scheduler.history.evaluation import Reading, read_operation
 from hasim.pacemaker.scheduler.history.instances import instance_for
-from hasim.pacemaker.scheduler.history.order import active_from, oldest_first, still_recurring
 from hasim.pacemaker.scheduler.history.outcome import UNREADABLE
-from hasim.pacemaker.scheduler.history.recorded import Reading, read_operation
 from hasim.pacemaker.scheduler.history.shutdown_lock import lock_time, read_lock
+from hasim.pacemaker.scheduler.history.sorting import active_from, oldest_first, still_recurring
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.remote import add_remote_node, link_connection
 from hasim.pacemaker.scheduler.resource import Clone, Primitive
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import CauseKind
+from hasim.pacemaker.scheduler.unclean_nodes import ask_for_stop
 from hasim.pacemaker.scheduler.unpack.remote_state import is_readable, read_remote_state, settle_remaining
 from hasim.pacemaker.scheduler.unpack.resources import ResourceBuilder
 

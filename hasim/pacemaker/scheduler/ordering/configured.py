@@ -25,7 +25,7 @@ from hasim.pacemaker.scheduler.actions.flags import (
     THEN_IMPLIES_FIRST,
     UNRUNNABLE_FIRST_BLOCKS,
 )
-from hasim.pacemaker.scheduler.names import find_resource, resolve, resource_sets, set_members
+from hasim.pacemaker.scheduler.lookup import find_resource, resolve, resource_sets, set_members
 from hasim.pacemaker.scheduler.resource import Clone, Resource
 from hasim.pacemaker.scheduler.roles import Role
 

@@ -9,8 +9,8 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from hasim.pacemaker.scheduler.actions.flags import OPTIONAL, RUNNABLE
+from hasim.pacemaker.scheduler.placement.node_assignment import unassign
 from hasim.pacemaker.scheduler.placement.node_order import best_first
-from hasim.pacemaker.scheduler.placement.placing import unassign
 from hasim.pacemaker.scheduler.roles import Role
 
 if TYPE_CHECKING:

@@ -27,7 +27,7 @@ from hasim.pacemaker.scheduler.actions.flags import (
     UNRUNNABLE_FIRST_BLOCKS,
 )
 from hasim.pacemaker.scheduler.actions.unfencing import unfence_action
-from hasim.pacemaker.scheduler.placement.launching import machine_of
+from hasim.pacemaker.scheduler.placement.launchers import machine_of
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Group, Primitive, Replica, Resource
 from hasim.pacemaker.scheduler.roles import Requires, Role
 

@@ -24,13 +24,13 @@ from hasim.pacemaker.scheduler.history.shutdown_lock import apply_locks
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.placement.bundle import assign_bundle
 from hasim.pacemaker.scheduler.placement.clone import assign_clone
-from hasim.pacemaker.scheduler.placement.criteria import add_stickiness, check_thresholds
+from hasim.pacemaker.scheduler.placement.colocated_scores import Spread, spread
 from hasim.pacemaker.scheduler.placement.group import assign_group
-from hasim.pacemaker.scheduler.placement.launching import bind_replica, bind_to_machine
+from hasim.pacemaker.scheduler.placement.launchers import bind_replica, bind_to_machine
+from hasim.pacemaker.scheduler.placement.node_assignment import assign, ways
+from hasim.pacemaker.scheduler.placement.node_criteria import add_stickiness, check_thresholds
 from hasim.pacemaker.scheduler.placement.node_order import best_first
-from hasim.pacemaker.scheduler.placement.placing import assign, ways
 from hasim.pacemaker.scheduler.placement.primitive import assign_primitive
-from hasim.pacemaker.scheduler.placement.spread import Spread, spread
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.pacemaker.scheduler.scores import ScoreTable
 from hasim.pacemaker.scheduler.unpack.colocation import add_group_colocations, unpack_colocation

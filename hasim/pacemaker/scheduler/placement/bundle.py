@@ -11,9 +11,9 @@ from hasim.cib.score import INFINITY
 from hasim.pacemaker.scheduler.constraints import Colocation
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.placement.clone import Distribution
-from hasim.pacemaker.scheduler.placement.criteria import threshold_reached
 from hasim.pacemaker.scheduler.placement.instance_order import InstanceOrder
-from hasim.pacemaker.scheduler.placement.placing import assign, record_tables
+from hasim.pacemaker.scheduler.placement.node_assignment import assign, record_tables
+from hasim.pacemaker.scheduler.placement.node_criteria import threshold_reached
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Replica
 from hasim.pacemaker.scheduler.scores import CauseKind, Fact
 from hasim.pacemaker.scheduler.unpack.colocation import add_colocation

@@ -11,10 +11,10 @@ from functools import cmp_to_key
 from hasim.cib.score import INFINITY
 from hasim.pacemaker.scheduler.banning import ban_everywhere
 from hasim.pacemaker.scheduler.node import Node
+from hasim.pacemaker.scheduler.placement.colocated_scores import push_up
 from hasim.pacemaker.scheduler.placement.instance_order import InstanceOrder
-from hasim.pacemaker.scheduler.placement.placing import assign, record_tables, unassign
+from hasim.pacemaker.scheduler.placement.node_assignment import assign, record_tables, unassign
 from hasim.pacemaker.scheduler.placement.promotable import add_promotion_scores, choose_promoted
-from hasim.pacemaker.scheduler.placement.spread import push_up
 from hasim.pacemaker.scheduler.resource import Clone, Resource
 from hasim.pacemaker.scheduler.scores import CauseKind, Fact, ScoreTable
 from hasim.pacemaker.scheduler.unpack.colocation import this_with, with_this

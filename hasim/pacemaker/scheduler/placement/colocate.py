@@ -11,9 +11,9 @@ from enum import Enum
 from hasim.cib.score import INFINITY, score_text
 from hasim.pacemaker.scheduler.constraints import Colocation
 from hasim.pacemaker.scheduler.node import Node
+from hasim.pacemaker.scheduler.placement.colocated_scores import place_value
 from hasim.pacemaker.scheduler.placement.compatible import compatible_instance
-from hasim.pacemaker.scheduler.placement.placing import place
-from hasim.pacemaker.scheduler.placement.spread import place_value
+from hasim.pacemaker.scheduler.placement.node_assignment import place
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Group, Primitive, Replica, Resource
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import CauseKind, Fact, ScoreCause

@@ -6,8 +6,8 @@ Corresponds to `pcmk__find_compatible_instance` in Pacemaker.
 from __future__ import annotations
 
 from hasim.pacemaker.scheduler.node import Node
+from hasim.pacemaker.scheduler.placement.colocated_scores import place_value
 from hasim.pacemaker.scheduler.placement.node_order import best_first
-from hasim.pacemaker.scheduler.placement.spread import place_value
 from hasim.pacemaker.scheduler.resource import Resource
 from hasim.pacemaker.scheduler.roles import Role
 

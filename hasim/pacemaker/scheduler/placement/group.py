@@ -6,7 +6,7 @@ Corresponds to `pcmk__group_assign` in Pacemaker.
 from __future__ import annotations
 
 from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.placement.placing import assign, record_tables
+from hasim.pacemaker.scheduler.placement.node_assignment import assign, record_tables
 from hasim.pacemaker.scheduler.resource import Group
 
 FUNCTION = "pcmk__group_assign"

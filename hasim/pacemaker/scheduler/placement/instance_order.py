@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from hasim.cib.score import INFINITY
 from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.placement.spread import Spread, spread
+from hasim.pacemaker.scheduler.placement.colocated_scores import Spread, spread
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
 from hasim.pacemaker.scheduler.scores import ScoreEntry, ScoreTable
 from hasim.pacemaker.scheduler.unpack.colocation import has_influence, this_with, with_this

@@ -10,9 +10,9 @@ from hasim.pacemaker.scheduler.banning import ban_everywhere
 from hasim.pacemaker.scheduler.constraints import Colocation
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.placement.colocate import apply_colocation, set_aside
+from hasim.pacemaker.scheduler.placement.colocated_scores import push_up
+from hasim.pacemaker.scheduler.placement.node_assignment import assign, place, record_table
 from hasim.pacemaker.scheduler.placement.node_order import best_first, equals
-from hasim.pacemaker.scheduler.placement.placing import assign, place, record_table
-from hasim.pacemaker.scheduler.placement.spread import push_up
 from hasim.pacemaker.scheduler.placement.utilization import reserve_capacity
 from hasim.pacemaker.scheduler.resource import Clone, Primitive
 from hasim.pacemaker.scheduler.roles import Role

@@ -15,8 +15,8 @@ from hasim.pacemaker.scheduler.banning import ban_everywhere
 from hasim.pacemaker.scheduler.constraints import Ticket
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.placement.colocate import apply_colocation
+from hasim.pacemaker.scheduler.placement.colocated_scores import Spread, host_attribute, spread
 from hasim.pacemaker.scheduler.placement.instance_order import InstanceOrder
-from hasim.pacemaker.scheduler.placement.spread import Spread, host_attribute, spread
 from hasim.pacemaker.scheduler.resource import Clone, Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import CauseKind, Fact, ScoreCause, ScoreEntry, ScoreRecord

@@ -26,11 +26,11 @@ from hasim.cib.values import is_true, parse_integer
 from hasim.pacemaker.scheduler.cluster import Cluster
 from hasim.pacemaker.scheduler.constraints import Ticket
 from hasim.pacemaker.scheduler.history.status import state_node, unpack_histories
-from hasim.pacemaker.scheduler.policy import PACEMAKER_3_0, ReadingPolicy
 from hasim.pacemaker.scheduler.unpack.node_state import unpack_node_state
 from hasim.pacemaker.scheduler.unpack.nodes import unpack_nodes
 from hasim.pacemaker.scheduler.unpack.options import read_options
 from hasim.pacemaker.scheduler.unpack.resources import unpack_resources
+from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, ReadingPolicy
 
 
 def unpack_cluster(

@@ -12,7 +12,7 @@ from hasim.cib.score import INFINITY, parse_score
 from hasim.cib.values import parse_boolean
 from hasim.pacemaker.scheduler.cluster import Cluster
 from hasim.pacemaker.scheduler.constraints import Colocation
-from hasim.pacemaker.scheduler.names import find_resource, is_collective_name, resolve, resource_sets, set_members
+from hasim.pacemaker.scheduler.lookup import find_resource, is_collective_name, resolve, resource_sets, set_members
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Role
 

@@ -8,14 +8,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
+from hasim.cib.cache import by_identity
 from hasim.cib.element import Element
-from hasim.cib.identity import by_identity
 from hasim.cib.rule import RuleContext, expand_groups, passes
 from hasim.cib.score import INFINITY, add, parse_score
-from hasim.linux.pattern import PatternError, compile_pattern
+from hasim.linux.posix_regex import PatternError, compile_pattern
 from hasim.pacemaker.scheduler.cluster import Cluster
 from hasim.pacemaker.scheduler.constraints import Location, NodeScore
-from hasim.pacemaker.scheduler.names import resolve, resource_sets, set_members
+from hasim.pacemaker.scheduler.lookup import resolve, resource_sets, set_members
 from hasim.pacemaker.scheduler.parameters import parameters
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Role

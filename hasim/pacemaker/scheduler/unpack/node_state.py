@@ -9,10 +9,10 @@ from hasim.cib.element import Element
 from hasim.cib.score import INFINITY
 from hasim.cib.values import is_true, parse_boolean, parse_integer
 from hasim.pacemaker.scheduler.cluster import Cluster
-from hasim.pacemaker.scheduler.fence_marks import mark
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.scores import CauseKind, Fact
+from hasim.pacemaker.scheduler.unclean_nodes import mark
 from hasim.pacemaker.scheduler.unpack.nodes import read_attributes
 
 

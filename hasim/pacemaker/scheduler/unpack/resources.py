@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
+from hasim.cib.cache import by_identity
 from hasim.cib.duration import parse_duration, to_seconds
 from hasim.cib.element import Element
 from hasim.cib.errors import CibError
-from hasim.cib.identity import by_identity
 from hasim.cib.nvset import name_values
 from hasim.cib.score import INFINITY, parse_score
 from hasim.cib.values import is_true, parse_boolean, parse_integer

@@ -9,12 +9,12 @@ from hasim.cib.element import Element
 from hasim.pacemaker.scheduler.banning import ban_everywhere
 from hasim.pacemaker.scheduler.cluster import Cluster
 from hasim.pacemaker.scheduler.constraints import Ticket, TicketConstraint
-from hasim.pacemaker.scheduler.fence_marks import mark
-from hasim.pacemaker.scheduler.names import resolve, resource_sets, set_members
+from hasim.pacemaker.scheduler.lookup import resolve, resource_sets, set_members
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import CauseKind, Fact
+from hasim.pacemaker.scheduler.unclean_nodes import mark
 
 
 def unpack_ticket(cluster: Cluster, element: Element) -> None:

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from hasim.cib import Element
+from hasim.tools.crm.command_tree import CommandError, Level
 from hasim.tools.crm.shell import Shell
-from hasim.tools.crm.tree import CommandError, Level
 from hasim.tools.crmsh.agents import agent_name
 from hasim.tools.crmsh.create import create
-from hasim.tools.crmsh.draft import Draft
-from hasim.tools.crmsh.inventory import Item
-from hasim.tools.crmsh.writing.phrases import agent as agent_spec
+from hasim.tools.crmsh.draft_cib import Draft
+from hasim.tools.crmsh.formatter.clauses import agent as agent_spec
+from hasim.tools.crmsh.object_index import Item
 
 LEVEL = Level("assist", "several edits of the configuration in one command", needs_cib=True)
 

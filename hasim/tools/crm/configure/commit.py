@@ -7,14 +7,14 @@ from collections.abc import Collection
 
 from hasim.cib import Cib, Element
 from hasim.cib.edits.patchset import PatchError, difference, patched
-from hasim.cib.schema.demands import problems
+from hasim.cib.schema.integrity import problems
 from hasim.tools.crm.configure.selection import document
 from hasim.tools.crm.shell import Shell
-from hasim.tools.crmsh.checks import check
-from hasim.tools.crmsh.draft import Draft, Key
+from hasim.tools.crmsh.draft_cib import Draft, Key
 from hasim.tools.crmsh.message import Messages
-from hasim.tools.low_level.grammar import faults
-from hasim.tools.low_level.verification import verify_configuration
+from hasim.tools.crmsh.validation import check
+from hasim.tools.low_level.schema_errors import faults
+from hasim.tools.low_level.verify_config import verify_configuration
 
 _FAULT = re.compile(r"Entity: line (?:\d)*(\d): element (\w+): Relax-NG validity error : (.+)")
 _NO_SUCH = 105

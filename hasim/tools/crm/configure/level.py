@@ -3,19 +3,19 @@
 from __future__ import annotations
 
 from hasim.tools.crm.columns import in_columns
+from hasim.tools.crm.command_tree import CommandError, Function, Level
 from hasim.tools.crm.configure import selection
 from hasim.tools.crm.configure.commit import commit as commit_draft
 from hasim.tools.crm.configure.commit import commit_begun, store
 from hasim.tools.crm.configure.commit import verify as verify_draft
-from hasim.tools.crm.configure.meta import set_resource_meta
+from hasim.tools.crm.configure.meta_attributes import set_resource_meta
 from hasim.tools.crm.shell import Shell
-from hasim.tools.crm.tree import CommandError, Function, Level
 from hasim.tools.crmsh.create import create
 from hasim.tools.crmsh.delete import delete, erase, erase_nodes, rename
-from hasim.tools.crmsh.draft import Draft
+from hasim.tools.crmsh.draft_cib import Draft
 from hasim.tools.crmsh.load import METHODS, load
+from hasim.tools.crmsh.object_kinds import BY_KEYWORD
 from hasim.tools.crmsh.properties import PROPERTIES
-from hasim.tools.crmsh.vocabulary import BY_KEYWORD
 
 LEVEL = Level("configure", "the configuration of the cluster", needs_cib=True, when_left=commit_begun)
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 from hasim.cib import Element
 from hasim.tools.crm.shell import Shell
 from hasim.tools.crmsh import references
-from hasim.tools.crmsh.draft import Draft
-from hasim.tools.crmsh.inventory import Inventory, Item
-from hasim.tools.crmsh.tidy import document_text
-from hasim.tools.crmsh.vocabulary import CONTAINER_TAGS, RESOURCE_TAGS
-from hasim.tools.crmsh.writing.phrases import Setting
+from hasim.tools.crmsh.draft_cib import Draft
+from hasim.tools.crmsh.formatter.clauses import Setting
+from hasim.tools.crmsh.normalize import document_text
+from hasim.tools.crmsh.object_index import Inventory, Item
+from hasim.tools.crmsh.object_kinds import CONTAINER_TAGS, RESOURCE_TAGS
 
 _REQUIRED_SECTIONS = ("crm_config", "nodes", "resources", "constraints")
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 
 from hasim.cib import Unsupported
-from hasim.linux.programs.system.moments import moment
+from hasim.linux.programs.system.timespec import moment
+from hasim.tools.crm.command_tree import CommandError, Level
 from hasim.tools.crm.history.events import Line
 from hasim.tools.crm.history.report import Report, collected, date_of, period_end, report_of
 from hasim.tools.crm.shell import Shell
-from hasim.tools.crm.tree import CommandError, Level
 
 
 def _forget_the_span(shell: Shell) -> bool:

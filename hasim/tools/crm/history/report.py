@@ -8,12 +8,12 @@ from dataclasses import dataclass, field
 from datetime import datetime
 
 from hasim.cib import Cib, Unsupported
-from hasim.linux.clock import local
 from hasim.linux.log import MESSAGES
-from hasim.linux.programs.system.moments import of_log_line
+from hasim.linux.programs.system.timespec import of_log_line
+from hasim.linux.time_formats import local
 from hasim.tools.crm.history.events import Events, Line, Transition, find_events
 from hasim.tools.crm.shell import Shell
-from hasim.tools.live import NodeContext
+from hasim.tools.live_access import NodeContext
 
 __all__ = ["FOLDER", "Report", "clock", "collected", "date_of", "day", "period_end", "report_of", "saved_input"]
 

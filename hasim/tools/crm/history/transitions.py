@@ -7,17 +7,17 @@ import re
 from dataclasses import replace
 
 from hasim.cib import Cib, Unsupported
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
 from hasim.linux.programs.registry import run_program
+from hasim.tools.cib_file import CibFile
 from hasim.tools.crm.history.events import Transition
 from hasim.tools.crm.history.level import LEVEL
 from hasim.tools.crm.history.report import FOLDER, Report, clock, collected, date_of, day, saved_input
 from hasim.tools.crm.shell import Shell
-from hasim.tools.crm.simulation import simulation_options
+from hasim.tools.crm.simulation_options import simulation_options
+from hasim.tools.crmsh.formatter.configuration import Presenter, shown_order
 from hasim.tools.crmsh.schema import Schema
-from hasim.tools.crmsh.writing.show import Presenter, shown_order
-from hasim.tools.filehost import CibFile
-from hasim.tools.shadow import shadow_file
+from hasim.tools.shadow_cib import shadow_file
 
 _HEADER = "Date       Start    End       Filename      Client     User       Origin      Tags"
 _RULE = "====       =====    ===       ========      ======     ====       ======      ===="

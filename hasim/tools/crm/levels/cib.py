@@ -6,14 +6,14 @@ import posixpath
 import re
 
 from hasim.cib import Cib, CibError, Unsupported
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
 from hasim.linux.programs.registry import lookup
 from hasim.pacemaker.daemons.cibstore import fresh
 from hasim.tools.crm.columns import in_columns
+from hasim.tools.crm.command_tree import CommandError, Level
 from hasim.tools.crm.levels import cibstatus
 from hasim.tools.crm.shell import Shell
-from hasim.tools.crm.tree import CommandError, Level
-from hasim.tools.shadow import shadow_file, shadow_names
+from hasim.tools.shadow_cib import shadow_file, shadow_names
 
 LEVEL = Level("cib", "shadow configurations: try out first, commit later")
 

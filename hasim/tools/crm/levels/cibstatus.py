@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, CibError, write_xml
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
+from hasim.tools.crm.command_tree import CommandError, Function, Level
 from hasim.tools.crm.shell import Shell
-from hasim.tools.crm.simulation import simulation_options
-from hasim.tools.crm.tree import CommandError, Function, Level
+from hasim.tools.crm.simulation_options import simulation_options
 from hasim.tools.crm.what_if import WhatIf
-from hasim.tools.shadow import shadow_file
+from hasim.tools.shadow_cib import shadow_file
 
 LEVEL = Level("cibstatus", "what-if: a copy of the cluster's status to change and to simulate")
 

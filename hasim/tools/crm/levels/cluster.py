@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from hasim.cib import Unsupported
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
+from hasim.tools.crm.command_tree import CommandError, Function, Level
 from hasim.tools.crm.levels.init_sbd import init
 from hasim.tools.crm.shell import Shell
-from hasim.tools.crm.tree import CommandError, Function, Level
 
 LEVEL = Level("cluster", "the cluster's services on the nodes")
 

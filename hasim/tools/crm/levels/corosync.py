@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from hasim.cib import Unsupported
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
+from hasim.tools.crm.command_tree import CommandError, Level
 from hasim.tools.crm.levels.corosync_conf import ConfigurationError, CorosyncConf, Piece
 from hasim.tools.crm.shell import Shell
-from hasim.tools.crm.tree import CommandError, Level
 
 LEVEL = Level("corosync", "the messaging layer and its configuration")
 

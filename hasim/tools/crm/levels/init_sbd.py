@@ -7,8 +7,8 @@ from hasim.linux.programs.command import UsageFault, getopt
 from hasim.pacemaker.corosync.conf import ConfError, understand
 from hasim.pacemaker.sbd.disk import Times
 from hasim.pacemaker.sbd.state import PATH
+from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.shell import Shell
-from hasim.tools.crm.tree import CommandError
 
 DEVICE, AGENT = "stonith-sbd", "stonith:external/sbd"
 FEWEST_DISKLESS = 3

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from hasim.tools.crm.command_tree import CommandError, Function, Level
 from hasim.tools.crm.configure.commit import store
 from hasim.tools.crm.shell import Shell
-from hasim.tools.crm.tree import CommandError, Function, Level
 from hasim.tools.crmsh.create import create
 
 LEVEL = Level("maintenance", "leave resources alone, and act on them by hand", needs_cib=True)
@@ -32,7 +32,7 @@ LEVEL.command("off", "[resource]", help="look after a resource again, or after a
 def action(shell: Shell, arguments: list[str]) -> bool:
     """run an agent's action by hand while its resource is in maintenance: action RESOURCE ACTION [ssh]"""
     from hasim.cib import Unsupported
-    from hasim.tools.crmsh.vocabulary import RESOURCE_TAGS
+    from hasim.tools.crmsh.object_kinds import RESOURCE_TAGS
 
     draft = shell.draft()
     item = draft.inventory.find(arguments[0]) if draft is not None else None

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Cib, Element
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
 from hasim.linux.programs.registry import lookup
-from hasim.tools.crm.attributes import manage_attribute
+from hasim.tools.crm.attribute_commands import manage_attribute
+from hasim.tools.crm.command_tree import CommandError, Level
 from hasim.tools.crm.configure.commit import store
-from hasim.tools.crm.names import is_our_node, node_id_of, sane
+from hasim.tools.crm.name_validation import is_our_node, node_id_of, sane
 from hasim.tools.crm.shell import Shell
-from hasim.tools.crm.tree import CommandError, Level
+from hasim.tools.crmsh.formatter.clauses import Setting, pair
 from hasim.tools.crmsh.ids import new_id
-from hasim.tools.crmsh.writing.phrases import Setting, pair
 
 LEVEL = Level("node", "nodes: standby, online, maintenance, attributes")
 

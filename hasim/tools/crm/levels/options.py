@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from hasim.tools.crm.command_tree import CommandError, Function, Level
 from hasim.tools.crm.preferences import GIVEN, KNOWN
 from hasim.tools.crm.shell import Shell
-from hasim.tools.crm.tree import CommandError, Function, Level
 
 LEVEL = Level("options", "preferences of crm itself")
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import re
 
-from hasim.tools.crm.configure.meta import set_meta
-from hasim.tools.crm.names import is_our_node, sane
+from hasim.tools.crm.command_tree import CommandError, Function, Level
+from hasim.tools.crm.configure.meta_attributes import set_meta
+from hasim.tools.crm.name_validation import is_our_node, sane
 from hasim.tools.crm.shell import Shell
-from hasim.tools.crm.tree import CommandError, Function, Level
-from hasim.tools.crmsh.vocabulary import is_promotable
+from hasim.tools.crmsh.object_kinds import is_promotable
 
 LEVEL = Level("resource", "resources: start, stop, move, clean up")
 

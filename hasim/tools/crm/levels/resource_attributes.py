@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 
 from hasim.cib import Unsupported
-from hasim.tools.crm.attributes import attribute_problem, bad_usage, manage_attribute
+from hasim.tools.crm.attribute_commands import attribute_problem, bad_usage, manage_attribute
+from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.levels.resource import LEVEL
-from hasim.tools.crm.names import node_id_of
+from hasim.tools.crm.name_validation import node_id_of
 from hasim.tools.crm.shell import Shell
-from hasim.tools.crm.tree import CommandError
-from hasim.tools.crmsh.vocabulary import RESOURCE_TAGS
+from hasim.tools.crmsh.object_kinds import RESOURCE_TAGS
 
 
 def _parameters(name: str, what: str, *flags: str) -> None:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from hasim.cib import Unsupported
 from hasim.linux.programs.registry import lookup
-from hasim.tools.crm.names import sane
+from hasim.tools.crm.command_tree import CommandError, Level
+from hasim.tools.crm.name_validation import sane
 from hasim.tools.crm.shell import Shell
-from hasim.tools.crm.tree import CommandError, Level
 
 LEVEL = Level("site", "tickets of a cluster of clusters")
 

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 
 from hasim.cib import Element
+from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.configure.commit import store
 from hasim.tools.crm.levels.resource import LEVEL
 from hasim.tools.crm.shell import Shell
-from hasim.tools.crm.tree import CommandError
 from hasim.tools.crmsh.create import find_operation, with_operation
-from hasim.tools.crmsh.draft import Draft
+from hasim.tools.crmsh.draft_cib import Draft
 from hasim.tools.crmsh.duration import milliseconds
 from hasim.tools.crmsh.ids import new_id
-from hasim.tools.crmsh.inventory import Item
+from hasim.tools.crmsh.object_index import Item
 from hasim.tools.crmsh.schema import Schema
 
 _MARK = "trace_ra"

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, CibError, Unsupported, parse_xml, write_xml
-from hasim.tools.pcs.command import command, refused
-from hasim.tools.pcs.faults import Failure, UsageFault
+from hasim.tools.pcs.command_registry import command, refused
+from hasim.tools.pcs.errors import Failure, UsageFault
+from hasim.tools.pcs.invocation import Run
 from hasim.tools.pcs.resource.wait import wait_until_idle
-from hasim.tools.pcs.run import Run
 
 _SCOPES: tuple[str, ...] = (
     "acls",

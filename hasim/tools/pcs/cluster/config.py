@@ -6,9 +6,8 @@ import json
 from collections.abc import Mapping, Sequence
 
 from hasim.pacemaker.corosync.conf import Section
-from hasim.tools.pcs.cluster.corosync import PATH, conf
-from hasim.tools.pcs.cluster.corosync_checks import KINDS, check_crypto, check_options
-from hasim.tools.pcs.cluster.corosync_file import (
+from hasim.tools.pcs.arguments import assignments, groups
+from hasim.tools.pcs.cluster.corosync_conf import (
     LINK_NAMES,
     node_name,
     nodes_of,
@@ -18,12 +17,13 @@ from hasim.tools.pcs.cluster.corosync_file import (
     with_section_options,
     without_empty,
 )
+from hasim.tools.pcs.cluster.corosync_reader import PATH, conf
+from hasim.tools.pcs.cluster.corosync_validation import KINDS, check_crypto, check_options
 from hasim.tools.pcs.cluster.state import need_stopped, on_node
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.faults import Failure, UsageFault
-from hasim.tools.pcs.run import Run, quoted_list
-from hasim.tools.pcs.text import indented
-from hasim.tools.pcs.words import assignments, groups
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.config_text import indented
+from hasim.tools.pcs.errors import Failure, UsageFault
+from hasim.tools.pcs.invocation import Run, quoted_list
 
 __all__ = ["links_of", "push", "read_conf"]
 

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from hasim.tools.pcs.cluster.state import need_machine, on_node
-from hasim.tools.pcs.command import command, refused
-from hasim.tools.pcs.faults import UsageFault
-from hasim.tools.pcs.run import Run
+from hasim.tools.pcs.command_registry import command, refused
+from hasim.tools.pcs.errors import UsageFault
+from hasim.tools.pcs.invocation import Run
 
 
 @command(

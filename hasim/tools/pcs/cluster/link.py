@@ -7,9 +7,9 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 from hasim.pacemaker.corosync.conf import Section
+from hasim.tools.pcs.arguments import assignments, groups
 from hasim.tools.pcs.cluster.config import links_of, push, read_conf
-from hasim.tools.pcs.cluster.corosync_checks import check_options, check_pings
-from hasim.tools.pcs.cluster.corosync_file import (
+from hasim.tools.pcs.cluster.corosync_conf import (
     LINK_NAMES,
     node_name,
     nodes_of,
@@ -18,11 +18,11 @@ from hasim.tools.pcs.cluster.corosync_file import (
     with_options,
     without_empty,
 )
+from hasim.tools.pcs.cluster.corosync_validation import check_options, check_pings
 from hasim.tools.pcs.cluster.state import need_machine, need_stopped
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.faults import UsageFault
-from hasim.tools.pcs.run import Run, quoted_list
-from hasim.tools.pcs.words import assignments, groups
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.errors import UsageFault
+from hasim.tools.pcs.invocation import Run, quoted_list
 
 _MOST = 8
 

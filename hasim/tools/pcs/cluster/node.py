@@ -8,12 +8,12 @@ from dataclasses import replace
 from hasim.cib import Unsupported
 from hasim.pacemaker.corosync.conf import Section
 from hasim.tools.pcs.cluster.config import push, read_conf
-from hasim.tools.pcs.cluster.corosync import PATH
-from hasim.tools.pcs.cluster.corosync_file import node_name, nodes_of, used_links, with_two_node, without_empty
+from hasim.tools.pcs.cluster.corosync_conf import node_name, nodes_of, used_links, with_two_node, without_empty
+from hasim.tools.pcs.cluster.corosync_reader import PATH
 from hasim.tools.pcs.cluster.state import destroy_on, need_machine, need_stopped, on_node, start_nodes
-from hasim.tools.pcs.command import command, refused
-from hasim.tools.pcs.faults import Failure, UsageFault
-from hasim.tools.pcs.run import Run, quoted_list
+from hasim.tools.pcs.command_registry import command, refused
+from hasim.tools.pcs.errors import Failure, UsageFault
+from hasim.tools.pcs.invocation import Run, quoted_list
 
 _CIB = "/var/lib/pacemaker/cib/cib.xml"
 _KEYS = ("/etc/corosync/authkey", "/etc/pacemaker/authkey")

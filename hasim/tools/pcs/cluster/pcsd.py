@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from hasim.tools.pcs.cluster.corosync import corosync_nodes
+from hasim.tools.pcs.cluster.corosync_reader import corosync_nodes
 from hasim.tools.pcs.cluster.state import need_machine
-from hasim.tools.pcs.command import command, refused
-from hasim.tools.pcs.faults import Stop
-from hasim.tools.pcs.run import Run
+from hasim.tools.pcs.command_registry import command, refused
+from hasim.tools.pcs.errors import Stop
+from hasim.tools.pcs.invocation import Run
 from hasim.tools.pcs.settings.status import reachable
 
 

@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 from hasim.cib import Unsupported
+from hasim.tools.pcs.arguments import assignments
 from hasim.tools.pcs.cluster.config import push, read_conf
-from hasim.tools.pcs.cluster.corosync import conf
-from hasim.tools.pcs.cluster.corosync_checks import check_options, check_window
-from hasim.tools.pcs.cluster.corosync_file import with_section_options, with_two_node, without_empty
-from hasim.tools.pcs.command import command, refused
-from hasim.tools.pcs.faults import Failure, UsageFault
-from hasim.tools.pcs.run import Run, quoted_list
-from hasim.tools.pcs.text import indented
-from hasim.tools.pcs.words import assignments
+from hasim.tools.pcs.cluster.corosync_conf import with_section_options, with_two_node, without_empty
+from hasim.tools.pcs.cluster.corosync_reader import conf
+from hasim.tools.pcs.cluster.corosync_validation import check_options, check_window
+from hasim.tools.pcs.command_registry import command, refused
+from hasim.tools.pcs.config_text import indented
+from hasim.tools.pcs.errors import Failure, UsageFault
+from hasim.tools.pcs.invocation import Run, quoted_list
 
 __all__ = ["quorum_lines", "status"]
 

@@ -5,20 +5,20 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from hasim.cib import Element
-from hasim.pacemaker.references import primitives
+from hasim.pacemaker.primitives import primitives
 from hasim.pacemaker.scheduler.remote import is_connection
+from hasim.tools.pcs.arguments import assignments, groups, operations
+from hasim.tools.pcs.cib_edits import value_of, with_values
 from hasim.tools.pcs.cluster.state import on_node
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.edit import value_of, with_values
-from hasim.tools.pcs.faults import Failure, UsageFault
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.error_messages import invalid_options
+from hasim.tools.pcs.errors import Failure, UsageFault
+from hasim.tools.pcs.invocation import Run, quoted_list
 from hasim.tools.pcs.lookup import resource
-from hasim.tools.pcs.messages import invalid_options
+from hasim.tools.pcs.resource.agent_metadata import find_agent
 from hasim.tools.pcs.resource.delete import delete_resource
-from hasim.tools.pcs.resource.metadata import find_agent
 from hasim.tools.pcs.resource.primitive import make_primitive
 from hasim.tools.pcs.resource.wait import wait_for
-from hasim.tools.pcs.run import Run, quoted_list
-from hasim.tools.pcs.words import assignments, groups, operations
 
 KEY = "/etc/pacemaker/authkey"
 SERVICE = "pacemaker_remote"

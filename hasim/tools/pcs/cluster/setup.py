@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from hasim.cib import Unsupported
-from hasim.tools.pcs.cluster.corosync import PATH
+from hasim.tools.pcs.arguments import assignments
+from hasim.tools.pcs.cluster.corosync_reader import PATH
 from hasim.tools.pcs.cluster.state import destroy_on, on_node, start_nodes
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.faults import UsageFault
-from hasim.tools.pcs.run import Run, quoted_list
-from hasim.tools.pcs.words import assignments
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.errors import UsageFault
+from hasim.tools.pcs.invocation import Run, quoted_list
 
 _TRANSPORTS = ("knet", "udp", "udpu")
 _KEYWORDS = ("transport", "totem", "quorum")

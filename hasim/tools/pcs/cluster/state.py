@@ -10,10 +10,10 @@ import re
 from collections.abc import Sequence
 
 from hasim.cib import Unsupported
-from hasim.tools.pcs.cluster.corosync import PATH, conf, corosync_nodes
-from hasim.tools.pcs.command import command, refused
-from hasim.tools.pcs.faults import Failure, UsageFault
-from hasim.tools.pcs.run import FORCE, Run, quoted_list
+from hasim.tools.pcs.cluster.corosync_reader import PATH, conf, corosync_nodes
+from hasim.tools.pcs.command_registry import command, refused
+from hasim.tools.pcs.errors import Failure, UsageFault
+from hasim.tools.pcs.invocation import FORCE, Run, quoted_list
 from hasim.tools.pcs.settings.status import cluster_summary
 
 __all__ = ["destroy_on", "loses_quorum", "need_machine", "need_stopped", "on_node", "start_nodes"]

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from hasim.cib import Cib
-from hasim.tools.pcs.command import command, older_name
-from hasim.tools.pcs.constraint.text import colocation_text, location_lines, order_text, plain_lines, ticket_text
-from hasim.tools.pcs.faults import Stop, UsageFault
+from hasim.tools.pcs.command_registry import command, older_name
+from hasim.tools.pcs.constraint.config_text import colocation_text, location_lines, order_text, plain_lines, ticket_text
+from hasim.tools.pcs.errors import Stop, UsageFault
+from hasim.tools.pcs.invocation import Run
 from hasim.tools.pcs.references import about
-from hasim.tools.pcs.run import Run
 
 __all__ = ["colocations", "orders", "tickets"]
 

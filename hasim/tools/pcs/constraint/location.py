@@ -3,18 +3,18 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, Element, Unsupported
-from hasim.tools.pcs.command import command, older_name
-from hasim.tools.pcs.constraint.checks import add, check_new_id, check_resource, check_score, is_score
-from hasim.tools.pcs.constraint.rule import rule_element
+from hasim.tools.pcs.arguments import typed
+from hasim.tools.pcs.cib_edits import replaced
+from hasim.tools.pcs.command_registry import command, older_name
+from hasim.tools.pcs.constraint.config_text import location_lines
+from hasim.tools.pcs.constraint.rule_parser import rule_element
 from hasim.tools.pcs.constraint.rule_text import as_expression, detailed
-from hasim.tools.pcs.constraint.text import location_lines
-from hasim.tools.pcs.edit import replaced
-from hasim.tools.pcs.faults import Failure, UsageFault
+from hasim.tools.pcs.constraint.validation import add, check_new_id, check_resource, check_score, is_score
+from hasim.tools.pcs.errors import Failure, UsageFault
 from hasim.tools.pcs.ids import free_id, id_problem, safe_id, used_ids
+from hasim.tools.pcs.invocation import FORCE, Run
 from hasim.tools.pcs.lookup import node as find_node
 from hasim.tools.pcs.roles import newer_role, schema_version, stored_role
-from hasim.tools.pcs.run import FORCE, Run
-from hasim.tools.pcs.words import typed
 
 _SKIPPED = "Validation for node existence in the cluster will be skipped"
 _RULE_OPTIONS = ("id", "role", "score", "score-attribute")

@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, Element
-from hasim.tools.pcs.command import command, older_name
-from hasim.tools.pcs.constraint.checks import (
+from hasim.tools.pcs.arguments import split_option
+from hasim.tools.pcs.command_registry import command, older_name
+from hasim.tools.pcs.constraint.config_text import colocation_text, order_text
+from hasim.tools.pcs.constraint.every import colocations, orders
+from hasim.tools.pcs.constraint.validation import (
     add,
     check_new_id,
     check_resource,
@@ -12,14 +15,11 @@ from hasim.tools.pcs.constraint.checks import (
     named_options,
     refuse_duplicates,
 )
-from hasim.tools.pcs.constraint.every import colocations, orders
-from hasim.tools.pcs.constraint.text import colocation_text, order_text
-from hasim.tools.pcs.faults import Failure, UsageFault
+from hasim.tools.pcs.errors import Failure, UsageFault
 from hasim.tools.pcs.ids import free_id, used_ids
+from hasim.tools.pcs.invocation import Run, quoted_list
 from hasim.tools.pcs.lookup import parent, resource
 from hasim.tools.pcs.roles import ROLES, newer_role, stored_role
-from hasim.tools.pcs.run import Run, quoted_list
-from hasim.tools.pcs.words import split_option
 
 _ACTIONS = ("demote", "promote", "start", "stop")
 

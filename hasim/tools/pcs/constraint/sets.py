@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Cib, Element
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.constraint.checks import add, check_score
-from hasim.tools.pcs.constraint.text import set_text
-from hasim.tools.pcs.faults import Failure, UsageFault
+from hasim.tools.pcs.arguments import assignments
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.constraint.config_text import set_text
+from hasim.tools.pcs.constraint.validation import add, check_score
+from hasim.tools.pcs.element_types import not_found
+from hasim.tools.pcs.error_messages import invalid_options, invalid_value
+from hasim.tools.pcs.errors import Failure, UsageFault
 from hasim.tools.pcs.ids import free_id, id_problem, used_ids
+from hasim.tools.pcs.invocation import FORCE, Run, quoted_list
 from hasim.tools.pcs.lookup import RESOURCE_TAGS, any_resource, bundle_around, clone_around, parent
-from hasim.tools.pcs.messages import invalid_options, invalid_value
 from hasim.tools.pcs.roles import newer_role, stored_role
-from hasim.tools.pcs.run import FORCE, Run, quoted_list
-from hasim.tools.pcs.words import assignments
-from hasim.tools.pcs.words_kinds import not_found
 
 __all__ = ["add_sets", "resource_problem"]
 

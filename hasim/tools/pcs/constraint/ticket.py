@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 from hasim.cib import Element
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.constraint.checks import add as with_constraint
+from hasim.tools.pcs.arguments import assignments
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.constraint.config_text import ticket_text
 from hasim.tools.pcs.constraint.every import tickets
 from hasim.tools.pcs.constraint.sets import add_sets, resource_problem
-from hasim.tools.pcs.constraint.text import ticket_text
-from hasim.tools.pcs.faults import Failure, UsageFault
+from hasim.tools.pcs.constraint.validation import add as with_constraint
+from hasim.tools.pcs.error_messages import invalid_options, invalid_value
+from hasim.tools.pcs.errors import Failure, UsageFault
 from hasim.tools.pcs.ids import free_id, id_problem, safe_id, used_ids
-from hasim.tools.pcs.messages import invalid_options, invalid_value
+from hasim.tools.pcs.invocation import Run, quoted_list
 from hasim.tools.pcs.roles import ROLES, newer_role, stored_role
-from hasim.tools.pcs.run import Run, quoted_list
-from hasim.tools.pcs.words import assignments
 
 _POLICIES = ("demote", "fence", "freeze", "stop")
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from hasim.tools.crmsh.agents import agent_names
-from hasim.tools.pcs.command import command, refused
-from hasim.tools.pcs.faults import Failure, UsageFault
-from hasim.tools.pcs.run import Run
+from hasim.tools.pcs.command_registry import command, refused
+from hasim.tools.pcs.errors import Failure, UsageFault
+from hasim.tools.pcs.invocation import Run
 
 _STANDARDS = ("lsb", "ocf", "service", "systemd")
 

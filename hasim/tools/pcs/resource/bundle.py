@@ -6,13 +6,17 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 from hasim.cib import Cib, Element
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.edit import new_set, with_values_first
-from hasim.tools.pcs.faults import UsageFault
+from hasim.tools.pcs.arguments import assignments, groups
+from hasim.tools.pcs.cib_edits import new_set, with_values_first
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.element_types import not_found
+from hasim.tools.pcs.error_messages import invalid_value
+from hasim.tools.pcs.errors import UsageFault
 from hasim.tools.pcs.ids import free_id, id_problem, safe_id, used_ids
+from hasim.tools.pcs.invocation import Run, quoted_list
 from hasim.tools.pcs.lookup import members, resource
-from hasim.tools.pcs.messages import invalid_value
-from hasim.tools.pcs.resource.bundle_checks import (
+from hasim.tools.pcs.resource.bundle_text import container_of
+from hasim.tools.pcs.resource.bundle_validation import (
     check_container,
     check_container_change,
     check_network,
@@ -20,11 +24,7 @@ from hasim.tools.pcs.resource.bundle_checks import (
     check_storage,
     unsupported,
 )
-from hasim.tools.pcs.resource.bundle_text import container_of
 from hasim.tools.pcs.resource.wait import wait_for
-from hasim.tools.pcs.run import Run, quoted_list
-from hasim.tools.pcs.words import assignments, groups
-from hasim.tools.pcs.words_kinds import not_found
 
 __all__ = ["check_accessible", "find_bundle", "in_bundle"]
 

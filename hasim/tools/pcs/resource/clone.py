@@ -6,16 +6,16 @@ from collections.abc import Mapping
 
 from hasim.cib import Cib, Element
 from hasim.cib.values import is_true
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.edit import with_values
-from hasim.tools.pcs.faults import Failure, UsageFault
+from hasim.tools.pcs.arguments import assignments
+from hasim.tools.pcs.cib_edits import with_values
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.errors import Failure, UsageFault
 from hasim.tools.pcs.ids import free_id, id_problem, used_ids
+from hasim.tools.pcs.invocation import FORCE, Run
 from hasim.tools.pcs.lookup import bundle_around, clone_around, members, parent, resource
 from hasim.tools.pcs.references import without_references
-from hasim.tools.pcs.resource.metadata import Known, agent_of, missing
+from hasim.tools.pcs.resource.agent_metadata import Known, agent_of, missing
 from hasim.tools.pcs.resource.wait import wait_for
-from hasim.tools.pcs.run import FORCE, Run
-from hasim.tools.pcs.words import assignments
 
 __all__ = ["check_promotable", "is_promotable_agent"]
 

@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from hasim.cib import Cib, Element
 from hasim.cib.values import is_true
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.edit import new_set, replaced, set_with
-from hasim.tools.pcs.faults import Failure, UsageFault
+from hasim.tools.pcs.arguments import assignments, groups, operations
+from hasim.tools.pcs.cib_edits import new_set, replaced, set_with
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.errors import Failure, UsageFault
 from hasim.tools.pcs.ids import free_id, id_problem, used_ids
+from hasim.tools.pcs.invocation import Run
 from hasim.tools.pcs.lookup import any_resource, members
+from hasim.tools.pcs.resource.agent_metadata import find_agent
 from hasim.tools.pcs.resource.bundle import in_bundle
 from hasim.tools.pcs.resource.clone import is_promotable_agent
-from hasim.tools.pcs.resource.metadata import find_agent
 from hasim.tools.pcs.resource.primitive import make_primitive
 from hasim.tools.pcs.resource.wait import wait_for
-from hasim.tools.pcs.run import Run
-from hasim.tools.pcs.words import assignments, groups, operations
 
 _KEYWORDS = ("op", "meta", "clone", "promotable", "bundle")
 

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, Element
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.edit import with_values_first
-from hasim.tools.pcs.families import warn_about_stonith
-from hasim.tools.pcs.faults import Failure, UsageFault
+from hasim.tools.pcs.cib_edits import with_values_first
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.errors import Failure, UsageFault
+from hasim.tools.pcs.invocation import Run, quoted_list
 from hasim.tools.pcs.lookup import any_resource, members, parent, resource
 from hasim.tools.pcs.references import without_references
 from hasim.tools.pcs.resource.wait import where
-from hasim.tools.pcs.run import Run, quoted_list
+from hasim.tools.pcs.stonith_deprecation import warn_about_stonith
 
 __all__ = ["delete_resource"]
 

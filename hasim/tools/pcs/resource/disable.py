@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections import Counter
 
 from hasim.cib import Cib, Element
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.families import warn_about_stonith
-from hasim.tools.pcs.faults import Failure, UsageFault
-from hasim.tools.pcs.rehearsal import Operation, Rehearsal, rehearse
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.errors import Failure, UsageFault
+from hasim.tools.pcs.invocation import Run, quoted_list
 from hasim.tools.pcs.resource.state import all_ids, named, warn_unmanaged, with_meta
 from hasim.tools.pcs.resource.wait import wait_for
-from hasim.tools.pcs.run import Run, quoted_list
+from hasim.tools.pcs.simulation import Operation, Rehearsal, rehearse
+from hasim.tools.pcs.stonith_deprecation import warn_about_stonith
 
 __all__ = ["disable"]
 

@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, Element
-from hasim.cib.schema.demands import problems
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.faults import Failure, UsageFault
+from hasim.cib.schema.integrity import problems
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.element_types import described, known_element
+from hasim.tools.pcs.errors import Failure, UsageFault
 from hasim.tools.pcs.ids import id_problem
+from hasim.tools.pcs.invocation import Run, quoted_list
 from hasim.tools.pcs.lookup import any_resource, members, parent, resource
 from hasim.tools.pcs.references import without_references
 from hasim.tools.pcs.resource.wait import wait_for, wait_until_idle
-from hasim.tools.pcs.run import Run, quoted_list
-from hasim.tools.pcs.words_kinds import described, known_element
 
 __all__ = ["out_of_group"]
 

@@ -6,17 +6,17 @@ from dataclasses import replace
 
 from hasim.cib import Cib, Element
 from hasim.cib.values import is_true
+from hasim.tools.cib_file import CibFile
 from hasim.tools.crm_resource.program import running_on
-from hasim.tools.filehost import CibFile
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.edit import value_of
-from hasim.tools.pcs.faults import Failure, UsageFault
+from hasim.tools.pcs.cib_edits import value_of
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.element_types import not_found
+from hasim.tools.pcs.errors import Failure, UsageFault
+from hasim.tools.pcs.invocation import Run
 from hasim.tools.pcs.lookup import RESOURCE_TAGS, any_resource, clone_around
 from hasim.tools.pcs.lookup import node as find_node
-from hasim.tools.pcs.rehearsal import rehearse
 from hasim.tools.pcs.resource.wait import wait_for, where
-from hasim.tools.pcs.run import Run
-from hasim.tools.pcs.words_kinds import not_found
+from hasim.tools.pcs.simulation import rehearse
 
 _BAN = "using the clear option or by editing the CIB with an appropriate tool"
 _PROMOTED = "when specifying --promoted you must use the promotable clone id"

@@ -7,12 +7,12 @@ from collections.abc import Mapping, Sequence
 from hasim.cib import Cib, Element
 from hasim.cib.duration import read_duration
 from hasim.tools.crmsh.agents import Action
-from hasim.tools.pcs.edit import new_set
+from hasim.tools.pcs.cib_edits import new_set
+from hasim.tools.pcs.error_messages import invalid_options, invalid_value
 from hasim.tools.pcs.ids import child_id, id_problem, used_ids
-from hasim.tools.pcs.messages import invalid_options, invalid_value
-from hasim.tools.pcs.resource.metadata import Known, check_new
+from hasim.tools.pcs.invocation import Run, quoted_list
+from hasim.tools.pcs.resource.agent_metadata import Known, check_new
 from hasim.tools.pcs.roles import ROLES, newer_role, stored_role
-from hasim.tools.pcs.run import Run, quoted_list
 
 __all__ = ["make_primitive", "operation_element"]
 

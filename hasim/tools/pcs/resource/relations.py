@@ -6,11 +6,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 
 from hasim.cib import Cib, Element
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.faults import UsageFault
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.element_types import known_element
+from hasim.tools.pcs.errors import UsageFault
+from hasim.tools.pcs.invocation import Run
 from hasim.tools.pcs.lookup import any_resource, members, parent
-from hasim.tools.pcs.run import Run
-from hasim.tools.pcs.words_kinds import known_element
 
 _RANK = ("inner", "outer", "order", "order set")
 _TITLES = {"inner": "inner resource(s)", "outer": "outer resource", "order": "order", "order set": "order set"}

@@ -6,15 +6,15 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from hasim.cib import Cib, Element
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.edit import set_with
-from hasim.tools.pcs.families import warn_about_stonith
-from hasim.tools.pcs.faults import Failure, Stop, UsageFault
+from hasim.tools.pcs.cib_edits import set_with
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.errors import Failure, Stop, UsageFault
 from hasim.tools.pcs.ids import free_id, used_ids
+from hasim.tools.pcs.invocation import Run
 from hasim.tools.pcs.lookup import any_resource, bundle_around, clone_around
-from hasim.tools.pcs.rehearsal import Operation, rehearse
 from hasim.tools.pcs.roles import stored_role
-from hasim.tools.pcs.run import Run
+from hasim.tools.pcs.simulation import Operation, rehearse
+from hasim.tools.pcs.stonith_deprecation import warn_about_stonith
 
 _PREFIX = "pcs-relocate-"
 _TAGS = ("master", "clone", "group", "primitive")

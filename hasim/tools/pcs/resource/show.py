@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from hasim.cib import Cib, Element
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.faults import Failure, UsageFault
+from hasim.tools.pcs.arguments import within
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.config_text import resource_lines
+from hasim.tools.pcs.errors import Failure, UsageFault
+from hasim.tools.pcs.invocation import Run, quoted_list
 from hasim.tools.pcs.lookup import RESOURCE_TAGS, parent
 from hasim.tools.pcs.resource.bundle_text import container_of
-from hasim.tools.pcs.resource.output import Chosen, as_commands, as_json
-from hasim.tools.pcs.run import Run, quoted_list
-from hasim.tools.pcs.text import resource_lines
-from hasim.tools.pcs.words import within
+from hasim.tools.pcs.resource.output_formats import Chosen, as_commands, as_json
 
 __all__ = ["config_lines", "show_config", "show_status"]
 

@@ -7,15 +7,15 @@ from __future__ import annotations
 
 from hasim.cib import Cib, Element
 from hasim.cib.values import is_true
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.edit import value_of, with_values_first
-from hasim.tools.pcs.families import warn_about_stonith
-from hasim.tools.pcs.faults import Failure, Stop, UsageFault
+from hasim.tools.pcs.arguments import within
+from hasim.tools.pcs.cib_edits import value_of, with_values_first
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.element_types import not_found
+from hasim.tools.pcs.errors import Failure, Stop, UsageFault
+from hasim.tools.pcs.invocation import Run
 from hasim.tools.pcs.lookup import RESOURCE_TAGS, any_resource, clone_around, members, parent
 from hasim.tools.pcs.resource.wait import wait_for
-from hasim.tools.pcs.run import Run
-from hasim.tools.pcs.words import within
-from hasim.tools.pcs.words_kinds import not_found
+from hasim.tools.pcs.stonith_deprecation import warn_about_stonith
 
 __all__ = ["all_ids", "cleanup", "enable", "failcount", "named", "refresh", "warn_unmanaged", "with_meta"]
 

@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from hasim.cib import Cib, Element
 from hasim.cib.duration import read_duration
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.edit import replaced, with_values
-from hasim.tools.pcs.families import warn_about_stonith
-from hasim.tools.pcs.faults import Failure, UsageFault
+from hasim.tools.pcs.arguments import assignments, option_pairs
+from hasim.tools.pcs.cib_edits import replaced, with_values
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.errors import Failure, UsageFault
 from hasim.tools.pcs.ids import free_id, id_problem, used_ids
+from hasim.tools.pcs.invocation import FORCE, Run, quoted_list
 from hasim.tools.pcs.lookup import any_resource, members, resource
+from hasim.tools.pcs.resource.agent_metadata import agent_of, check_changed, missing
 from hasim.tools.pcs.resource.clone import check_promotable, useless
-from hasim.tools.pcs.resource.metadata import agent_of, check_changed, missing
 from hasim.tools.pcs.resource.primitive import CHECK_LEVEL, default_interval
 from hasim.tools.pcs.resource.wait import wait_for
 from hasim.tools.pcs.roles import ROLES, newer_role, stored_role
-from hasim.tools.pcs.run import FORCE, Run, quoted_list
-from hasim.tools.pcs.words import assignments, option_pairs
+from hasim.tools.pcs.stonith_deprecation import warn_about_stonith
 
 __all__ = ["update_resource"]
 

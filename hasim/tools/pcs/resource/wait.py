@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.tools.pcs.faults import Failure
-from hasim.tools.pcs.run import Run
+from hasim.tools.pcs.errors import Failure
+from hasim.tools.pcs.invocation import Run
 
 __all__ = ["wait_for", "wait_until_idle"]
 

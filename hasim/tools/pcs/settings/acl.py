@@ -6,14 +6,14 @@ from collections.abc import Callable
 
 from hasim.cib import Cib, Element
 from hasim.cib.values import is_true
-from hasim.tools.pcs.command import command, older_name
-from hasim.tools.pcs.edit import replaced, value_of
-from hasim.tools.pcs.faults import UsageFault
+from hasim.tools.pcs.cib_edits import replaced, value_of
+from hasim.tools.pcs.command_registry import command, older_name
+from hasim.tools.pcs.config_text import indented
+from hasim.tools.pcs.element_types import is_elsewhere, not_found
+from hasim.tools.pcs.errors import UsageFault
 from hasim.tools.pcs.ids import free_id, id_problem, used_ids
-from hasim.tools.pcs.run import Run
+from hasim.tools.pcs.invocation import Run
 from hasim.tools.pcs.settings.property import change_properties
-from hasim.tools.pcs.text import indented
-from hasim.tools.pcs.words_kinds import is_elsewhere, not_found
 
 _ROLE, _USER, _GROUP, _PERMISSION = "acl_role", "acl_target", "acl_group", "acl_permission"
 _KINDS, _SCOPES = ("read", "write", "deny"), {"xpath": "xpath", "id": "reference"}

@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, Element
-from hasim.tools.pcs.command import command, older_name
-from hasim.tools.pcs.edit import find_element, with_values_first
-from hasim.tools.pcs.faults import UsageFault
+from hasim.tools.pcs.arguments import assignments, groups
+from hasim.tools.pcs.cib_edits import find_element, with_values_first
+from hasim.tools.pcs.command_registry import command, older_name
+from hasim.tools.pcs.config_text import indented
+from hasim.tools.pcs.element_types import not_found
+from hasim.tools.pcs.error_messages import missing_options
+from hasim.tools.pcs.errors import UsageFault
 from hasim.tools.pcs.ids import free_id, id_problem, used_ids
-from hasim.tools.pcs.messages import missing_options
-from hasim.tools.pcs.run import Run
-from hasim.tools.pcs.text import indented
-from hasim.tools.pcs.words import assignments, groups
-from hasim.tools.pcs.words_kinds import not_found
+from hasim.tools.pcs.invocation import Run
 
 __all__ = ["alert_lines"]
 

@@ -3,21 +3,21 @@
 from __future__ import annotations
 
 from hasim.cib import Cib
-from hasim.tools.pcs.cluster.corosync import cluster_name, conf
+from hasim.tools.pcs.cluster.corosync_reader import cluster_name, conf
 from hasim.tools.pcs.cluster.quorum import quorum_lines
-from hasim.tools.pcs.command import command, refused
+from hasim.tools.pcs.command_registry import command, refused
+from hasim.tools.pcs.config_text import indented
+from hasim.tools.pcs.constraint.config_text import location_lines
 from hasim.tools.pcs.constraint.every import colocations, orders, tickets
-from hasim.tools.pcs.constraint.text import location_lines
-from hasim.tools.pcs.faults import Failure, UsageFault
+from hasim.tools.pcs.errors import Failure, UsageFault
+from hasim.tools.pcs.invocation import Run
 from hasim.tools.pcs.resource.show import config_lines
-from hasim.tools.pcs.run import Run
 from hasim.tools.pcs.settings.alert import alert_lines
 from hasim.tools.pcs.settings.defaults import default_lines
 from hasim.tools.pcs.settings.property import configured
 from hasim.tools.pcs.settings.status import show_configured_nodes
 from hasim.tools.pcs.settings.stonith_level import level_lines
 from hasim.tools.pcs.settings.tag import tag_lines
-from hasim.tools.pcs.text import indented
 
 
 @command("config show", "", options="-f --corosync_conf", default_of="config")

@@ -5,18 +5,18 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Cib, Element, Unsupported
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.constraint.checks import is_score
-from hasim.tools.pcs.edit import set_with
-from hasim.tools.pcs.faults import UsageFault
+from hasim.tools.pcs.arguments import assignments, groups
+from hasim.tools.pcs.cib_edits import set_with
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.config_text import set_lines
+from hasim.tools.pcs.constraint.validation import is_score
+from hasim.tools.pcs.error_messages import invalid_options
+from hasim.tools.pcs.errors import UsageFault
 from hasim.tools.pcs.ids import free_id, id_problem, used_ids
-from hasim.tools.pcs.messages import invalid_options
+from hasim.tools.pcs.invocation import Run
 from hasim.tools.pcs.roles import schema_version
-from hasim.tools.pcs.run import Run
-from hasim.tools.pcs.settings.set_rule import parse, problems, rule_element
-from hasim.tools.pcs.settings.set_rule_reader import Part
-from hasim.tools.pcs.text import set_lines
-from hasim.tools.pcs.words import assignments, groups
+from hasim.tools.pcs.settings.defaults_rule import parse, problems, rule_element
+from hasim.tools.pcs.settings.defaults_rule_parser import Part
 
 _OVERRIDDEN = "Defaults do not apply to resources which override them with their own defined values"
 _OPTIONS = ("id", "score")

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, Element
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.edit import with_values, with_values_first
-from hasim.tools.pcs.faults import Failure, Stop, UsageFault
+from hasim.tools.pcs.arguments import assignments
+from hasim.tools.pcs.cib_edits import with_values, with_values_first
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.errors import Failure, Stop, UsageFault
+from hasim.tools.pcs.invocation import Run
 from hasim.tools.pcs.lookup import node as find_node
 from hasim.tools.pcs.resource.update import utilization_text
 from hasim.tools.pcs.resource.wait import wait_until_idle
-from hasim.tools.pcs.run import Run
-from hasim.tools.pcs.words import assignments
 
 
 @command("node standby", "[--all | <node>...]", options="-f --wait --all")

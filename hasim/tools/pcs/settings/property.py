@@ -8,14 +8,14 @@ from collections import Counter
 from hasim.cib import Cib, Element
 from hasim.cib.duration import read_duration
 from hasim.tools.crmsh.properties import PROPERTIES
-from hasim.tools.pcs.command import command, older_name
-from hasim.tools.pcs.edit import set_with
-from hasim.tools.pcs.faults import Failure, UsageFault
+from hasim.tools.pcs.arguments import assignments
+from hasim.tools.pcs.cib_edits import set_with
+from hasim.tools.pcs.command_registry import command, older_name
+from hasim.tools.pcs.error_messages import invalid_options, invalid_value
+from hasim.tools.pcs.errors import Failure, UsageFault
 from hasim.tools.pcs.ids import used_ids
-from hasim.tools.pcs.messages import invalid_options, invalid_value
-from hasim.tools.pcs.run import Run, quoted_list
+from hasim.tools.pcs.invocation import Run, quoted_list
 from hasim.tools.pcs.settings.sbd import check_timeout
-from hasim.tools.pcs.words import assignments
 
 __all__ = ["change_properties", "configured"]
 

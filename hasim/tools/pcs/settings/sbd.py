@@ -7,17 +7,17 @@ from collections.abc import Iterator, Mapping, Sequence
 from hasim.cib.duration import parse_duration
 from hasim.pacemaker.sbd.disk import MESSAGES
 from hasim.pacemaker.sbd.state import DEFAULT_WATCHDOG, PATH, configured, devices_in
-from hasim.tools.live import on_node as live
+from hasim.tools.live_access import on_node as live
+from hasim.tools.pcs.cib_edits import set_with
 from hasim.tools.pcs.cluster.config import push
-from hasim.tools.pcs.cluster.corosync import conf, corosync_nodes
-from hasim.tools.pcs.cluster.corosync_file import with_section_options, with_two_node, without_empty
+from hasim.tools.pcs.cluster.corosync_conf import with_section_options, with_two_node, without_empty
+from hasim.tools.pcs.cluster.corosync_reader import conf, corosync_nodes
 from hasim.tools.pcs.cluster.state import need_machine, on_node
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.edit import set_with
-from hasim.tools.pcs.faults import Failure, UsageFault
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.error_messages import invalid_value
+from hasim.tools.pcs.errors import Failure, UsageFault
 from hasim.tools.pcs.ids import used_ids
-from hasim.tools.pcs.messages import invalid_value
-from hasim.tools.pcs.run import FORCE, Run, quoted_list
+from hasim.tools.pcs.invocation import FORCE, Run, quoted_list
 
 WATCHDOG = "/dev/watchdog"
 OPTIONS = ("SBD_DELAY_START", "SBD_STARTMODE", "SBD_TIMEOUT_ACTION", "SBD_WATCHDOG_TIMEOUT")

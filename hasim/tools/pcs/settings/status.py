@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from hasim.cib.access import NotConnected
+from hasim.cib.connection import NotConnected
 from hasim.cib.values import parse_boolean
 from hasim.pacemaker.scheduler.model import Node
-from hasim.tools.pcs.cluster.corosync import cluster_name, corosync_nodes
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.edit import value_of
-from hasim.tools.pcs.faults import Failure, UsageFault
-from hasim.tools.pcs.run import Run, quoted_list
+from hasim.tools.pcs.cib_edits import value_of
+from hasim.tools.pcs.cluster.corosync_reader import cluster_name, corosync_nodes
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.errors import Failure, UsageFault
+from hasim.tools.pcs.invocation import Run, quoted_list
 from hasim.tools.working_set import working_set
 
 _LOOK_AT_MOVES = (

@@ -4,22 +4,22 @@ from __future__ import annotations
 
 from hasim.cib import Unsupported
 from hasim.tools.crmsh.agents import agent_names
-from hasim.tools.pcs.command import command, refused
-from hasim.tools.pcs.families import warn_about_resource
-from hasim.tools.pcs.faults import Failure, UsageFault
+from hasim.tools.pcs.arguments import assignments, groups, operations
+from hasim.tools.pcs.command_registry import command, refused
+from hasim.tools.pcs.config_text import indented
+from hasim.tools.pcs.errors import Failure, UsageFault
+from hasim.tools.pcs.invocation import FORCE, Run
+from hasim.tools.pcs.resource.agent_metadata import AgentName, known, missing
 from hasim.tools.pcs.resource.create import stopped
 from hasim.tools.pcs.resource.delete import delete_resource
 from hasim.tools.pcs.resource.disable import disable
-from hasim.tools.pcs.resource.metadata import AgentName, known, missing
 from hasim.tools.pcs.resource.primitive import make_primitive
 from hasim.tools.pcs.resource.show import show_config, show_status
 from hasim.tools.pcs.resource.state import cleanup, enable, failcount, refresh
 from hasim.tools.pcs.resource.update import add_op, delete_op, set_meta, update_resource
 from hasim.tools.pcs.resource.wait import wait_for
-from hasim.tools.pcs.run import FORCE, Run
 from hasim.tools.pcs.settings.stonith_level import level_lines
-from hasim.tools.pcs.text import indented
-from hasim.tools.pcs.words import assignments, groups, operations
+from hasim.tools.pcs.stonith_deprecation import warn_about_resource
 
 _KEYWORDS = ("op", "meta", "clone", "promotable", "bundle")
 

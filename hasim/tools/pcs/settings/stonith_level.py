@@ -5,15 +5,15 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from hasim.cib import Cib, Element
-from hasim.tools.pcs.command import command
-from hasim.tools.pcs.families import warn_about_resource
-from hasim.tools.pcs.faults import UsageFault
+from hasim.tools.pcs.arguments import groups, split_option
+from hasim.tools.pcs.command_registry import command
+from hasim.tools.pcs.config_text import indented
+from hasim.tools.pcs.error_messages import invalid_value
+from hasim.tools.pcs.errors import UsageFault
 from hasim.tools.pcs.ids import free_id, id_problem, safe_id, used_ids
+from hasim.tools.pcs.invocation import Run, quoted_list
 from hasim.tools.pcs.lookup import node as find_node
-from hasim.tools.pcs.messages import invalid_value
-from hasim.tools.pcs.run import Run, quoted_list
-from hasim.tools.pcs.text import indented
-from hasim.tools.pcs.words import groups, split_option
+from hasim.tools.pcs.stonith_deprecation import warn_about_resource
 
 __all__ = ["level_lines"]
 

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, Element
-from hasim.tools.pcs.command import command, older_name
-from hasim.tools.pcs.faults import UsageFault
+from hasim.tools.pcs.arguments import groups
+from hasim.tools.pcs.command_registry import command, older_name
+from hasim.tools.pcs.config_text import indented
+from hasim.tools.pcs.element_types import not_found
+from hasim.tools.pcs.errors import UsageFault
 from hasim.tools.pcs.ids import id_problem, used_ids
+from hasim.tools.pcs.invocation import Run, quoted_list
 from hasim.tools.pcs.lookup import RESOURCE_TAGS, any_resource
-from hasim.tools.pcs.run import Run, quoted_list
-from hasim.tools.pcs.text import indented
-from hasim.tools.pcs.words import groups
-from hasim.tools.pcs.words_kinds import not_found
 
 __all__ = ["tag_lines"]
 

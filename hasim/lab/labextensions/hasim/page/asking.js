@@ -1,4 +1,4 @@
-// A cell that begins with `%%predict` asks a question before it runs: see `hasim/lab/teaching/predicting.py`.
+// A cell that begins with `%%predict` asks a question before it runs: see `hasim/lab/magics/predict.py`.
 // Shift+Enter is the only key that the lessons teach: so it goes on after an answer, and does not pass an open question.
 
 const NEXT = "notebook:run-cell-and-select-next"; // what Shift+Enter and the run button of the toolbar do

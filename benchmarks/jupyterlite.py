@@ -1,0 +1,58 @@
+"""What a lesson on the site fetches, and how long it takes to the first picture, on the first visit and on the next.
+
+python benchmarks/jupyterlite.py SITE
+
+SITE is what `docs/build.py --live` made. It is served on loopback, so the seconds are those of the browser alone, and
+what the network takes comes on top. The megabytes are counted twice: as they are and, in brackets, as a server sends
+them that compresses texts. The processor's seconds, of all processes of the browser, depend less on what else runs.
+"""
+
+from __future__ import annotations
+
+import gzip
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+import psutil
+
+from scripts import browser, jupyterlite
+
+LESSON = "live/lab/index.html?path=en/01-failover.ipynb"
+PACKED = (".packed", ".whl", ".zip", ".woff2", ".png")
+
+
+def main() -> None:
+    """Open lesson 1 twice with the same browser and print a line for each visit."""
+    folder = Path(sys.argv[1])
+    with tempfile.TemporaryDirectory() as profile, jupyterlite.served(folder) as site:
+        for visit in ("first visit", "next visit"):
+            site.sent.clear()
+            with browser.page(Path(profile), 1280, 720) as page:
+                began = time.monotonic()
+                page.goto(f"{site.address}/{LESSON}")
+                page.wait_for_selector("#hasim-waiting progress")
+                film = time.monotonic() - began
+                page.wait_for_selector(".hs-picture", timeout=240_000)
+                picture = time.monotonic() - began
+                busy = sum(sum(each.cpu_times()[:2]) for each in chromium())
+            plain = sum(path.stat().st_size for path in site.sent) / 1e6
+            sent = sum(compressed(path) for path in site.sent) / 1e6
+            times = f"film {film:.1f} s, cluster {picture:.1f} s, processor {busy:.1f} s"
+            print(f"{visit}: {times}, {len(site.sent)} files, {plain:.1f} MB ({sent:.1f})")
+
+
+def chromium() -> list[psutil.Process]:
+    """All processes of the browser."""
+    return [each for each in psutil.Process().children(recursive=True) if "chrom" in each.name()]
+
+
+def compressed(path: Path) -> int:
+    """The size of a file as a server sends it that compresses texts."""
+    data = path.read_bytes()
+    return len(data) if path.name.endswith(PACKED) else len(gzip.compress(data, 6))
+
+
+if __name__ == "__main__":
+    main()

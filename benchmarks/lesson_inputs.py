@@ -1,0 +1,48 @@
+"""Converts a lesson's notebook to a session file with the inputs that its cells would make, from top to bottom."""
+
+import ast
+import json
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from hasim.lab.model.shell_input import commands
+
+
+def lesson_session(notebook: Path) -> str:
+    """The text of the session file. Raises ValueError if no cell of the notebook creates a session."""
+    cells = json.loads(notebook.read_text(encoding="utf-8"))["cells"]
+    sources = ["".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"]
+    head = next((head for source in sources if (head := session_head(source))), None)
+    if head is None:
+        raise ValueError(f"no cell of {notebook} makes a session")
+    rows = [{"hasim": 1, **head}, *(row for source in sources for row in inputs(source))]
+    return "".join(json.dumps(row, ensure_ascii=False) + "\n" for row in rows)
+
+
+def session_head(source: str) -> dict[str, Any] | None:
+    """The constant arguments of `Session(...)`; None if the cell creates no session."""
+    if source.startswith("%") or "Session(" not in source:
+        return None
+    for call in ast.walk(ast.parse(source)):
+        if isinstance(call, ast.Call) and isinstance(call.func, ast.Name) and call.func.id == "Session":
+            plain = {word.arg: word.value.value for word in call.keywords if isinstance(word.value, ast.Constant)}
+            named = {name: value for name, value in plain.items() if name is not None}
+            first = call.args[0] if call.args else None
+            return {"scenario": first.value, **named} if isinstance(first, ast.Constant) else named
+    return None
+
+
+def inputs(source: str) -> Iterator[dict[str, Any]]:
+    """The inputs of a `%%on` or `%%write` cell, and a settle after them; a `%%predict` line above is skipped."""
+    first, _, body = source.partition("\n")
+    if first.startswith("%%predict"):
+        yield from inputs(body)
+        return
+    magic, *words = first.split() or [""]
+    if magic == "%%on":
+        yield from ({"at": node, "run": command} for node in words for command in commands(body))
+    elif magic == "%%write":
+        yield from ({"at": node, "write": words[-1], "text": body} for node in words[:-1])
+    if magic in ("%%on", "%%write"):
+        yield {"settle": True}

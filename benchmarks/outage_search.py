@@ -1,0 +1,109 @@
+"""Worlds that `hasim check` tries a second on one core, and how soon the first findings come.
+
+    python benchmarks/outage_search.py [SECONDS [FILE...]]
+    python benchmarks/outage_search.py workers [WORLDS [FILE]]
+    python benchmarks/outage_search.py large [NODES [RESOURCES]]
+
+A world is what one event makes of another, left to settle. Seconds are of processor time. Without a file it is the
+tutorial's cluster. Events differ in what they cost: a resource that fails up to its threshold is recovered from several
+times. So the figure is also given for the worlds of the four basic events alone: power, cable, link and standby.
+
+The second form makes the same search with one and with two processes, by the clock on the wall.
+
+The third form says how long somebody waits for the whole answer about a made-up large cluster, with all processors.
+"""
+
+from __future__ import annotations
+
+import gc
+import os
+import sys
+import time
+from concurrent.futures import ProcessPoolExecutor
+from contextlib import redirect_stdout
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+
+from generated_clusters import cluster
+
+from hasim.analysis import Check
+from hasim.analysis.state_space import Reached
+from hasim.cib import Element
+from hasim.cib.xml import write_xml
+from hasim.cli import main as hasim
+from hasim.cli.process_pool import SELDOM
+from hasim.host_files import read_text
+from hasim.session import Session
+
+BASIC = ("power-off", "unplug", "cut", "standby")
+
+
+def session(name: str) -> Session:
+    """The cluster of a file; without a name the tutorial's."""
+    return Session.from_config(read_text(name)) if name else Session("tutorial")
+
+
+def workers(worlds: int = 2000, name: str = "") -> None:
+    """The same search with one and with two processes; it must find the same."""
+    seconds, ways = [], []
+    for count in (1, 2):
+        with ProcessPoolExecutor(count, initializer=gc.set_threshold, initargs=SELDOM) as executor:
+            check = Check(session(name), executor)
+            begun = time.perf_counter()
+            for _ in check.run(lambda check=check: check.search.tried < worlds):  # type: ignore[misc]
+                pass
+            seconds.append(time.perf_counter() - begun)
+        ways.append(check.search.ways)
+        tried = len(check.table) + check.search.tried
+        print(f"processes: {count}, {tried / seconds[-1]:.0f} worlds a second, {len(ways[-1])} ways to an outage")
+    if ways[0] != ways[1]:
+        sys.exit("one process and two have found different ways")
+    print(f"two are {seconds[0] / seconds[1]:.2f} times as fast as one, and find the same")
+
+
+def large(nodes: int = 16, resources: int = 100) -> None:
+    """The whole command, all single faults with their causes."""
+    with TemporaryDirectory() as folder, open(os.devnull, "w") as nowhere:
+        path = Path(folder, "cib.xml")
+        path.write_text(write_xml(cluster(nodes, resources).with_section(Element("status")).root))
+        begun = time.perf_counter()
+        with redirect_stdout(nowhere):
+            hasim(["check", str(path), "--seconds", "0"])
+    print(f"{nodes} nodes with {resources} resources: the whole answer after {time.perf_counter() - begun:.0f} s")
+
+
+def main() -> None:
+    """A line for each cluster."""
+    seconds = float(sys.argv[1]) if len(sys.argv) > 1 else 10
+    gc.set_threshold(*SELDOM)  # as the command does
+    for name in sys.argv[2:] or [""]:
+        begun = time.process_time()
+        check = Check(session(name))
+        ready, faults = time.process_time(), 0.0
+        last, played, basic = ready, 0, []
+        for each in check.run(lambda ready=ready: time.process_time() - ready < seconds):  # type: ignore[misc]
+            if not faults and len(check.table) == check.faults:
+                faults = time.process_time()
+            if isinstance(each, Reached) and each.event.kind in BASIC and check.search.tried > played:
+                basic.append(time.process_time() - last)
+            last, played = time.process_time(), check.search.tried
+        spent = time.process_time() - ready
+        tried = len(check.table) + check.search.tried
+        print(
+            f"{name or 'tutorial'}: {tried / spent:.0f} worlds a second ({tried} in {spent:.1f} s); "
+            f"ready after {ready - begun:.1f} s, all {check.faults} single faults after {faults - ready:.1f} s; "
+            f"{len(check.search.ways)} ways to an outage"
+        )
+        if basic:
+            print(f"  power, cable, link and standby alone: {len(basic) / sum(basic):.0f} worlds a second")
+
+
+if __name__ == "__main__":
+    if sys.argv[1:2] == ["large"]:
+        large(*map(int, sys.argv[2:]))
+    elif sys.argv[1:2] == ["workers"]:
+        workers(*map(int, sys.argv[2:3]), *sys.argv[3:])
+    else:
+        main()

@@ -1,0 +1,17 @@
+"""How available is a cluster? Years of its life, with failures drawn from their rates and people who mend them.
+
+======== ===================================================================================================
+rates    how often things fail, how long until they are mended; the defaults with their reasons
+states   the few states in which the cluster rests, and what each failure does there: played once, looked up
+playing  one year after the other
+estimate the hours down a year with their intervals, and what they come from: `availability`
+settings the same years with another `migration-threshold`, monitor interval or number of machines: `varied`
+answer   the command ``hasim availability``, without files
+======== ===================================================================================================
+"""
+
+from hasim.analysis.availability.estimate import Estimate, availability
+from hasim.analysis.availability.failure_rates import Rate, Rates
+from hasim.analysis.availability.sensitivity import varied
+
+__all__ = ["Estimate", "Rate", "Rates", "availability", "varied"]

@@ -1,0 +1,144 @@
+"""Task 3 of the exam: a service that must never run twice, on three nodes."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from itertools import permutations
+
+from hasim.cib import Element
+from hasim.course.exam.variants import draw, start
+from hasim.course.exercise import Goal, Slip, Task
+from hasim.course.predicates import cib, configured, fenced, option, place, places, tried, twice
+from hasim.i18n.message import Message
+from hasim.pacemaker.cluster_status import configuration
+from hasim.session import Session
+
+CONFIGURATION = """\
+property stonith-enabled=false no-quorum-policy=ignore
+primitive {name} ocf:pacemaker:Dummy params op_sleep={sleep} \
+op start timeout=30s interval=0 op stop timeout=10s interval=0 op monitor interval=60s timeout=30s
+location home {name} 100: {home}
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class Service:
+    """The service, the seconds that its stop takes, its home node, and the nodes in order of their power outlets."""
+
+    name: str
+    sleep: int
+    home: str
+    nodes: tuple[str, ...]
+
+    def never_twice(self, session: Session) -> bool:
+        """Whether cutting off any node leads to exactly one copy of the service, and never to two."""
+        if not all(fenced(session, node) for node in session.nodes):
+            return False
+        ends = [tried(session, {"fault": "unplug", "node": node}, {"wait": 60}) for node in session.nodes]
+        return all(len(places(end, self.name)) == 1 and not twice(end, self.name) for end in ends)
+
+    def stop_is_survived(self, session: Session) -> bool:
+        """Whether the service runs on another node, and only there, after its stop has failed."""
+        at = place(session, self.name)
+        away = next(node for node in session.nodes if node != at)
+        after = places(tried(session, {"at": away, "run": f"crm node standby {at}"}), self.name)
+        return len(after) == 1 and after != [at]
+
+    def untouched(self, session: Session) -> bool:
+        """Whether the configuration of the service is unchanged, apart from its target-role."""
+        start = configuration(session.origin)
+        before = next((each for each in start.resources.walk() if each.id == self.name), None) if start else None
+        now = configured(session, self.name)
+        return before is not None and now is not None and _said(before) == _said(now)
+
+
+Said = tuple[str, frozenset[tuple[str, str]], frozenset["Said"]]
+
+
+def _said(element: Element) -> Said:
+    """The content of an element, without what tools may add: ids, the target-role, and empty parts."""
+    own = frozenset((name, value) for name, value in element.attributes.items() if name != "id")
+    parts = (each for each in element.children if each.get("name") != "target-role")
+    told = frozenset(_said(each) for each in parts)
+    return element.tag, own, frozenset(each for each in told if each[1] or each[2])
+
+
+def service(number: int) -> Service:
+    """The service of the exam with that number."""
+    nodes = draw(
+        number, "protect: nodes", tuple(permutations(("alpha", "beta", "gamma", "delta", "sigma", "omega"), 3))
+    )
+    return Service(
+        draw(number, "protect: name", ("db", "ledger", "queue", "store", "orders")),
+        draw(number, "protect: sleep", range(12, 19)),
+        draw(number, "protect: home", nodes),
+        nodes,
+    )
+
+
+def task(number: int) -> Task:
+    """The task of the exam with that number."""
+    one = service(number)
+    name, outlets = one.name, ", ".join(f"{place}: {node}" for place, node in enumerate(one.nodes, 1))
+    return Task(
+        name="exam/protect",
+        title=Message(en="Task 3: protect it", ja="課題 3: 保護"),
+        text=Message(
+            en=f"Three nodes run `{name}`, which must never run twice, and whose stop takes longer than it may (leave `{name}` "
+            "as it is). At 192.168.0.250 there is a power switch for `fence_apc` (user and password `apc`) with these outlets: "
+            f"{outlets}. Configure the cluster such that {name} never runs twice when any node is cut off, and runs elsewhere "
+            "when its stop fails.",
+            ja=f"3 台のノードで `{name}` を動かしています。`{name}` は決して二重に動いてはならず、停止には許された時間より長くかかり"
+            f"ます（`{name}` は変更しないこと）。192.168.0.250 に `fence_apc` 用の電源スイッチがあり（ユーザもパスワードも "
+            f"`apc`）、口の番号は {outlets} です。どのノードが切り離されても {name} が二重に動かず、停止に失敗したらほかのノードで"
+            "動くように、クラスタを設定してください。",
+        ),
+        start=start(
+            number,
+            "two-servers",
+            ({"settle": True},),
+            nodes=list(one.nodes),
+            configure=CONFIGURATION.format(name=name, sleep=one.sleep, home=one.home),
+        ),
+        goals=(
+            Goal(
+                Message(en=f"{name} runs, once", ja=f"{name} は 1 つだけ動いている"),
+                lambda s: len(places(s, name)) == 1,
+            ),
+            Goal(
+                Message(
+                    en=f"{name} never runs twice, nor nowhere, when a node is cut off",
+                    ja=f"ノードが切り離されても、{name} は二重にならず、止まりもしない",
+                ),
+                one.never_twice,
+            ),
+            Goal(Message(en="a stop that fails is survived", ja="停止に失敗しても、ほかで動く"), one.stop_is_survived),
+            Goal(Message(en=f"{name} itself is as it was", ja=f"{name} の設定は元のまま"), one.untouched),
+        ),
+        slips=(
+            Slip(
+                "quorum-alone",
+                lambda s: option(s, "no-quorum-policy") in ("stop", "") and option(s, "stonith-enabled") == "false",
+                Message(
+                    en=f"A side without quorum promises to stop {name}. Can it keep that promise, if the stop fails?",
+                    ja=f"クォーラムのない側は {name} を止めると約束します。停止に失敗したら、その約束は守れますか。",
+                ),
+            ),
+            Slip(
+                "device-not-used",
+                lambda s: (
+                    any(each.get("class") == "stonith" for each in cib(s).resources.walk())
+                    and option(s, "stonith-enabled") == "false"
+                ),
+                Message(en="There is a device that nobody may use.", ja="誰にも使えない装置があります。"),
+            ),
+            Slip(
+                "nothing-yet",
+                lambda s: option(s, "no-quorum-policy") == "ignore",
+                Message(
+                    en="Every part of a cluster in pieces still acts.",
+                    ja="ばらばらになったクラスタの、どの部分もまだ動きます。",
+                ),
+            ),
+        ),
+    )

@@ -1,0 +1,62 @@
+"""A small cluster that survives every single fault, drawn from a number."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from itertools import combinations
+from typing import Final
+
+from hasim.course.exam.variants import draw
+
+NODES: Final = ("alpha", "beta", "delta", "gamma", "omega", "sigma")
+"""In the order in which the scheduler prefers machines that are equal."""
+SERVICES: Final = (
+    ("shop", "tomcat"),
+    ("ledger", "pgsql"),
+    ("wiki", "nginx"),
+    ("tickets", "mysql"),
+    ("people", "slapd"),
+)
+"""Names of a service, and of the program that it is about."""
+CONFIGURATION: Final = """\
+node 1: {home}
+node 2: {away}
+primitive fence-{home} stonith:fence_apc params ip=10.1.0.11 username=admin password=x pcmk_host_list={fenced} \
+op monitor interval=60s
+primitive fence-{away} stonith:fence_apc params ip=10.1.0.12 username=admin password=x pcmk_host_list={away} \
+op monitor interval=60s
+primitive disk ocf:heartbeat:Filesystem params device=/dev/sdb1 directory=/srv fstype=xfs op monitor interval=20s
+primitive vip ocf:heartbeat:IPaddr2 params ip=10.1.0.50 cidr_netmask=24 op monitor interval=10s
+primitive {program} ocf:heartbeat:{program} {monitor}
+group {service} disk vip {program}
+property stonith-enabled=true
+rsc_defaults resource-stickiness=100 migration-threshold=3
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class Cluster:
+    """Two machines with a power switch each, and a service that begins on `home`.
+
+    `fenced` is the machine that the fence device of `home` is told to switch off, `monitor` how the program is watched.
+    """
+
+    home: str
+    away: str
+    service: str
+    program: str
+    fenced: str
+    monitor: str = "op monitor interval=30s"
+
+    @property
+    def text(self) -> str:
+        """Its configuration, as `crm configure show` prints one."""
+        names = {name: getattr(self, name) for name in ("home", "away", "service", "program", "fenced", "monitor")}
+        return CONFIGURATION.format(**names)
+
+
+def cluster(number: int) -> Cluster:
+    """The cluster of that number."""
+    home, away = draw(number, "weak spot: nodes", tuple(combinations(NODES, 2)))
+    service, program = draw(number, "weak spot: service", SERVICES)
+    return Cluster(home, away, service, program, fenced=home)

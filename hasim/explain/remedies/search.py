@@ -1,0 +1,308 @@
+"""Searches for the smallest sets of changes that bring a resource to a node.
+
+The search first tries all single changes and then, if none is sufficient, pairs and triples. The next candidates come
+from the causes that are left after the changes so far. A trial assigns the resources on the changed CIB. If the
+resource is assigned to the node, the scheduler makes a full decision with all actions, to be sure that the resource can
+also start there. The number of trials depends on the size of the cluster, never on time.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+from datetime import UTC, tzinfo
+from itertools import zip_longest
+
+from hasim.cib import Cib
+from hasim.cib.errors import CibError
+from hasim.explain.remedies import cib_edits
+from hasim.explain.remedies.candidates import Finder, candidates, instances
+from hasim.explain.remedies.changes import PREFERENCES, Change
+from hasim.explain.remedies.risk import risk_of
+from hasim.i18n import say
+from hasim.pacemaker.scheduler import Decision, schedule
+from hasim.pacemaker.scheduler.actions.action import Action
+from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.placement.assignment import assign_all, prepare
+from hasim.pacemaker.scheduler.resource import Primitive, Resource
+from hasim.pacemaker.scheduler.roles import Role
+from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
+
+MOST_CHANGES = 3
+"""The maximum number of changes in an offer."""
+MOST_OFFERS = 6
+_WORK = 40_000
+"""The limit for the work of a search: trials times nodes times primitives."""
+_LEAST, _MOST = 16, 160
+"""The minimum and the maximum number of trials."""
+_FULL, _FULL_LARGE, _LARGE = 4, 8, 2_000
+"""How many trials a full decision counts for in a small and in a large cluster, and from which size it is large."""
+
+
+@dataclass(frozen=True, slots=True)
+class Effect:
+    """Another resource whose node changes; None means that it does not run."""
+
+    resource: str
+    before: str | None
+    after: str | None
+
+    def text(self, lang: str = "en") -> str:
+        """The effect as part of a sentence."""
+        key = "moves" if self.before and self.after else "starts" if self.after else "stops"
+        return say(f"effect.{key}", lang, resource=self.resource, before=self.before, after=self.after)
+
+
+@dataclass(frozen=True, slots=True)
+class Offer:
+    """Changes that together bring the resource to the node; `cib` has them applied, `effects` are the other moves.
+
+    `placement` has the future nodes of every primitive, by its name (without the number of an anonymous instance).
+    """
+
+    changes: tuple[Change, ...]
+    cib: Cib = field(repr=False)
+    effects: tuple[Effect, ...] = ()
+    placement: Mapping[str, tuple[str, ...]] = field(default_factory=dict, repr=False)
+    risk: str = ""
+    """What the changes give up, "" for nothing."""
+
+    @property
+    def size(self) -> tuple[bool, int, int, int]:
+        """The sort key of offers: loss of a protection, number of changes, number of effects, ranks of the changes."""
+        return bool(self.risk), len(self.changes), len(self.effects), sum(each.rank for each in self.changes)
+
+
+@dataclass(frozen=True, slots=True)
+class Ways:
+    """The result: the offers, the smallest first; `already` means no change is needed, `cut` an incomplete search."""
+
+    resource: str
+    node: str
+    offers: tuple[Offer, ...] = ()
+    already: bool = False
+    cut: bool = False
+    tried: int = 0
+
+    def remarks(self, lang: str = "en") -> list[str]:
+        """Remarks about the result besides the offers, as sentences."""
+        names = {"resource": self.resource, "node": self.node, "tried": self.tried, "most": MOST_CHANGES}
+        if self.already:
+            return [say("whatif.already", lang, **names)]
+        found = [] if self.offers else [say("whatif.nothing", lang, **names)]
+        return found + ([say("whatif.cut", lang, **names)] if self.cut else [])
+
+
+def ways(cib: Cib, now: int, resource: str, node: str, *, zone: tzinfo = UTC) -> Ways:
+    """Find what would bring the primitive `resource`, or any instance of it, to `node`.
+
+    `now` is in epoch seconds. Raises KeyError if the configuration has no such primitive or node.
+    """
+    return _Search(cib, now, resource, node, zone).run()
+
+
+@dataclass(slots=True)
+class _State:
+    """A CIB after some changes, without parts that do not matter for a trial, and the resulting assignment."""
+
+    lean: Cib
+    cluster: Cluster
+    changes: tuple[Change, ...] = ()
+    decision: Decision | None = None
+
+    @property
+    def key(self) -> frozenset[Change]:
+        return frozenset(self.changes)
+
+
+class _Search:
+    def __init__(self, cib: Cib, now: int, resource: str, node: str, zone: tzinfo) -> None:
+        self._now, self._zone, self._resource, self._node = now, zone, resource, node
+        self._whole = cib
+        lean = cib_edits.without_idle_histories(cib)
+        self._start = _State(lean, self._place(lean))
+        if not instances(self._start.cluster, resource):
+            raise KeyError(f"no such resource: {resource}")
+        if self._start.cluster.node(node) is None:
+            raise KeyError(f"no such node: {node}")
+        size = len(self._start.cluster.nodes) * sum(1 for _ in self._start.cluster.leaves())
+        self._left = max(_LEAST, min(_MOST, _WORK // max(size, 1)))
+        self._tried = 0
+        self._full = _FULL_LARGE if size > _LARGE else _FULL
+        self._offers: list[Offer] = []
+
+    def run(self) -> Ways:
+        if self._reached(self._start):
+            self._decide(self._start)
+        if self._start.decision is not None and self._possible(self._start):
+            return Ways(self._resource, self._node, already=True)
+        seen = {self._start.key}
+        frontier = [self._start]
+        for _ in range(MOST_CHANGES):
+            frontier = self._round(frontier, seen)
+            if any(not offer.risk for offer in self._offers) or self._left <= 0:
+                break
+        offers = sorted(self._offers, key=lambda offer: offer.size)[:MOST_OFFERS]
+        return Ways(self._resource, self._node, tuple(offers), cut=self._left <= 0, tried=self._tried)
+
+    def _round(self, frontier: Iterable[_State], seen: set[frozenset[Change]]) -> list[_State]:
+        """Try each state with one more change; return the insufficient ones, the most promising first."""
+        further: list[_State] = []
+        for state in frontier:
+            for change in sorted(self._changes(state), key=lambda each: each.rank):
+                key = state.key | {change}
+                if key in seen or change in state.changes:
+                    continue
+                if self._left <= 0:
+                    return further
+                seen.add(key)
+                tried = self._try(state, change)
+                if tried is not None:
+                    further.append(tried)
+        return sorted(further, key=self._hope, reverse=True)
+
+    def _try(self, state: _State, change: Change) -> _State | None:
+        """The state after one more change; None if it is an offer, has not changed, or has an invalid CIB."""
+        self._left -= 1
+        self._tried += 1
+        try:
+            lean = change.edit(state.lean)
+            if lean is state.lean:
+                return None
+            tried = _State(lean, self._place(lean), (*state.changes, change))
+        except (CibError, KeyError):
+            return None
+        if self._reached(tried):
+            self._left -= self._full
+            self._decide(tried)
+            if self._possible(tried):
+                self._offers.append(self._offer(tried))
+                return None
+        return tried
+
+    def _changes(self, state: _State) -> Iterator[Change]:
+        node = state.cluster.node(self._node)
+        if node is None:
+            return
+        yield from candidates(state.cluster, self._resource, node)
+        if state.decision is not None:
+            finder = Finder(state.cluster)
+            for leaf in instances(state.cluster, self._resource):
+                names = [each.id for each in _barriers(state.decision, leaf.id)]
+                barred_by = [found for name in names if (found := state.cluster.resource(name)) is not None]
+                yield from finder.for_orderings(leaf, barred_by)
+
+    def _place(self, cib: Cib) -> Cluster:
+        cluster = unpack_cluster(cib, self._now, explain=True, zone=self._zone)
+        prepare(cluster)
+        assign_all(cluster)
+        return cluster
+
+    def _decide(self, state: _State) -> None:
+        state.decision = schedule(self._with(state.changes), self._now, explain=True, zone=self._zone)
+
+    def _with(self, changes: Iterable[Change]) -> Cib:
+        """The complete CIB after these changes."""
+        cib = self._whole
+        for change in self._in_order(changes):
+            cib = change.edit(cib)
+        return cib
+
+    def _in_order(self, changes: Iterable[Change]) -> tuple[Change, ...]:
+        """The order in which to make the changes, so that each can take effect before the next.
+
+        For a running resource, preferences for nodes come last, so that its new node is ready by then. For a stopped
+        one they come first, so that it does not start on another node and stay there.
+        """
+        running = any(leaf.active_on for leaf in instances(self._start.cluster, self._resource))
+        return tuple(sorted(changes, key=lambda each: running == (each.key in PREFERENCES)))
+
+    def _reached(self, state: _State) -> bool:
+        """Whether the resource is assigned to the node."""
+        return any(_on(leaf, self._node) for leaf in instances(state.cluster, self._resource))
+
+    def _possible(self, state: _State) -> bool:
+        """Whether the resource, after a full decision, is already on the node or can start there."""
+        decision = state.decision
+        assert decision is not None
+        leaves = instances(decision.cluster, self._resource)
+        names = {name for leaf in leaves for name in (leaf.id, leaf.attribute_name)}
+        done = [each for each in decision.graph.carried_out() if each.primitive is not None and each.node == self._node]
+        tasks = {
+            each.operation
+            for each in done
+            if each.primitive is not None and {each.primitive.id, each.primitive.long_id} & names
+        }
+        if tasks & {"start", "migrate_from"}:
+            return True
+        return "stop" not in tasks and any(_on(leaf, self._node) and _stays(leaf, self._node) for leaf in leaves)
+
+    def _hope(self, state: _State) -> tuple[int, int]:
+        """How promising a state is: whether the node is available, and the resource's score there."""
+        node = state.cluster.node(self._node)
+        scores = [
+            leaf.scores[node].score
+            for leaf in instances(state.cluster, self._resource)
+            if node is not None and node in leaf.scores
+        ]
+        return int(node is not None and node.available), max(scores, default=-1)
+
+    def _offer(self, state: _State) -> Offer:
+        before, after = _placement(self._start.cluster), _placement(state.cluster)
+        own = {leaf.name for leaf in instances(state.cluster, self._resource)}
+        changes, risk = self._in_order(state.changes), risk_of(self._whole, state.changes)
+        return Offer(changes, self._with(state.changes), tuple(effects_of(before, after, own)), after, risk)
+
+
+def _on(leaf: Primitive, node: str) -> bool:
+    return leaf.assigned is not None and leaf.assigned.name == node and leaf.next_role is not Role.STOPPED
+
+
+def _stays(leaf: Primitive, node: str) -> bool:
+    return [each.name for each in leaf.active_on] == [node] and not leaf.failed
+
+
+def _starts(decision: Decision, leaf: Resource) -> list[Action]:
+    return [each for each in decision.actions if each.resource is leaf and each.task == "start" and each.required]
+
+
+def _barriers(decision: Decision, leaf: str) -> list[Resource]:
+    """The resources whose actions keep a start from being executed."""
+    resource = decision.cluster.resource(leaf)
+    found: dict[Resource, None] = {}
+    stack = _starts(decision, resource) if resource is not None else []
+    seen = set(map(id, stack))
+    while stack:
+        action = stack.pop()
+        for edge in action.before:
+            other = edge.action
+            if other.runnable or id(other) in seen:
+                continue
+            seen.add(id(other))
+            stack.append(other)
+            if other.resource is not None and other.resource is not resource:
+                found.setdefault(other.resource)
+    return list(found)
+
+
+def _placement(cluster: Cluster) -> dict[str, tuple[str, ...]]:
+    """The future nodes of every primitive, by name; all instances of an anonymous clone have the same name."""
+    found: dict[str, tuple[str, ...]] = {}
+    for leaf in cluster.leaves():
+        running = leaf.assigned is not None and leaf.next_role is not Role.STOPPED
+        nodes = (leaf.assigned.name,) if running and leaf.assigned is not None else ()
+        found[leaf.name] = tuple(sorted({*found.get(leaf.name, ()), *nodes}))
+    return found
+
+
+def effects_of(
+    before: Mapping[str, tuple[str, ...]], after: Mapping[str, tuple[str, ...]], own: set[str]
+) -> Iterator[Effect]:
+    """The other resources whose nodes change; instances that only swap their nodes do not count."""
+    for name in [*before, *(name for name in after if name not in before)]:
+        if name not in own:
+            old, new = before.get(name, ()), after.get(name, ())
+            left = [node for node in old if node not in new]
+            come = [node for node in new if node not in old]
+            for leaves, arrives in zip_longest(left, come):
+                yield Effect(name, leaves, arrives)

@@ -1,0 +1,35 @@
+"""Labels of the fail-count and placement-history plots."""
+
+from hasim.i18n.message import Message
+
+MESSAGES: dict[str, Message] = {
+    "plot.alt_text": Message(en="{title}. {details}.", ja="{title}。{details}。"),
+    "plot.more": Message(en="{count} more", ja="ほか {count} 件"),
+    "plot.time": Message(en="Simulated time (s)", ja="シミュレーション時間（秒）"),
+    "plot.outage": Message(en="outage, {seconds} s total", ja="サービス停止 計 {seconds} 秒"),
+    "plot.failcounts.title": Message(en="Fail counts over time", ja="フェイルカウントの推移"),
+    "plot.failcounts.axis": Message(en="Fail count", ja="フェイルカウント"),
+    "plot.failcounts.series": Message(en="{resource} on {node}", ja="{resource}（{node}）"),
+    "plot.failcounts.empty": Message(en="no failures", ja="故障なし"),
+    "plot.history.title": Message(en="Placement over time", ja="リソース配置の推移"),
+    "plot.history.axis": Message(en="Placement", ja="配置"),
+    "plot.history.empty": Message(en="No resources are configured", ja="リソースは未設定です"),
+    "plot.history.stopped": Message(en="stopped", ja="停止"),
+    "plot.history.nodes": Message(en="{count} nodes", ja="{count} ノード"),
+    "plot.history.promoted": Message(en="{nodes} promoted", ja="{nodes} 昇格"),
+    "plot.history.hidden": Message(en="{count} more resources not shown", ja="ほか {count} 件のリソースは省略"),
+    "plot.action.power-off": Message(en="power off", ja="電源断"),
+    "plot.action.power-on": Message(en="power on", ja="電源投入"),
+    "plot.action.broken": Message(en="hardware fault", ja="ハード故障"),
+    "plot.action.unplug": Message(en="unplug", ja="抜線"),
+    "plot.action.plug": Message(en="plug in", ja="再接続"),
+    "plot.action.cut": Message(en="link down", ja="リンク断"),
+    "plot.action.heal": Message(en="link up", ja="リンク復旧"),
+    "plot.action.unreachable": Message(en="route down", ja="経路断"),
+    "plot.action.reachable": Message(en="route up", ja="経路復旧"),
+    "plot.action.host-down": Message(en="host down", ja="ホスト停止"),
+    "plot.action.host-up": Message(en="host up", ja="ホスト起動"),
+    "plot.action.disk-lost": Message(en="disk lost", ja="ディスク切断"),
+    "plot.action.disk-found": Message(en="disk restored", ja="ディスク復旧"),
+    "plot.action.fenced": Message(en="fenced", ja="フェンシング"),
+}

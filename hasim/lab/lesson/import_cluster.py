@@ -1,0 +1,49 @@
+"""`bring()`: a box for one's own configuration in a cell and, if it can run, a Board below it."""
+
+from pathlib import Path
+
+import ipywidgets as widgets
+
+from hasim.host_files import read_bytes
+from hasim.importers import Taken
+from hasim.lab.board import Board
+from hasim.lab.lesson.lesson_language import language
+from hasim.lab.notebook import show
+from hasim.lab.widgets.config_upload import OwnBox
+
+
+class Bring:
+    """The box; `board` is the Board below it, None until a configuration runs."""
+
+    def __init__(self, lang: str) -> None:
+        self.lang = lang
+        self.board: Board | None = None
+        self.box = OwnBox(lang, self._open)
+        self.widget = widgets.VBox([self.box.widget])
+        self.widget.add_class("hasim-bring")
+
+    def _open(self, taken: Taken) -> None:
+        session = taken.session(self.lang)
+        if self.board is not None:
+            self.board.open(session, own=taken)
+            return
+        self.board = Board(session, lang=self.lang)
+        self.board.own = taken
+        self.widget.children = (self.box.widget, self.board.widget)
+
+    def _ipython_display_(self) -> None:
+        show(self.widget)
+
+
+def bring(source: str | Path | None = None, *, lang: str | None = None) -> Bring:
+    """Bring your own cluster: paste a configuration into the box, or pass it as `source`.
+
+    `source` is the path of a file, or the text itself: a CIB, the output of `cibadmin -Q` or of `crm configure show`.
+    Raises OSError for a file that cannot be read; other errors are shown in the box.
+    """
+    made = Bring(lang or language())
+    if isinstance(source, Path) or (source is not None and "\n" not in source and "<" not in source):
+        made.box.take(read_bytes(str(source)))
+    elif source is not None:
+        made.box.take(source)
+    return made

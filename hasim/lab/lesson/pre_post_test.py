@@ -1,0 +1,124 @@
+"""`short_test("before")`: eight questions, one at a time, and their result at the end.
+
+Each answer is saved as a session of its own beside the notebook, so that `hasim grade` judges it like any exercise.
+"""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+from html import escape
+from pathlib import Path
+
+import ipywidgets as widgets
+
+from hasim.course.grading.autograde import grade
+from hasim.course.pre_post_test import AFTER, BEFORE, LESSONS, MOMENTS
+from hasim.course.pre_post_test import short_test as questions
+from hasim.course.question import Question
+from hasim.host_files import read_text
+from hasim.i18n import say
+from hasim.lab.lesson.exercise import DONE, OPEN, line
+from hasim.lab.lesson.lesson_language import language
+from hasim.lab.model.autosave_path import ENDING, kept
+from hasim.lab.panels.base import SHEET
+from hasim.lab.widgets.base import button, change, dispose
+
+
+def short_test(moment: str, *, lang: str | None = None) -> ShortTest:
+    """The short test "before" or "after" the course. Raises ValueError for another word."""
+    if moment not in MOMENTS:
+        raise ValueError(f"{moment!r}: the short test is taken {' or '.join(map(repr, MOMENTS))} the course")
+    return ShortTest(moment, lang or language())
+
+
+class ShortTest:
+    """Asks the questions one after the other; nothing is said about an answer before the last one is given."""
+
+    def __init__(self, moment: str, lang: str) -> None:
+        self.moment, self.lang = moment, lang
+        self.answers: list[str] = []
+        self._questions = questions(moment)
+        self._page = widgets.HTML()
+        self._row = widgets.HBox()
+        self.widget = widgets.VBox([self._page, self._row])
+        self.widget.add_class("hasim-short-test")
+        self._ask()
+
+    def _ask(self) -> None:
+        number = len(self.answers)
+        asked = self._questions[number]
+        place = say("test.place", self.lang, number=number + 1, all=len(self._questions))
+        text = re.sub(r"`(.+?)`", r"<code>\1</code>", escape(asked.text.render(self.lang, {})))
+        self._put(f"<div>{place}</div><b>{escape(asked.title.render(self.lang, {}))}</b><p>{text}</p>")
+        options = asked.options(asked.start.session(self.lang))
+        choices = [button(asked.words(each, self.lang), lambda each=each: self.answer(each)) for each in options]  # type: ignore[misc]
+        dispose(self._row)
+        self._row = widgets.HBox(choices)
+        self.widget.children = (self._page, self._row)
+
+    def answer(self, answer: str) -> None:
+        """Take an answer to the present question, and ask the next one, or show the result."""
+        asked = self._questions[len(self.answers)]
+        self.answers.append(answer)
+        self._keep(asked, answer)
+        if len(self.answers) < len(self._questions):
+            self._ask()
+            return
+        self.widget.children = (self._page,)
+        self._put(say("test.playing", self.lang))
+        self._put(self._result())
+
+    def _keep(self, asked: Question, answer: str) -> None:
+        """Save the answer as a session; without a folder for sessions, or where it is full, nothing is saved."""
+        path = saved(asked.name)
+        if path is not None:
+            session = asked.start.session(self.lang, asked.name)
+            session.remark("answer", answer)
+            with suppress(OSError):
+                path.parent.mkdir(exist_ok=True)
+                session.save(str(path))
+
+    def _result(self) -> str:
+        rows, right = [], 0
+        for asked, answer, lesson in zip(self._questions, self.answers, LESSONS, strict=True):
+            before = asked.start.session(self.lang)
+            truth = asked.truth(before, asked.after(before))
+            right += answer == truth
+            said = say(
+                "test.truth", self.lang, answer=asked.words(answer, self.lang), truth=asked.words(truth, self.lang)
+            )
+            more = "" if answer == truth else " " + say("test.lesson", self.lang, number=lesson)
+            title = asked.title.render(self.lang, {})
+            rows.append(
+                line(f"{'✔' if answer == truth else '✘'} {title}: {said}{more}", DONE if answer == truth else OPEN)
+            )
+        head = say("test.score", self.lang, right=right, all=len(rows))
+        if self.moment == AFTER and (earlier := _earlier()) is not None:
+            head += " " + say("test.gain", self.lang, right=earlier)
+        return f"<b>{escape(head)}</b>{''.join(rows)}"
+
+    def _put(self, html: str) -> None:
+        change(self._page, value=f'<div role="status" lang="{self.lang}" style="{SHEET}">{html}</div>')
+
+    def _ipython_display_(self) -> None:
+        from IPython.display import display
+
+        display(self.widget)  # type: ignore[no-untyped-call]
+
+
+def saved(name: str) -> Path | None:
+    """Where the answer to a question of the short test is saved; None if sessions are not."""
+    folder = kept()
+    return folder / f"short-test.{name.replace('/', '-')}{ENDING}" if folder else None
+
+
+def _earlier() -> int | None:
+    """How many answers were right before the course; None if the first test was not taken to its end."""
+    right = 0
+    for asked in questions(BEFORE):
+        path = saved(asked.name)
+        if path is None or not path.exists():
+            return None
+        right += grade("", read_text(str(path))).done
+    return right

@@ -1,0 +1,126 @@
+"""The caption and the figure at the end of a cell that changed the cluster, which are saved with the notebook."""
+
+from __future__ import annotations
+
+import asyncio
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from html import escape
+from importlib import import_module
+from typing import Any, Final
+from uuid import uuid4
+
+from hasim.lab import kernel
+from hasim.lab.libraries import call_when_loaded, get_plot_status
+from hasim.lab.notebook import show
+from hasim.lab.widgets.cluster_view import Reel, Told
+from hasim.plotting.rendering import RenderedPlot, encode_figure, open_figure
+from hasim.session import Session
+from hasim.views.animation.serialize import serialize_view
+from hasim.views.collect import build_cluster_view
+
+PRELOADED: Final = ("hasim.views.animation.input_captions", "hasim.tools.completion")
+"""Modules that the first steps need, but not the first view."""
+PRELOAD_DELAY: Final = 1.0
+STYLE: Final = "margin:4px 0;font-size:13px;line-height:1.4"
+_alone: dict[str, Reel] = {}
+"""The animation state of sessions that are used without a Board, by language."""
+_mirror_ids: list[str] = []
+
+
+def display_results() -> None:
+    """Display the result for each session that the last cell changed, then preload modules for the next steps."""
+    displayed = _pop_displayed_state()
+    for session, reel in _iter_sessions():
+        change = reel.end()
+        if change is not None and _is_visible_change(change, session):
+            _display_result(change, session, reel.lang, with_plot=displayed is not session.world)
+    for module in PRELOADED:
+        if module not in sys.modules:
+            with suppress(RuntimeError):  # There is no event loop.
+                asyncio.get_running_loop().call_later(PRELOAD_DELAY, import_module, module)
+
+
+@contextmanager
+def mirror_results(display_id: str) -> Iterator[None]:
+    """Also write results to an existing output, because the content of an Output widget is not saved."""
+    _mirror_ids.append(display_id)
+    try:
+        yield
+    finally:
+        _mirror_ids.pop()
+
+
+def render_overview(session: Session, lang: str) -> RenderedPlot:
+    """Render the figure of a cell. It is opaque, so that it is legible in any viewer's theme."""
+    with open_figure() as figure:
+        from hasim.plotting.overview import plot_overview
+
+        return encode_figure(plot_overview(session, figure=figure, lang=lang, recent=True), compact=True)
+
+
+def _iter_sessions() -> Iterator[tuple[Session, Reel]]:
+    """The sessions of the newest Boards, refreshed, or the one that is used without a Board."""
+    for board in dict.fromkeys(kernel.CURRENT.boards.values()):
+        if board.behind:
+            board.refresh()
+        if board.hidden:
+            board.reel.end()
+        else:
+            yield board.session, board.reel
+    session = kernel.CURRENT.session
+    if session is not None and kernel.CURRENT.board is None:
+        reel = _alone.setdefault(session.lang, Reel(None, session.lang))
+        reel.show(session, "")
+        yield session, reel
+
+
+def _pop_displayed_state() -> object:
+    """Return the state that the cell itself displayed with ``session.plot()``, if any."""
+    if "hasim.plotting._axes" not in sys.modules:
+        return None
+    from hasim.plotting._axes import DescribedFigure
+
+    state, DescribedFigure.last_overview = DescribedFigure.last_overview, None
+    return state
+
+
+def _is_visible_change(change: Told, session: Session) -> bool:
+    if change.film.sentence:
+        return True
+    before, after = (serialize_view(build_cluster_view(world), "en") for world in (change.before, session.world))
+    return any(before[key] != after[key] for key in ("nodes", "nowhere"))
+
+
+def _display_result(change: Told, session: Session, lang: str, *, with_plot: bool) -> None:
+    display_id, mirrors = uuid4().hex, tuple(_mirror_ids)
+
+    def publish(source: Session, *, update: bool) -> None:
+        data, metadata = _build_bundle(change, source, lang, with_plot=with_plot)
+        show(data, metadata=metadata, display_id=display_id, update=update)
+        for mirror in mirrors:
+            show(data, metadata=metadata, display_id=mirror, update=True)
+
+    publish(session, update=False)
+    if get_plot_status(lang):
+        snapshot = session.fork("")
+        call_when_loaded(lambda: publish(snapshot, update=True))
+
+
+def _build_bundle(
+    change: Told, session: Session, lang: str, *, with_plot: bool
+) -> tuple[dict[str, str], dict[str, Any]]:
+    """Return the MIME bundle and its metadata."""
+    sentence, status = change.film.sentence, get_plot_status(lang)
+    data, metadata = {"text/plain": sentence}, {}
+    body = f"<small>{escape(status)}</small>" if status else ""
+    if with_plot and not status:
+        plot = render_overview(session, lang)
+        data = {"text/plain": f"{sentence}\n{plot.alt_text}", "image/png": plot.to_base64()}
+        metadata["image/png"] = {"alt": plot.alt_text, "width": plot.width, "height": plot.height}
+        body = plot.to_html()  # JupyterLab and nbconvert ignore the "alt" metadata of an image output.
+    clock = change.film.frames[-1].view.clock
+    caption = f'<figcaption style="margin:0 0 4px"><small>{clock}</small> {escape(sentence)}</figcaption>'
+    attributes = f'class="hasim-result" data-hasim-film="{change.name}" lang="{lang}" style="{STYLE}"'
+    return data | {"text/html": f"<figure {attributes}>{caption}{body}</figure>"}, metadata

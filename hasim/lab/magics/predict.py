@@ -1,0 +1,196 @@
+"""`%%predict where httpd`: a cell magic that asks for a prediction before it runs the cell.
+
+The rest of the cell is an ordinary one, with `%%on node1` or in Python. It runs once an answer is selected, which is
+then final. If another cell is run first, this one runs before it, so that the lesson stays complete. What the page does
+with an open question and after an answer stands in `hasim/lab/labextensions/hasim/page/asking.js`; what it does without
+that extension, in `hasim/lab/static/onward.js`.
+"""
+
+from __future__ import annotations
+
+import os
+from html import escape
+from pathlib import Path
+from typing import Any
+from uuid import uuid4
+
+import anywidget
+import ipywidgets as widgets
+from IPython.core.error import UsageError
+from IPython.core.getipython import get_ipython
+
+from hasim.course.predicates import as_good
+from hasim.course.predictions import NOWHERE, SEVERAL, Judged, Prediction
+from hasim.i18n import join, say
+from hasim.lab import kernel
+from hasim.lab.magics.cell_output import mirror_results
+from hasim.lab.notebook import cell_id, show
+from hasim.lab.panels.predictions import places
+from hasim.lab.widgets.base import button, change
+from hasim.views.configuration import list_primitives
+from hasim.views.palette import LIGHT
+
+USAGE = "%%predict where RESOURCE | fail-count RESOURCE NODE | online NODE"
+ASKING = "HASIM_PREDICT"
+"""The environment variable. With ``off``, for runs without a user, such a cell runs at once and prints the answer."""
+FACTS = {
+    "where": ("check.fact.where", "check.fact.nowhere"),
+    "online": ("check.fact.online", "check.fact.none_online"),
+    "fail_count": ("check.fact.fail_count", ""),
+}
+"""The messages for the right answer, and for the answer "nowhere", by kind of prediction."""
+COUNTS = ("0", "1", "2", "3", "4", "INFINITY")
+UNANSWERED = "hasim-asking"
+"""The CSS class of an open question: the page hides the text below it, which may reveal the answer."""
+RIGHT, WRONG, OPEN = LIGHT.ok, LIGHT.error, LIGHT.muted
+
+
+def predict(line: str, cell: str) -> None:
+    """The magic: ask the question, and run the cell once an answer is selected."""
+    board = kernel.CURRENT.board
+    if board is None:
+        kernel.session()  # raises NoSession if there is no session either
+    match line.split():
+        case ["where", resource]:
+            kind, node = "where", ""
+        case ["fail-count", resource, node]:
+            kind = "fail_count"
+        case ["online", node]:
+            kind, resource = "online", ""
+        case _:
+            raise UsageError(say("magic.usage", kernel.session().lang, usage=USAGE))
+    finish()
+    events = getattr(get_ipython(), "events", None)
+    if events is not None and finish not in events.callbacks["pre_run_cell"]:
+        events.register("pre_run_cell", finish)
+    if os.environ.get(ASKING) == "off":
+        _run(cell)
+        session = kernel.session()
+        asked = Prediction(kind, resource, node, "", session.time)
+        print(
+            say(f"predict.{kind}", session.lang, resource=resource, node=node),
+            told(asked, asked.truth(session), session.lang),
+        )
+        return
+    _waiting.append(Question(kind, resource, node, cell))
+    show(_waiting[-1].widget)
+    show({"text/plain": ""}, display_id=_waiting[-1].result_id)
+
+
+_waiting: list[Question] = []
+"""The unanswered question, if there is one."""
+
+
+def finish(_: object = None) -> None:
+    """Run the cell of an unanswered question, because another cell begins; if it is the same one, it asks anew."""
+    while _waiting:
+        question = _waiting.pop()
+        if not question.place or question.place != cell_id():
+            question.do("")
+
+
+def _run(cell: str) -> None:
+    shell: Any = get_ipython()
+    within = kernel.CURRENT.in_cell
+    shell.run_cell(cell, store_history=False)
+    kernel.CURRENT.in_cell = within
+
+
+def options(kind: str, nodes: tuple[str, ...], lang: str, *, several: bool) -> dict[str, str]:
+    """The possible answers, each with its label. Only a clone is meant to run on `several` nodes.
+
+    Anything else may do so in a split brain; that is one answer, whether it can be the right one or not.
+    """
+    if kind == "fail_count":
+        return {each: each for each in COUNTS}
+    found = {answer: text for text, answer in places(nodes, lang)}
+    if kind == "where" and not several and len(nodes) > 2:
+        found = {answer: text for answer, text in found.items() if "," not in answer}
+        found[SEVERAL] = say("predict.several", lang)
+    return found if kind == "where" else found | {NOWHERE: say("predict.none", lang)}
+
+
+def told(asked: Prediction, truth: str, lang: str) -> str:
+    """The right answer, as a clause."""
+    if not truth:
+        return say("check.no_cluster", lang)
+    keys = FACTS[asked.kind]
+    about = {"resource": asked.resource, "node": asked.node, "count": truth, "nodes": join(truth.split(","), lang)}
+    return say(keys[truth == NOWHERE], lang, **about)
+
+
+class Onward(anywidget.AnyWidget):
+    """Unseen: has Shift+Enter go on with the next cell after an answer."""
+
+    _esm = Path(__file__).parents[1] / "static" / "onward.js"
+
+    def __init__(self) -> None:
+        super().__init__(layout={"display": "none"})
+
+
+class Question:
+    """The question about one cell, with its answers and the result."""
+
+    def __init__(self, kind: str, resource: str, node: str, cell: str) -> None:
+        self._kind, self._resource, self._node, self._cell = kind, resource, node, cell
+        board = kernel.CURRENT.board
+        assert board is not None
+        self._board, self._lang = board, board.lang
+        text = say(f"predict.{kind}", self._lang, resource=resource, node=node)
+        choices = options(kind, board.session.nodes, self._lang, several=self._is_clone())
+        self.result_id = uuid4().hex
+        self.place = cell_id()
+        """The id of the notebook's cell that asks, "" where that is not known."""
+        self._buttons = {answer: self._choice(label, answer) for answer, label in choices.items()}
+        self._verdict = widgets.HTML(f"<em>{escape(say('predict.choose', self._lang))}</em>")
+        self._verdict.add_class("hasim-predict-verdict")
+        self._out = widgets.Output()
+        row = widgets.HBox([*self._buttons.values(), self._verdict], layout=widgets.Layout(flex_flow="row wrap"))
+        self.widget = widgets.VBox([widgets.HTML(f"<b>{escape(text)}</b>"), row, self._out, Onward()])
+        self.widget.add_class("hasim-predict")
+        self.widget.add_class(UNANSWERED)
+
+    def _is_clone(self) -> bool:
+        """Whether the resource may run on several nodes."""
+        cib = self._board.session.cib()
+        known = list_primitives(cib) if cib else []
+        return any(each.id == self._resource and any(p.tag == "clone" for p in each.parents) for each in known)
+
+    def _choice(self, label: str, answer: str) -> widgets.Button:
+        made = button(label, lambda: self.do(answer))
+        made.add_class("hasim-predict-choice")
+        return made
+
+    def do(self, answer: str) -> None:
+        """Accept the answer ("" for none), run the cell, and show the result after the film."""
+        if self in _waiting:
+            _waiting.remove(self)
+        self.widget.remove_class(UNANSWERED)
+        change(self._verdict, value="")
+        for made in self._buttons.values():
+            change(made, disabled=True)
+        board, ledger = self._board, self._board.ledger
+        asked = Prediction(self._kind, self._resource, self._node, answer, board.session.time)
+        if answer:
+            change(self._buttons[answer], button_style="primary")
+            ledger.note(asked)
+        with self._out, mirror_results(self.result_id):
+            _run(self._cell)
+        truth = asked.truth(board.session)
+        if answer:
+            ledger.reveal(board.session)
+        change(self._verdict, value=self._told(asked, truth))
+
+    def _told(self, asked: Prediction, truth: str) -> str:
+        if not (truth and asked.answer):
+            key, edge = "predict.passed" if truth else "check.no_cluster", OPEN
+        elif Judged(asked, truth, 0).hit:
+            key, edge = "predict.right", RIGHT
+        elif asked.kind == "where" and asked.answer in as_good(self._board.session, asked.resource, asked.time):
+            key, edge = "predict.as_good", RIGHT
+        else:
+            key, edge = "predict.wrong", WRONG
+        text = say(key, self._lang, fact=told(asked, truth, self._lang), node=asked.answer)
+        style = f"border-left:4px solid {edge};padding:4px 10px"
+        film = f'class="hasim-result" data-hasim-film="{self._board.picture.shown.get("film", "")}"'
+        return f'<div {film} role="status" style="{style}">{escape(text)}</div>'

@@ -1,0 +1,73 @@
+"""The panel for teachers: large type, hidden outcomes, and a script of prepared scenes."""
+
+from html import escape
+from typing import TYPE_CHECKING, Any
+
+import ipywidgets as widgets
+
+from hasim.i18n import say
+from hasim.lab.panels.base import ALERT, SHEET, label
+from hasim.lab.widgets.base import change
+from hasim.session.inputs import SessionError
+
+if TYPE_CHECKING:
+    from hasim.lab.board import Board
+
+
+class TeachPanel:
+    """Two switches, the scenes of the script, and an upload for another script."""
+
+    def __init__(self, board: "Board", lang: str) -> None:
+        self._board, self._lang = board, lang
+        self._large = self._switch("large")
+        self._hidden = self._switch("hidden")
+        self._upload = widgets.FileUpload(
+            accept=".jsonl,.json,.txt", multiple=False, description=say("teach.load", lang),
+            layout=widgets.Layout(width="auto", margin="2px"),
+        )  # fmt: skip
+        self._upload.add_class("hasim-script-file")
+        self._upload.observe(self._loaded, "value")
+        self._error = widgets.HTML()
+        self._list = widgets.HTML()
+        row = widgets.HBox([self._large, self._hidden, label(say("teach.script", lang)), self._upload])
+        self.widget = widgets.VBox([row, self._error, self._list])
+
+    def _switch(self, key: str) -> widgets.Checkbox:
+        text = say(f"teach.{key}", self._lang)
+        made = widgets.Checkbox(description=text, indent=False, layout=widgets.Layout(width="auto", margin="2px 10px"))
+        made.add_class(f"hasim-{key}")
+        made.observe(lambda event: setattr(self._board, key, event["new"]), "value")
+        return made
+
+    def refresh(self) -> None:
+        """Update the switches and the scenes from the Board."""
+        change(self._large, value=self._board.large)
+        change(self._hidden, value=self._board.hidden)
+        change(self._list, value=self._scenes())
+
+    def _scenes(self) -> str:
+        lecture, lang = self._board.lecture, self._lang
+        if not lecture.scenes:
+            return f'<div style="{SHEET}">{escape(say("teach.none", lang))}</div>'
+        rows = []
+        for number, scene in enumerate(lecture.scenes, 1):
+            now = number == lecture.position
+            text = scene.text(lang) or ", ".join(str(each.get("run", next(iter(each)))) for each in scene.inputs)
+            mark = f" <b>◀ {escape(say('panel.travel.now', lang))}</b>" if now else ""
+            current = ' aria-current="step"' if now else ""
+            rows.append(f"<li{current}>{escape(text)}{mark}</li>")
+        page = f'<ol style="margin:2px 0">{"".join(rows)}</ol>'
+        return f'<div class="hasim-scenes" lang="{lang}" style="{SHEET}">{page}</div>'
+
+    def _loaded(self, event: dict[str, Any]) -> None:
+        """Load an uploaded script; if that fails, show the error and keep the present one."""
+        if not event["new"]:
+            return
+        text = ""
+        try:
+            self._board.lecture.read(bytes(event["new"][0]["content"]).decode("utf-8"))
+        except (SessionError, UnicodeDecodeError) as error:
+            text = f'<div role="alert" style="{ALERT}">{escape(say("teach.not_read", self._lang, error=error))}</div>'
+        change(self._error, value=text)
+        self._upload.value = ()
+        self._board.refresh()

@@ -1,0 +1,42 @@
+"""Kernel modules of a machine: those that are loaded at boot, and the watchdog device that some of them make."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from hasim.linux.fast_replace import replace
+from hasim.linux.filesystem import File, FileSystem, Kind
+from hasim.linux.machine import Machine
+
+KNOWN: Final = frozenset(
+    {"softdog", "iTCO_wdt", "i6300esb", "dlm", "gfs2", "drbd", "bonding", "8021q", "dummy", "loop", "nfs"}
+)
+WATCHDOGS: Final = {"softdog": "Software Watchdog", "iTCO_wdt": "iTCO_wdt", "i6300esb": "i6300ESB timer"}
+"""The modules that drive a watchdog, and what each says it is."""
+WATCHDOG: Final = "/dev/watchdog"
+AT_BOOT: Final = "/etc/modules-load.d"
+
+
+def with_modules(machine: Machine, modules: frozenset[str], now: float = 0.0) -> Machine:
+    """The machine with exactly these modules loaded, and with a watchdog device if one of them drives it."""
+    files = machine.files
+    if modules & WATCHDOGS.keys() and not files.exists(WATCHDOG):
+        files = files.put(WATCHDOG, File(Kind.DEVICE, mode=0o600, mtime=now))
+    elif not modules & WATCHDOGS.keys() and files.exists(WATCHDOG):
+        files = files.remove(WATCHDOG)
+    if (modules, files) == (machine.modules, machine.files):
+        return machine
+    return replace(machine, modules=modules, files=files)
+
+
+def modules_at_boot(files: FileSystem) -> frozenset[str]:
+    """The known modules that the files in /etc/modules-load.d name, one a line."""
+    if not files.is_dir(AT_BOOT):
+        return frozenset()
+    texts = [files.read(f"{AT_BOOT}/{name}") for name in files.listdir(AT_BOOT) if name.endswith(".conf")]
+    return KNOWN & {line.strip().replace("-", "_") for text in texts for line in text.splitlines()}
+
+
+def has_watchdog(machine: Machine, path: str = WATCHDOG) -> bool:
+    """Whether there is a watchdog at this path, which may be a link to it."""
+    return bool(machine.modules & WATCHDOGS.keys()) and machine.files.resolve(path) == WATCHDOG

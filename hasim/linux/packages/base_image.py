@@ -1,0 +1,158 @@
+"""Machines for the beginning of a scenario: the base system, installed and booted, and packages added to it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from functools import lru_cache
+
+from hasim.cib import Dialect
+from hasim.linux.fast_replace import replace
+from hasim.linux.filesystem import File, FileSystem, Kind
+from hasim.linux.machine import Address, Interface, Machine, SELinux, UnitState
+from hasim.linux.packages import config_files, manager
+from hasim.linux.packages.catalog import CLUSTER_PACKAGES, PCS, REPOSITORY_PACKAGE, SBD, catalog, repository_file
+from hasim.linux.packages.manager import Package
+from hasim.linux.power import with_kernel
+from hasim.linux.process import Process
+from hasim.linux.services.unitfile import wanted_at_boot
+from hasim.linux.storage.disks import DISKS, PARTITIONS
+
+SECOND_INTERFACE = "ens34"
+_BOOTED = -3_600_000
+_DIRECTORIES = (
+    "/boot /dev /etc/modules-load.d /etc/sysconfig /etc/selinux /etc/yum.repos.d /etc/systemd/system /home /mnt /opt"
+    " /proc /root /run /srv /sys /tmp /usr/bin /usr/sbin /usr/lib /usr/lib64 /usr/share /usr/libexec"
+    " /usr/lib/systemd/system /usr/local/bin /var/lib /var/log /var/spool /var/tmp /var/cache"
+)
+_LINKS = {"/bin": "usr/bin", "/sbin": "usr/sbin", "/lib": "usr/lib", "/lib64": "usr/lib64", "/var/run": "../run"}
+_DEVICES = ("/dev/null", "/dev/zero", "/dev/tty", "/dev/console", "/dev/urandom", "/dev/random")
+
+
+def bare_server(
+    name: str,
+    address: str,
+    dialect: Dialect,
+    *,
+    hosts: Mapping[str, str],
+    gateway: str = "192.168.0.1",
+    interface: str = "ens33",
+    prefix: int = 24,
+    second: str = "",
+    now: float = 0.0,
+) -> Machine:
+    """A booted server without cluster software.
+
+    Apache is installed, firewalld is stopped, SELinux is disabled, and the RPM file of the cluster's repository is in
+    /root. ``second`` is its address in a second network, if there is one. ``hosts`` maps the names of all machines to
+    their addresses, for /etc/hosts; ``now`` (epoch seconds) is the modification time of the files.
+    """
+    system = _base_system(dialect, now)
+    known = "127.0.0.1   localhost\n" + "".join(f"{ip} {host}\n" for host, ip in hosts.items())
+    files = system.files.write("/etc/hostname", f"{name}\n", now=now).write("/etc/hosts", known, now=now)
+    interfaces = _interfaces(name, address, interface, prefix)
+    if second:
+        interfaces = (*interfaces, _interfaces(name, second, SECOND_INTERFACE, prefix)[1])
+    return booted(replace(system, name=name, files=files, gateway=gateway, interfaces=interfaces))
+
+
+@lru_cache(maxsize=8)
+def _base_system(dialect: Dialect, now: float) -> Machine:
+    """The part that is the same on all servers of a generation; it is cached because installing it takes time."""
+    machine = Machine("", dialect, files=_skeleton(now), selinux=SELinux.DISABLED)
+    for package in catalog(dialect):
+        if package.repository == "base" and package.name not in _optional(dialect):
+            machine = manager.add(machine, package, now)
+    rpm_name, rpm_text = repository_file(dialect)
+    return machine.with_file(f"/root/{rpm_name}", rpm_text, now=now)
+
+
+def _optional(dialect: Dialect) -> set[str]:
+    """The distribution's packages that are not installed at first: the cluster software."""
+    ours = {each.name for each in catalog(dialect) if each.repository == "pacemaker"}
+    return ours | {PCS, SBD}
+
+
+def _skeleton(now: float) -> FileSystem:
+    files = FileSystem()
+    for path in _DIRECTORIES.split():
+        files = files.mkdir(path, now=now, parents=True)
+    files = files.chmod("/root", 0o550).chmod("/tmp", 0o1777)
+    for path, target in _LINKS.items():
+        files = files.link(path, target, now=now)
+    for path in _DEVICES:
+        files = files.put(path, File(Kind.DEVICE, mode=0o666, mtime=now))
+    for path in (*DISKS, *PARTITIONS):
+        files = files.put(path, File(Kind.DEVICE, mode=0o660, group="disk", mtime=now))
+    texts = {
+        "/etc/hostname": "",
+        "/etc/hosts": "",
+        "/etc/passwd": config_files.PASSWD,
+        "/etc/group": config_files.GROUP,
+        "/etc/selinux/config": config_files.SELINUX_CONFIG,
+        "/root/.bashrc": "# aliases and functions\n",
+    }
+    for path, text in texts.items():
+        files = files.write(path, text, now=now)
+    return files
+
+
+def _interfaces(name: str, address: str, interface: str, prefix: int) -> tuple[Interface, ...]:
+    numbers = [int(part) for part in address.split(".")]
+    mac = "52:54:" + ":".join(f"{number:02x}" for number in numbers)
+    broadcast = ".".join(map(str, _broadcast(numbers, prefix)))
+    loopback = Interface("lo", "00:00:00:00:00:00", (Address("127.0.0.1", 8, label="lo", permanent=True),))
+    own = Address(address, prefix, broadcast, interface, permanent=True)
+    return loopback, Interface(interface, mac, (own,))
+
+
+def _broadcast(numbers: Sequence[int], prefix: int) -> list[int]:
+    value = int.from_bytes(bytes(numbers), "big") | ((1 << (32 - prefix)) - 1)
+    return list(value.to_bytes(4, "big"))
+
+
+def booted(machine: Machine) -> Machine:
+    """The machine an hour after a boot, with its enabled units active, but without simulating the boot."""
+    machine = replace(with_kernel(machine), booted=_BOOTED)
+    for name in wanted_at_boot(machine.files):
+        unit = machine.loaded[name]
+        words = unit.commands("ExecStart")[0].words
+        stem = words[0].rpartition("/")[2]
+        process = Process(machine.processes.next_pid, 1, stem, " ".join(words), started=_BOOTED, unit=name)
+        machine = replace(
+            machine,
+            processes=machine.processes.add(process),
+            units={**machine.units, name: UnitState("active", "running", process.pid, since=_BOOTED)},
+        )
+    return machine
+
+
+def install(
+    machine: Machine, names: Sequence[str] = (REPOSITORY_PACKAGE, *CLUSTER_PACKAGES, PCS, SBD), now: float = 0.0
+) -> Machine:
+    """The machine with packages installed by name: by default the cluster software from the cluster's own repository.
+
+    pcs and sbd are installed from the distribution, since the cluster's repository does not have them.
+    """
+    everything = catalog(machine.dialect)
+    for name in names:
+        if name == REPOSITORY_PACKAGE:
+            machine = manager.add(_without_distribution(machine), _find(everything, name), now)
+        elif name in (PCS, SBD):
+            machine = manager.add(machine, _find(everything, name), now)
+        else:
+            machine = manager.install(machine, everything, [name], now)
+    return machine
+
+
+def _find(everything: Sequence[Package], name: str) -> Package:
+    return next(each for each in everything if each.name == name)
+
+
+def _without_distribution(machine: Machine) -> Machine:
+    """The machine with the cluster packages excluded from the distribution's repositories."""
+    path = f"{manager.REPOS}/CentOS-Base.repo"
+    text = machine.files.read(path)
+    line = "exclude=pacemaker* corosync* resource-agents* crmsh* cluster-glue* libqb* fence-agents* pcs*"
+    for section in ("[base]", "[updates]"):
+        text = text.replace(f"{section}\n", f"{section}\n{line}\n")
+    return machine.with_file(path, text)

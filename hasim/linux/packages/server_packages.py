@@ -1,0 +1,164 @@
+"""Packages of what a cluster is often built for: NFS and iSCSI servers, databases, virtual machines, cluster locks.
+
+The NFS server is part of the base system; the others are in the repository ``extras`` and have to be installed.
+"""
+
+from __future__ import annotations
+
+from hasim.linux.packages import unit_files
+from hasim.linux.packages.manager import Package
+
+_UNITS = "/usr/lib/systemd/system"
+_AGENTS = "/usr/lib/ocf/resource.d"
+
+
+def _units(**commands: tuple[str, str]) -> dict[str, str]:
+    """Unit files by path, from names (with ``_`` for ``-``), descriptions and commands."""
+    named = {name.replace("_", "-"): pair for name, pair in commands.items()}
+    return {f"{_UNITS}/{name}.service": unit_files.plain(text, command) for name, (text, command) in named.items()}
+
+
+def _programs(names: str, folder: str = "/usr/sbin") -> tuple[str, ...]:
+    return tuple(f"{folder}/{name}" for name in names.split())
+
+
+NFS = Package(
+    "nfs-utils",
+    "2.5.4-20",
+    size=1_200_000,
+    summary="NFS utilities and supporting clients and daemons for the kernel NFS server",
+    programs=_programs("exportfs showmount sm-notify rpc.statd rpc.mountd rpc.idmapd rpc.nfsd rpcbind"),
+    files={
+        **_units(
+            nfs_server=("NFS server and services", "/usr/sbin/rpc.nfsd"),
+            nfs_mountd=("NFS Mount Daemon", "/usr/sbin/rpc.mountd"),
+            nfs_idmapd=("NFSv4 ID-name mapping service", "/usr/sbin/rpc.idmapd"),
+            rpc_statd=("NFS status monitor for NFSv2/3 locking.", "/usr/sbin/rpc.statd"),
+            rpcbind=("RPC Bind", "/usr/sbin/rpcbind -w -f"),
+        ),
+        "/etc/exports": "",
+    },
+    directories=("/var/lib/nfs",),
+)
+
+_LIBVIRT = [
+    Package(
+        "libvirt",
+        "9.5.0-7",
+        "extras",
+        size=25_000,
+        summary="Library providing a simple virtualization API",
+        requires=("libvirt-client", "qemu-kvm"),
+        files=_units(libvirtd=("Virtualization daemon", "/usr/sbin/libvirtd")),
+        programs=_programs("libvirtd"),
+        directories=("/etc/libvirt/qemu", "/var/lib/libvirt/images"),
+    ),
+    Package(
+        "libvirt-client",
+        "9.5.0-7",
+        "extras",
+        size=430_000,
+        summary="Client side utilities of the libvirt library",
+        programs=_programs("virsh", "/usr/bin"),
+    ),
+    Package(
+        "qemu-kvm",
+        "8.0.0-16",
+        "extras",
+        size=70_000,
+        summary="QEMU is a machine emulator and virtualizer",
+        programs=_programs("qemu-kvm", "/usr/libexec") + _programs("qemu-img", "/usr/bin"),
+    ),
+]
+
+_LOCKS = [
+    Package(
+        "dlm", "4.2.0-1", "extras", summary="Distributed Lock Manager", programs=_programs("dlm_controld dlm_tool")
+    ),
+    Package(
+        "lvm2-lockd",
+        "2.03.17-7",
+        "extras",
+        summary="LVM locking daemon",
+        requires=("dlm",),
+        programs=_programs("lvmlockd lvmlockctl"),
+    ),
+    Package(
+        "gfs2-utils",
+        "3.5.0-1",
+        "extras",
+        summary="Utilities for managing the global file system (GFS2)",
+        programs=_programs("mkfs.gfs2 gfs2_jadd fsck.gfs2 tunegfs2"),
+    ),
+]
+_ISCSI = Package(
+    "targetcli",
+    "2.1.53-8",
+    "extras",
+    summary="An administration shell for storage targets",
+    programs=_programs("targetcli", "/usr/bin"),
+)
+
+_POSTGRES = "initdb pg_basebackup pg_controldata pg_ctl pg_isready postgres psql"
+
+
+def _postgres(name: str, version: str, bindir: str, data: str, unit: str, setup: str) -> Package:
+    """A PostgreSQL server: the distribution's, or one of those that lie beside it with their version in all names."""
+    return Package(
+        name,
+        version,
+        "extras",
+        size=6_000_000,
+        summary="The programs needed to create and run a PostgreSQL server",
+        programs=(*_programs(_POSTGRES, bindir), f"{bindir}/{setup}"),
+        files=_units(**{unit: ("PostgreSQL database server", f"{bindir}/postgres -D {data}")}),
+        directories=(data,),
+        users=("postgres:x:26:26:PostgreSQL Server:/var/lib/pgsql:/bin/bash",),
+    )
+
+
+_DATABASES = [
+    _postgres("postgresql-server", "13.11-1", "/usr/bin", "/var/lib/pgsql/data", "postgresql", "postgresql-setup"),
+    _postgres(
+        *("postgresql12-server", "12.15-1", "/usr/pgsql-12/bin", "/var/lib/pgsql/12/data"),
+        *("postgresql_12", "postgresql-12-setup"),
+    ),
+    Package(
+        "postgresql12",
+        "12.15-1",
+        "extras",
+        summary="PostgreSQL client programs and libraries",
+        programs=_programs("pg_basebackup psql", "/usr/bin"),
+    ),
+    Package("postgresql12-contrib", "12.15-1", "extras", summary="Contributed source and binaries of PostgreSQL"),
+    Package(
+        "resource-agents-paf",
+        "2.3.0-1",
+        "extras",
+        "noarch",
+        summary="PostgreSQL resource agent for Pacemaker",
+        programs=(f"{_AGENTS}/heartbeat/pgsqlms",),
+    ),
+]
+
+_SAP = [
+    Package(
+        name,
+        version,
+        "extras",
+        "noarch",
+        summary=summary,
+        programs=tuple(f"{_AGENTS}/{agent}" for agent in agents.split()),
+    )
+    for name, version, summary, agents in (
+        ("sapstartsrv-resource-agents", "0.9.1-1", "Resource agents for the SAP start service", "suse/SAPStartSrv"),
+        ("SAPHanaSR", "0.162.1-1", "Resource agents for SAP HANA", "suse/SAPHana suse/SAPHanaTopology"),
+        (
+            *("resource-agents-sap-hana", "0.162.1-2", "Resource agents for SAP HANA"),
+            "heartbeat/SAPHana heartbeat/SAPHanaTopology",
+        ),
+    )
+]
+
+SERVERS = (NFS, *_LIBVIRT, *_LOCKS, _ISCSI, *_DATABASES, *_SAP)
+"""All packages of this module."""

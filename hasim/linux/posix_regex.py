@@ -1,0 +1,337 @@
+"""POSIX regular expressions, matched in time proportional to the length of the text.
+
+A pattern is compiled into instructions, which are run as an automaton: all that are active advance together by one
+character, and the transitions are cached. So no pattern takes exponential time. Only patterns with back references are
+matched by backtracking. As in POSIX, the leftmost match is taken, and the longest of those.
+
+The callback `count` receives the amount of work that is done and may stop the matching by raising an exception. Without
+it, patterns with back references are rejected.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+
+from hasim.linux.posix_regex_parser import AWK, BASIC, EGREP, EXTENDED, Grammar, PatternError, Step, parse_pattern
+
+__all__ = ["AWK", "BASIC", "EGREP", "EXTENDED", "Grammar", "Match", "Pattern", "PatternError", "compile_pattern"]
+
+Count = Callable[[int], None]
+_CHARACTERS = 16
+"""The number of characters that count as one step of work."""
+_STATES = 2_000
+"""The most states that are cached; when there are more, the cache is cleared."""
+
+
+def _uncounted(work: int) -> None:
+    """The default `count`, which ignores the work: without back references it is proportional to the text."""
+
+
+@dataclass(frozen=True, slots=True)
+class Match:
+    """A match in a text.
+
+    `spans` holds the start and end of the whole match and then of each group; -1 for a group that took no part.
+    """
+
+    text: str
+    spans: tuple[int, ...]
+
+    @property
+    def start(self) -> int:
+        """The position at which the match starts."""
+        return self.spans[0]
+
+    @property
+    def end(self) -> int:
+        """The position at which the match ends."""
+        return self.spans[1]
+
+    def group(self, number: int = 0) -> str:
+        """The text that a group matched, "" if it took no part; group 0 is the whole match."""
+        start, end = self.spans[2 * number : 2 * number + 2]
+        return self.text[start:end] if start >= 0 else ""
+
+    def groups(self) -> tuple[str, ...]:
+        """The texts of the whole match and of each group."""
+        return tuple(self.group(number) for number in range(len(self.spans) // 2))
+
+
+def compile_pattern(
+    text: str, grammar: Grammar = EXTENDED, *, ignore_case: bool = False, count: Count = _uncounted
+) -> Pattern:
+    """Compile a regular expression; raises PatternError, with the C library's message, if it is invalid.
+
+    >>> compile_pattern("^(web|db)-([0-9]+)$").search("db-12").groups()
+    ('db-12', 'db', '12')
+    """
+    steps, groups = parse_pattern(text, grammar, ignore_case)
+    if count is _uncounted and any(step.back for step in steps):
+        raise PatternError("Invalid back reference")
+    count(len(steps))
+    plain = text if text and not ignore_case and not set(text) & set(r"\[].*^$+?{}|()") else ""
+    return Pattern(steps, groups, plain, count)
+
+
+class Pattern:
+    """A compiled regular expression; `groups` is the number of its groups."""
+
+    def __init__(self, steps: tuple[Step, ...], groups: int, plain: str, count: Count) -> None:
+        self.groups = groups
+        self._steps = steps
+        self._plain = plain
+        self._count = count
+        self._refers = any(step.back for step in steps)
+        self._anywhere = _Automaton(steps, count, anywhere=True)
+        self._here = _Automaton(steps, count, anywhere=False)
+        self._ways: dict[tuple[int, tuple[str, str]], tuple[tuple[int, frozenset[int]], ...]] = {}
+
+    def found_in(self, text: str) -> bool:
+        """Whether the pattern matches anywhere in the text."""
+        if self._plain or self._refers:
+            return self.search(text) is not None
+        return next(self._anywhere.ends(text, 0), None) is not None
+
+    def ends(self, text: str, start: int = 0) -> Iterator[int]:
+        """The ends of all matches that start at `start`, the shortest first."""
+        if self._refers:
+            return iter(sorted({match.end for match in self._try_paths(text, start)}))
+        return self._here.ends(text, start)
+
+    def matches_all(self, text: str, start: int = 0) -> bool:
+        """Whether the pattern matches the text from `start` to its end."""
+        return any(end == len(text) for end in self.ends(text, start))
+
+    def search(self, text: str, start: int = 0) -> Match | None:
+        """The first match that starts at `start` or later, or None."""
+        if start > len(text):
+            return None
+        if self._plain:
+            self._count(1 + (len(text) - start) // _CHARACTERS)
+            place = text.find(self._plain, start)
+            return Match(text, (place, place + len(self._plain))) if place >= 0 else None
+        if self._refers:
+            for place in range(start, len(text) + 1):
+                found = max(self._try_paths(text, place), key=lambda match: match.end, default=None)
+                if found is not None:
+                    return found
+            return None
+        if next(self._anywhere.ends(text, start), None) is None:
+            return None
+        self._count((len(text) - start) // _CHARACTERS)
+        for place in range(start, len(text) + 1):
+            end = self._here.longest(text, place)
+            if end >= 0:
+                return Match(text, self._marks(text, place, end) if self.groups else (place, end))
+        return None
+
+    def matches(self, text: str) -> Iterator[Match]:
+        """All matches, which do not overlap; an empty one directly after another match is left out."""
+        place, last = 0, -1
+        while place <= len(text):
+            match = self.search(text, place)
+            if match is None:
+                return
+            place = match.end + (match.start == match.end)
+            if match.start == match.end == last:
+                continue
+            last = match.end
+            yield match
+
+    def replace(self, text: str, replacement: Callable[[Match], str], most: int = 0) -> tuple[str, int]:
+        """The text with its matches replaced (at most `most` of them, all for 0), and the number of replacements."""
+        pieces, place, done = [], 0, 0
+        for match in self.matches(text):
+            pieces += [text[place : match.start], replacement(match)]
+            place, done = match.end, done + 1
+            if done == most:
+                break
+        return "".join([*pieces, text[place:]]), done
+
+    def _marks(self, text: str, start: int, end: int) -> tuple[int, ...]:
+        """The spans of the whole match from `start` to `end` and of its groups, with greedy repetitions."""
+        threads: dict[int, tuple[int, ...]] = {}
+        self._follow(threads, 0, (-1,) * (2 * self.groups + 2), text, start)
+        for place in range(start, end):
+            self._count(len(threads))
+            sign = text[place]
+            onward: dict[int, tuple[int, ...]] = {}
+            for number, marks in threads.items():
+                takes = self._steps[number].takes if number < len(self._steps) else None
+                if takes is not None and takes(sign):
+                    self._follow(onward, number + 1, marks, text, place + 1)
+            threads = onward
+        return threads[len(self._steps)]
+
+    def _follow(
+        self, threads: dict[int, tuple[int, ...]], number: int, marks: tuple[int, ...], text: str, place: int
+    ) -> None:
+        """Add the instructions reachable from one without taking a character, except those that were reached before."""
+        edges = _kind(text, place), "" if place == len(text) else "w" if _is_word(text[place]) else "-"
+        ways = self._ways.get((number, edges))
+        if ways is None:
+            ways = self._ways[number, edges] = self._reached(number, edges)
+        for target, changed in ways:
+            if target not in threads:
+                threads[target] = tuple(place if n in changed else m for n, m in enumerate(marks)) if changed else marks
+
+    def _reached(self, number: int, edges: tuple[str, str]) -> tuple[tuple[int, frozenset[int]], ...]:
+        """The instructions reachable without taking a character, the preferred first, and the marks set on the way.
+
+        `edges` are the kinds of the characters before and after the place.
+        """
+        found: dict[int, frozenset[int]] = {}
+        seen: set[int] = set()
+        waiting = [(number, frozenset[int]())]
+        while waiting:
+            number, changed = waiting.pop()
+            if number in seen:
+                continue
+            seen.add(number)
+            step = self._steps[number] if number < len(self._steps) else None
+            if step is None or step.takes is not None:
+                found[number] = changed
+            elif step.targets:
+                waiting += [(number + target, changed) for target in reversed(step.targets)]
+            elif step.mark >= 0:
+                waiting.append((number + 1, changed | {step.mark}))
+            elif _holds(step.edge, *edges):
+                waiting.append((number + 1, changed))
+        self._count(len(seen))
+        return tuple(found.items())
+
+    def _try_paths(self, text: str, start: int) -> Iterator[Match]:
+        """All matches at `start` of a pattern with back references, found by backtracking, the greediest first."""
+        waiting = [(0, start, (-1,) * (2 * self.groups + 2))]
+        seen = set()
+        while waiting:
+            self._count(1)
+            number, place, marks = state = waiting.pop()
+            if number == len(self._steps):
+                yield Match(text, marks)
+                continue
+            if state in seen:
+                continue
+            seen.add(state)
+            step = self._steps[number]
+            if step.targets:
+                waiting += [(number + target, place, marks) for target in reversed(step.targets)]
+            elif step.mark >= 0:
+                waiting.append((number + 1, place, (*marks[: step.mark], place, *marks[step.mark + 1 :])))
+            elif step.back:
+                wanted = text[marks[2 * step.back] : marks[2 * step.back + 1]]
+                if marks[2 * step.back + 1] >= 0 and text.startswith(wanted, place):
+                    waiting.append((number + 1, place + len(wanted), marks))
+            elif step.takes is None:
+                if _holds(step.edge, _kind(text, place), _kind(text[place : place + 1], 1)):
+                    waiting.append((number + 1, place, marks))
+            elif place < len(text) and step.takes(text[place]):
+                waiting.append((number + 1, place + 1, marks))
+
+
+_FIRST = frozenset((0,))
+
+
+class _State:
+    """A state of the automaton: the active instructions and the kind of the character before the current place.
+
+    `onward` maps the next character ("" for the end of the text) to whether a match ends before it, and the next state.
+    """
+
+    __slots__ = ("before", "kernel", "onward")
+
+    def __init__(self, kernel: frozenset[int], before: str) -> None:
+        self.kernel = kernel
+        self.before = before
+        self.onward: dict[str, tuple[bool, _State | None]] = {}
+
+
+class _Automaton:
+    """Runs all instructions over a text at once; with `anywhere` a match may start at every character."""
+
+    def __init__(self, steps: tuple[Step, ...], count: Count, *, anywhere: bool) -> None:
+        self._steps = steps
+        self._count = count
+        self._anywhere = anywhere
+        self._states: dict[tuple[frozenset[int], str], _State] = {}
+
+    def ends(self, text: str, start: int) -> Iterator[int]:
+        """The positions at which a match ends that starts at `start` (with `anywhere`, at `start` or later)."""
+        state = self._state(_FIRST, _kind(text, start))
+        place = start
+        while place <= len(text):
+            self._count(1)
+            for sign in text[place : place + _CHARACTERS] or ("",):
+                ends, following = state.onward.get(sign) or self._advance(state, sign)
+                if ends:
+                    yield place
+                if following is None:
+                    return
+                state = following
+                place += 1
+
+    def longest(self, text: str, start: int) -> int:
+        """The end of the longest match that starts at `start`, or -1. The first character rules out most places."""
+        state = self._state(_FIRST, _kind(text, start))
+        sign = text[start : start + 1]
+        ends, following = state.onward.get(sign) or self._advance(state, sign)
+        if following is None:
+            return start if ends else -1
+        return max(self.ends(text, start), default=-1)
+
+    def _state(self, kernel: frozenset[int], before: str) -> _State:
+        found = self._states.get((kernel, before))
+        if found is None:
+            if len(self._states) >= _STATES:
+                self._states.clear()
+            found = self._states[kernel, before] = _State(kernel, before)
+        return found
+
+    def _advance(self, state: _State, sign: str) -> tuple[bool, _State | None]:
+        """The transition from a state on a character, computed and then cached in the state."""
+        behind = _kind(sign, 1)
+        reached: set[int] = set()
+        waiting = list(state.kernel)
+        while waiting:
+            number = waiting.pop()
+            if number in reached:
+                continue
+            reached.add(number)
+            step = self._steps[number] if number < len(self._steps) else None
+            if step is None or step.takes is not None:
+                continue
+            if step.targets:
+                waiting += [number + target for target in step.targets]
+            elif step.mark >= 0 or _holds(step.edge, state.before, behind):
+                waiting.append(number + 1)
+        self._count(len(reached))
+        ends = len(self._steps) in reached
+        reached.discard(len(self._steps))
+        takers = ((number, self._steps[number].takes) for number in reached) if sign else ()
+        kernel = {number + 1 for number, takes in takers if takes is not None and takes(sign)}
+        if self._anywhere and sign:
+            kernel.add(0)
+        following = self._state(frozenset(kernel), behind) if kernel else None
+        state.onward[sign] = ends, following
+        return ends, following
+
+
+def _is_word(sign: str) -> bool:
+    return sign.isalnum() or sign == "_"
+
+
+def _kind(text: str, place: int) -> str:
+    """The kind of the character before a place: "" for none, "w" for a letter, digit or underscore, else "-"."""
+    return "" if place <= 0 or not text else "w" if _is_word(text[place - 1]) else "-"
+
+
+def _holds(edge: str, before: str, behind: str) -> bool:
+    r"""Whether an anchor of this sort matches between two kinds of characters.
+
+    `edge` is ``^`` or ``$``, or the letter of ``\b``, ``\B``, ``\<`` or ``\>``.
+    """
+    if edge in "^$":
+        return (before if edge == "^" else behind) == ""
+    left, right = before == "w", behind == "w"
+    return {"b": left != right, "B": left == right, "<": right and not left, ">": left and not right}[edge]

@@ -1,0 +1,168 @@
+"""Shell patterns (``*``, ``?`` and ``[...]``) for texts and file names, and brace expansion."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from hasim.linux.execution_budget import remembered, spend
+from hasim.linux.filesystem import FileSystem, normal
+from hasim.linux.posix_regex import Pattern, PatternError, compile_pattern
+
+_BRACE = 20
+"""The steps of the budget that each word made by brace expansion costs."""
+
+
+def escape(text: str) -> str:
+    """A pattern that matches only this text."""
+    return re.sub(r"([*?\[\]\\])", r"\\\1", text)
+
+
+def unescape(pattern: str) -> str:
+    """A pattern as plain text, without its escapes: what remains of a word that matches no file."""
+    return re.sub(r"\\(.)", r"\1", pattern, flags=re.DOTALL) if "\\" in pattern else pattern
+
+
+def is_pattern(text: str) -> bool:
+    """Whether the text contains an unescaped ``*``, ``?`` or ``[``."""
+    return bool(re.search(r"[*?\[]", re.sub(r"\\.", "", text, flags=re.DOTALL)))
+
+
+def compiled(pattern: str) -> Pattern:
+    """A shell pattern compiled for matching."""
+    return remembered(("glob", pattern), lambda: _compile(pattern))
+
+
+def _compile(pattern: str) -> Pattern:
+    try:
+        return compile_pattern(_expression(pattern), count=spend)
+    except PatternError:  # an invalid range or class matches nothing
+        return compile_pattern("$.")
+
+
+def _expression(pattern: str) -> str:
+    """A shell pattern as an extended regular expression."""
+    result: list[str] = []
+    place = 0
+    while place < len(pattern):
+        char = pattern[place]
+        if char == "*":
+            if result[-1:] != [".*"]:
+                result.append(".*")
+        elif char == "?":
+            result.append(".")
+        elif char == "[" and (end := _bracket_end(pattern, place)):
+            result.append(_bracket(pattern[place + 1 : end]))
+            place = end
+        else:
+            if char == "\\" and place + 1 < len(pattern):
+                place += 1
+            result.append(quoted(pattern[place]))
+        place += 1
+    return "".join(result)
+
+
+def quoted(text: str) -> str:
+    """An extended regular expression that matches only this text."""
+    return re.sub(r"([][\\.*^$+?{}|()])", r"\\\1", text)
+
+
+def _bracket_end(pattern: str, place: int) -> int:
+    match = re.compile(r"\[[!^]?\]?(?:\[:\w+:\]|\\.|[^]\\])*\]", re.DOTALL).match(pattern, place)
+    return match.end() - 1 if match else 0
+
+
+def _bracket(inner: str) -> str:
+    """A bracket expression of a regular expression; escaped characters are written as ``[.x.]``."""
+    sign = "^" if inner[:1] in ("!", "^") else ""
+    items = re.sub(r"\\(.)", r"[.\1.]", inner[len(sign) :], flags=re.DOTALL)
+    return f"[{sign}{items}]"
+
+
+def matches(pattern: str, text: str) -> bool:
+    """Whether the pattern matches the whole text."""
+    return compiled(pattern).matches_all(text)
+
+
+def file_names(files: FileSystem, cwd: str, pattern: str) -> list[str]:
+    """The existing paths that a pattern matches, sorted; names beginning with a dot only if the pattern has the dot."""
+    absolute = pattern.startswith("/")
+    found = ["/" if absolute else ""]
+    parts = [part for part in pattern.split("/") if part]
+    for part in parts:
+        found = [path for base in found for path in _matching(files, cwd, base, part)]
+    return sorted(found)
+
+
+def _matching(files: FileSystem, cwd: str, base: str, part: str) -> list[str]:
+    spend(1 + len(files.entries) // 10)
+    folder = normal(base or ".", cwd)
+    joined = base if base.endswith("/") or not base else base + "/"
+    if not is_pattern(part):
+        path = joined + unescape(part)
+        return [path] if files.find(normal(path, cwd), follow=False) else []
+    if not files.is_dir(folder):
+        return []
+    names = [name for name in files.listdir(folder) if not name.startswith(".") or part.startswith(".")]
+    return [joined + name for name in names if matches(part, name)]
+
+
+def braces(text: str) -> list[str]:
+    """The texts that brace expansion of ``a{b,c}d`` or ``{1..3}`` gives, also nested; other text is returned alone."""
+    start = text.find("{")
+    while start >= 0:
+        spend(1 + len(text) // 100)
+        end = _brace_end(text, start)
+        choices = _choices(text[start + 1 : end]) if end else None
+        if choices is not None and end and text[start - 1 : start] != "$":
+            rest = braces(text[end + 1 :])
+            return [each for choice in choices for each in _joined(text[:start], braces(choice), rest)]
+        start = text.find("{", start + 1)
+    return [text]
+
+
+def _joined(before: str, choices: list[str], rest: list[str]) -> Iterator[str]:
+    for each in choices:
+        for tail in rest:
+            spend(_BRACE, len(before) + len(each) + len(tail))
+            yield before + each + tail
+
+
+def _brace_end(text: str, start: int) -> int:
+    depth = 0
+    for place in range(start, len(text)):
+        depth += (text[place] == "{") - (text[place] == "}")
+        if depth == 0:
+            return place
+    return 0
+
+
+def _alternatives(inner: str) -> list[str]:
+    """The parts between the commas that are not in an inner group."""
+    parts, depth = [""], 0
+    for char in inner:
+        depth += (char == "{") - (char == "}")
+        if char == "," and depth == 0:
+            parts.append("")
+        else:
+            parts[-1] += char
+    return parts
+
+
+def _choices(inner: str) -> list[str] | None:
+    run = re.fullmatch(r"([-+]?\d+)\.\.([-+]?\d+)(?:\.\.([-+]?\d+))?", inner)
+    if run:
+        first, last = int(run[1][:20]), int(run[2][:20])
+        step = abs(int((run[3] or "1")[:20])) or 1
+        width = max(len(run[1]), len(run[2])) if re.match(r"-?0\d", run[1]) or re.match(r"-?0\d", run[2]) else 0
+        count = abs(last - first) // step + 1
+        spend(_BRACE * count, width * count)
+        numbers = range(first, last + 1, step) if first <= last else range(first, last - 1, -step)
+        return [f"{number:0{width}d}" for number in numbers]
+    letters = re.fullmatch(r"([A-Za-z])\.\.([A-Za-z])(?:\.\.([-+]?\d+))?", inner)
+    if letters:
+        first, last = ord(letters[1]), ord(letters[2])
+        step = abs(int((letters[3] or "1")[:20])) or 1
+        return [chr(n) for n in (range(first, last + 1, step) if first <= last else range(first, last - 1, -step))]
+    parts = _alternatives(inner)
+    return parts if len(parts) > 1 else None

@@ -1,0 +1,260 @@
+"""The state of a cluster for the outside: what each node's CIB says, and what really runs."""
+
+from __future__ import annotations
+
+import json
+import zlib
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from functools import lru_cache
+
+from hasim.cib import INFINITY, Cib, Element
+from hasim.cib.score import score_text
+from hasim.i18n.display import display_text
+from hasim.linux.time_formats import zone
+from hasim.pacemaker.agents import find, is_running
+from hasim.pacemaker.daemon_state import held
+from hasim.pacemaker.daemons.attributes import FAIL_COUNT, LAST_FAILURE
+from hasim.pacemaker.primitives import list_instance_parameters, primitives
+from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.node import Node
+from hasim.pacemaker.scheduler.resource import Primitive
+from hasim.pacemaker.scheduler.roles import Role
+from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
+from hasim.pacemaker.world import Stage, World
+
+Table = dict[str, dict[str, str]]
+
+
+@dataclass(frozen=True, slots=True)
+class View:
+    """The state of the cluster according to one node's copy of the CIB.
+
+    ``nodes`` maps names to "online", "offline", "standby", "maintenance", "unclean" or "pending". ``resources`` maps
+    primitives to their roles by node, ``failcounts`` to their fail counts by node (INFINITY is 1000000, zeros are left
+    out). ``attributes`` maps nodes to their transient attributes, without those about failures. ``changing`` has each
+    (primitive, node) with an operation in progress, for which status tools print "Stopping" or the like.
+    """
+
+    dc: str | None
+    quorate: bool
+    nodes: dict[str, str] = field(default_factory=dict)
+    resources: Table = field(default_factory=dict)
+    failcounts: dict[str, dict[str, int]] = field(default_factory=dict)
+    attributes: Table = field(default_factory=dict)
+    changing: frozenset[tuple[str, str]] = frozenset()
+
+    @property
+    def settled(self) -> Table:
+        """The roles in ``resources`` without those with an operation in progress."""
+        return {
+            one: {node: role for node, role in places.items() if (one, node) not in self.changing}
+            for one, places in self.resources.items()
+        }
+
+    _repr_pretty_ = display_text
+
+    def __repr__(self) -> str:
+        return (
+            f"<View dc={self.dc!r}, quorate={self.quorate}, nodes={len(self.nodes)}, resources={len(self.resources)}>"
+        )
+
+    def __str__(self) -> str:
+        lines = [repr(self), *(f"  {node}: {state}" for node, state in self.nodes.items())]
+        for resource, roles in self.resources.items():
+            places = ", ".join(f"{role} {node}" for node, role in roles.items()) or "-"
+            counts = ", ".join(
+                f"{node}={score_text(count)}" for node, count in self.failcounts.get(resource, {}).items()
+            )
+            lines.append(f"  {resource}: {places}" + (f" (fail-count {counts})" if counts else ""))
+        return "\n".join(lines)
+
+
+def cib(world: World | Stage, node: str) -> Cib | None:
+    """The node's copy of the CIB; None if no CIB manager is running."""
+    return world.stacks[node].cib if node in world.stacks and world.machines[node].on else None
+
+
+def view(world: World, node: str) -> View | None:
+    """The state of the cluster according to a node; None if no CIB manager is running."""
+    copy = cib(world, node)
+    return view_of(copy, int(world.now), world.timezone) if copy is not None else None
+
+
+def view_of(copy: Cib, now: int, timezone: str = "UTC") -> View:
+    """The state of the cluster according to a copy of the CIB, at a time in epoch seconds."""
+    return _cached(_Key(copy, now, timezone))
+
+
+def views(world: World) -> dict[str, View]:
+    """The views of all nodes that have one, by name."""
+    found = {name: view(world, name) for name in sorted(world.nodes)}
+    return {name: one for name, one in found.items() if one is not None}
+
+
+class _Key:
+    """A CIB as a cache key, compared by identity: unchanged CIBs are shared."""
+
+    __slots__ = ("cib", "now", "timezone")
+
+    def __init__(self, cib: Cib, now: int, timezone: str) -> None:
+        self.cib, self.now, self.timezone = cib, now, timezone
+
+    def __hash__(self) -> int:
+        return hash((id(self.cib), self.now))
+
+    def __eq__(self, other: object) -> bool:
+        if not isinstance(other, _Key):
+            return False
+        return other.cib is self.cib and (other.now, other.timezone) == (self.now, self.timezone)
+
+
+@lru_cache(maxsize=4)
+def _unpacked(key: _Key) -> Cluster:
+    return unpack_cluster(key.cib, key.now, zone=zone(key.timezone))
+
+
+def unpacked(copy: Cib, now: int, timezone: str = "UTC") -> Cluster:
+    """The scheduler's working set from a copy of the CIB, before any decision; it is cached, so do not change it."""
+    return _unpacked(_Key(copy, now, timezone))
+
+
+@lru_cache(maxsize=64)
+def _cached(key: _Key) -> View:
+    copy = key.cib
+    cluster = _unpacked(key)
+    dc = next((node.name for node in cluster.nodes if node.id == copy.root.get("dc-uuid")), None)
+    resources: Table = {leaf.configured_id: {} for leaf in cluster.leaves() if leaf.active_on or not leaf.removed}
+    for leaf in cluster.leaves():
+        if leaf.configured_id in resources:
+            resources[leaf.configured_id] |= _places(leaf)
+    attributes, failcounts = _transient(copy)
+    nodes = {node.name: _state(node) for node in cluster.nodes}
+    busy = [leaf for leaf in cluster.leaves() if leaf.pending_task and leaf.pending_task != "monitor"]
+    changing = frozenset((leaf.configured_id, node.name) for leaf in busy for node in leaf.active_on)
+    return View(dc, copy.root.get("have-quorum") == "1", nodes, resources, failcounts, attributes, changing)
+
+
+def _places(leaf: Primitive) -> dict[str, str]:
+    """The roles of a resource by node; a failed resource that waits for its recovery has none."""
+    if leaf.failed or leaf.role <= Role.STOPPED:
+        return {}
+    role = Role.UNPROMOTED if leaf.role is Role.STARTED and leaf.top.promotable else leaf.role
+    return {node.name: role.text for node in leaf.active_on}
+
+
+def _state(node: Node) -> str:
+    if node.unclean:
+        return "unclean"
+    if node.pending:
+        return "pending"
+    if not node.online:
+        return "offline"
+    if node.standby:
+        return "standby"
+    return "maintenance" if node.maintenance else "online"
+
+
+def _transient(copy: Cib) -> tuple[Table, dict[str, dict[str, int]]]:
+    attributes: Table = {}
+    counts: dict[str, dict[str, int]] = {}
+    for state in copy.status.all("node_state"):
+        node = state.get("uname") or ""
+        for pair in _pairs(state):
+            name, value = pair.get("name") or "", pair.get("value") or ""
+            if name.startswith(FAIL_COUNT):
+                resource = name.removeprefix(FAIL_COUNT).partition("#")[0].partition(":")[0]
+                number = INFINITY if value == "INFINITY" else int(value) if value.isdecimal() else 0
+                if number:
+                    by_node = counts.setdefault(resource, {})
+                    by_node[node] = min(INFINITY, by_node.get(node, 0) + number)
+            elif not name.startswith(LAST_FAILURE):
+                attributes.setdefault(node, {})[name] = value
+    return attributes, counts
+
+
+def _pairs(state: Element) -> tuple[Element, ...]:
+    section = state.find("transient_attributes", "instance_attributes")
+    return section.children if section is not None else ()
+
+
+def read_fail_counts(world: World | Stage) -> dict[tuple[str, str], int]:
+    """Return the non-zero fail counts by (primitive, node), as ``crm_failcount`` reports them on that node.
+
+    Copies of the CIB differ during a network partition. For a node without a copy, such as a remote or powered-off
+    node, the first node with quorum is asked, or else the first node that has a copy.
+    """
+    copies = {name: copy for name in sorted(world.nodes) if (copy := cib(world, name)) is not None}
+    fallback = max(copies.values(), key=lambda copy: copy.root.get("have-quorum") == "1", default=None)
+    return {
+        (resource, node): count
+        for copy in {id(copy): copy for copy in copies.values()}.values()
+        for resource, counts in _transient(copy)[1].items()
+        for node, count in counts.items()
+        if copies.get(node, fallback) is copy
+    }
+
+
+def read_thresholds(copy: Cib, now: int, timezone: str = "UTC") -> dict[str, int]:
+    """Return the effective ``migration-threshold`` of each primitive that has a finite one."""
+    return {
+        leaf.configured_id: leaf.migration_threshold
+        for leaf in unpacked(copy, now, timezone).leaves()
+        if 0 < leaf.migration_threshold < INFINITY and not leaf.removed
+    }
+
+
+def configuration(world: World | Stage) -> Cib | None:
+    """The present configuration: the CIB of the first node that has one, else the newest saved one."""
+    live = (cib(world, name) for name in sorted(world.nodes))
+    found = next((one for one in live if one is not None), None)
+    saved = [stack.disk for stack in world.stacks.values() if stack.disk is not None]
+    return found or max(saved, key=lambda one: one.version, default=None)
+
+
+def running(world: World) -> dict[str, list[str]]:
+    """All configured primitives and the nodes on which each really runs, whatever the cluster believes."""
+    known = configuration(world)
+    if known is None:
+        return {}
+    instances = read_unique_instances(known, int(world.now), world.timezone)
+    return {one.id: _runs_on(world, one, instances.get(one.id, ())) for one in primitives(known)}
+
+
+def read_unique_instances(copy: Cib, now: int, timezone: str) -> dict[str, list[str]]:
+    """Map the primitives of globally unique clones to the ids that their agents see, such as ``app:0``."""
+    instances: dict[str, list[str]] = {}
+    elements = (*copy.resources.walk(), *copy.rsc_defaults.walk())
+    # Unpacking is slow, and no clone is unique without one of these options.
+    if any(
+        one.get("name") in ("globally-unique", "clone-node-max") or one.get("replicas-per-host") for one in elements
+    ):
+        for leaf in unpacked(copy, now, timezone).leaves():
+            if leaf.unique and leaf.id != leaf.configured_id:
+                instances.setdefault(leaf.configured_id, []).append(leaf.id)
+    return instances
+
+
+def _runs_on(world: World, primitive: Element, instances: Iterable[str]) -> list[str]:
+    names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
+    agent = find(*names, world.stand_ins)
+    if agent is None:
+        return []
+    if agent.in_executor:
+        return sorted(name for name, stack in world.stacks.items() if primitive.id in held(stack))
+    variants = list_instance_parameters(primitive, instances)
+    return sorted(
+        name for name, one in world.machines.items() if any(is_running(one, agent, each) for each in variants)
+    )
+
+
+def fingerprint(world: World) -> str:
+    """A checksum of the state that matters to people: which machines are on, what runs where, how often it failed.
+
+    The time and the output of tools do not count.
+    """
+    machines = {name: machine.on for name, machine in world.machines.items()}
+    copies = {name: cib(world, name) for name in world.nodes}
+    failures = {name: _transient(copy)[1] for name, copy in copies.items() if copy is not None}
+    data = json.dumps([machines, running(world), failures], sort_keys=True)
+    return f"{zlib.crc32(data.encode()):08x}"

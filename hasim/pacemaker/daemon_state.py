@@ -1,0 +1,339 @@
+"""The cluster software of one node as frozen values: what each of its daemons holds in memory.
+
+A daemon's state exists only while its process is alive. All other modules use :func:`change` to replace parts of it on
+a stage.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+from hasim.cib import Cib, Element
+from hasim.linux.fast_replace import replace
+from hasim.pacemaker.scheduler.transition import GraphAction, Transition
+
+if TYPE_CHECKING:
+    from hasim.pacemaker.corosync.conf import CorosyncConf
+    from hasim.pacemaker.fencing.state import Fencer
+    from hasim.pacemaker.sbd.state import Sbd
+    from hasim.pacemaker.world import Stage
+
+
+@dataclass(frozen=True, slots=True)
+class Seen:
+    """A node that Corosync has seen: whether it is a member, and how often it has joined."""
+
+    name: str
+    node_id: int
+    joined: bool
+    join_count: int = 1
+
+
+@dataclass(frozen=True, slots=True)
+class Corosync:
+    """A running Corosync; ``members`` are machine names in the order of their node ids.
+
+    ``ring`` is (lowest node id, sequence number); ``expected`` and ``highest`` are votequorum's expected and highest
+    expected votes; ``waiting`` says that wait_for_all still prevents quorum. ``majority`` has the node ids of the last
+    membership that had quorum by votes. ``device`` says that the quorum device is connected to its arbiter, ``cast``
+    that this node has the device's votes.
+    """
+
+    pid: int
+    conf: CorosyncConf
+    node_id: int
+    key: str = ""
+    bound: str = ""
+    """The local address that it sends from."""
+    ring: tuple[int, int] = (0, 0)
+    members: tuple[str, ...] = ()
+    seen: Mapping[str, Seen] = field(default_factory=dict)
+    expected: int = 0
+    highest: int = 0
+    total: int = 0
+    quorum: int = 0
+    quorate: bool = False
+    waiting: bool = False
+    two_node: bool = False
+    watchdog: bool = False
+    shrink: int = 0
+    majority: tuple[int, ...] = ()
+    device: bool = False
+    cast: bool = False
+    dead: frozenset[tuple[str, int]] = frozenset()
+    """The links, by node and number, that were found to be down; only kept if there is more than one to a node."""
+
+
+@dataclass(frozen=True, slots=True)
+class Launcher:
+    """A running pacemakerd; ``children`` maps roles to process IDs, ``connected`` says that it has a running Corosync.
+
+    ``columns`` has the process ID of a scheduler and the widths of the columns in its log, which only grow.
+    """
+
+    pid: int
+    children: Mapping[str, int] = field(default_factory=dict)
+    connected: bool = False
+    stopping: bool = False
+    fail_fast: bool = False
+    respawns: Mapping[str, int] = field(default_factory=dict)
+    columns: tuple[int, int, int] = (0, 5, 5)
+
+
+@dataclass(frozen=True, slots=True)
+class Request:
+    """An operation that an executor is to run.
+
+    ``parameters`` are the agent's (names as in its metadata), ``meta`` the ``CRM_meta_...`` attributes. ``interval``
+    and ``timeout`` are in ms; ``key`` is the transition key, ``target`` the expected exit status.
+    """
+
+    resource: str
+    agent_class: str
+    provider: str
+    type: str
+    operation: str
+    interval: int
+    timeout: int
+    key: str
+    target: int
+    parameters: Mapping[str, str] = field(default_factory=dict)
+    meta: Mapping[str, str] = field(default_factory=dict)
+    call: int = 0
+
+    @property
+    def name(self) -> str:
+        """The operation's key, such as ``httpd_monitor_10000``."""
+        return f"{self.resource}_{self.operation}_{self.interval}"
+
+
+@dataclass(frozen=True, slots=True)
+class Flight:
+    """An operation in progress since ``begun`` (ms), in ``phase``; ``event`` is the number of its next event."""
+
+    request: Request
+    begun: int
+    event: int
+    phase: str = ""
+    repeat: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Recurring:
+    """A recurring operation, its last result and when that run began (ms); ``event`` is the number of its next run."""
+
+    request: Request
+    event: int = 0
+    rc: int = -1
+    status: int = 0
+    reason: str = ""
+    ran: int = -1
+
+
+@dataclass(frozen=True, slots=True)
+class Executor:
+    """The local executor: ``flights`` has the operation in progress of each resource, ``queue`` those that wait.
+
+    ``devices`` are the fence devices that were started on this node.
+    """
+
+    pid: int
+    next_call: int = 2
+    flights: Mapping[str, Flight] = field(default_factory=dict)
+    queue: tuple[Request, ...] = ()
+    recurring: Mapping[str, Recurring] = field(default_factory=dict)
+    devices: frozenset[str] = frozenset()
+    alerts: int = 0
+    """How many alerts it has run."""
+
+
+@dataclass(frozen=True, slots=True)
+class Remoted:
+    """A running pacemaker-remoted, which listens on ``port``; ``client`` is the cluster node that is connected to it.
+
+    ``leaving`` says that it was asked to end, and waits until the cluster has stopped everything on its node.
+    """
+
+    pid: int
+    port: int
+    client: str = ""
+    leaving: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Connection:
+    """A controller's connection to a Pacemaker Remote node.
+
+    ``broken`` says that the other end has closed it. ``awaited`` says that another controller is to take it over,
+    ``taken`` that this has happened.
+    """
+
+    broken: bool = False
+    awaited: bool = False
+    taken: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Attribute:
+    """A transient attribute in the attribute daemon: its dampening in ms and its values by node."""
+
+    delay: int = 0
+    values: Mapping[str, str] = field(default_factory=dict)
+    timer: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class AttributeDaemon:
+    """The attribute daemon of one node; ``writer`` says that it was elected to write the values to the CIB."""
+
+    pid: int
+    writer: bool = False
+    attributes: Mapping[str, Attribute] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
+class Run:
+    """A transition that the DC is executing; ``aborted`` is the reason to stop it, "" if it goes on.
+
+    ``followers`` maps an action to the positions of the synapses that wait for it. ``open`` has the positions of the
+    synapses to check next, ``flying`` the actions in progress. ``last`` says that the DC itself leaves after the
+    transition, ``look`` is the time (ms) of the next planned check.
+    """
+
+    number: int
+    graph: Transition
+    source: str
+    followers: Mapping[int, tuple[int, ...]] = field(default_factory=dict)
+    open: frozenset[int] = frozenset()
+    fired: frozenset[int] = frozenset()
+    flying: frozenset[int] = frozenset()
+    confirmed: frozenset[int] = frozenset()
+    failed: frozenset[int] = frozenset()
+    aborted: str = ""
+    last: bool = False
+    look: int | None = None
+
+    def in_flight(self) -> list[GraphAction]:
+        """The actions that were started and are not confirmed yet."""
+        return [self.graph.actions[number] for number in sorted(self.flying)]
+
+
+def new_run(number: int, graph: Transition, source: str) -> Run:
+    """A transition before its first action."""
+    followers: dict[int, list[int]] = {}
+    for place, synapse in enumerate(graph.synapses):
+        for number_before in synapse.inputs:
+            followers.setdefault(number_before, []).append(place)
+    firm = {one: tuple(places) for one, places in followers.items()}
+    return Run(number, graph, source, firm, frozenset(range(len(graph.synapses))))
+
+
+@dataclass(frozen=True, slots=True)
+class Controller:
+    """A running controller; ``state`` is a state of Pacemaker's state machine, ``dc`` its DC ("" if it has none).
+
+    ``history`` has the results of operations on this node, as lrm_resource elements by resource. ``expects`` has the
+    nodes that the controller knows to be expected members: each DC that it has had and, as DC, all that have joined.
+    ``lost`` has the nodes that it has seen leave the membership. ``connections`` has those to Pacemaker Remote nodes,
+    by their names.
+
+    The fields from ``run`` on are used on the DC only. ``transitions`` counts the transitions, ``due`` is the number of
+    the pending event that runs the scheduler. ``banned`` has each (resource, node) whose failures have reached the
+    migration threshold. ``fencing`` maps fencing operations to the transition and action that wait for them,
+    ``fence_failures`` counts failures by target. ``to_clean``, which all controllers have, are nodes that were fenced
+    while there was no DC to record it.
+    """
+
+    pid: int
+    started: int
+    uuid: str
+    state: str = "S_STARTING"
+    dc: str = ""
+    joined: bool = False
+    timer: int = 0
+    stopping: bool = False
+    history: Mapping[str, Element] = field(default_factory=dict)
+    updates: int = 10
+    expects: frozenset[str] = frozenset()
+    lost: frozenset[str] = frozenset()
+    connections: Mapping[str, Connection] = field(default_factory=dict)
+
+    run: Run | None = None
+    transitions: int = 0
+    due: int = 0
+    recheck: int = 0
+    banned: frozenset[tuple[str, str]] = frozenset()
+    fencing: Mapping[str, tuple[int, int]] = field(default_factory=dict)
+    fence_failures: Mapping[str, int] = field(default_factory=dict)
+    to_clean: frozenset[str] = frozenset()
+
+
+@dataclass(frozen=True, slots=True)
+class NodeStack:
+    """All cluster software of one node.
+
+    ``disk`` is the saved configuration, ``inputs`` are the scheduler's saved inputs by number; both survive a reboot.
+    A Pacemaker Remote node has nothing but ``remoted`` and its ``executor``.
+    """
+
+    corosync: Corosync | None = None
+    launcher: Launcher | None = None
+    cib: Cib | None = None
+    executor: Executor | None = None
+    attributes: AttributeDaemon | None = None
+    controller: Controller | None = None
+    fencer: Fencer | None = None
+    remoted: Remoted | None = None
+    sbd: Sbd | None = None
+    disk: Cib | None = None
+    inputs: tuple[Cib, ...] = ()
+    ring_sequence: int = 0
+    replies: int = 0
+
+
+def held(stack: NodeStack) -> frozenset[str]:
+    """The resources that are no processes: started fence devices, and connections to Pacemaker Remote nodes."""
+    devices = stack.executor.devices if stack.executor is not None else frozenset()
+    connections = stack.controller.connections if stack.controller is not None else {}
+    return devices | {name for name, one in connections.items() if not one.taken}
+
+
+def change(stage: Stage, node: str, **changes: Any) -> None:
+    """Replace fields of a node's stack."""
+    stage.stacks[node] = replace(stage.stacks[node], **changes)
+
+
+def corosync_of(stage: Stage, node: str) -> Corosync:
+    """The running Corosync of a node; there must be one."""
+    found = stage.stacks[node].corosync
+    assert found is not None, f"no corosync on {node}"
+    return found
+
+
+def controller_of(stage: Stage, node: str) -> Controller:
+    """The running controller of a node; there must be one."""
+    found = stage.stacks[node].controller
+    assert found is not None, f"no controller on {node}"
+    return found
+
+
+def set_controller(stage: Stage, node: str, **changes: Any) -> None:
+    """Replace fields of a node's controller, if it has one."""
+    old = stage.stacks[node].controller
+    if old is not None:
+        change(stage, node, controller=replace(old, **changes))
+
+
+def set_corosync(stage: Stage, node: str, **changes: Any) -> None:
+    """Replace fields of a node's Corosync, if it has one."""
+    old = stage.stacks[node].corosync
+    if old is not None:
+        change(stage, node, corosync=replace(old, **changes))
+
+
+def peers(stage: Stage, node: str) -> list[str]:
+    """The members of the node's partition according to its Corosync, itself included; [] without Corosync."""
+    corosync = stage.stacks[node].corosync
+    return list(corosync.members) if corosync else []

@@ -1,0 +1,210 @@
+"""Operation histories: what a controller stores about the operations on its node, and writes to the CIB."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from types import MappingProxyType
+
+from hasim.cib import Dialect, Element
+from hasim.linux.fast_replace import replace
+from hasim.pacemaker.agents import find
+from hasim.pacemaker.daemon_state import Request, set_controller
+from hasim.pacemaker.daemons import status_edits
+from hasim.pacemaker.daemons.cibstore import FEATURE_SETS, update_status
+from hasim.pacemaker.daemons.executor import CANCELLED, Result
+from hasim.pacemaker.remote.router_node import keeper
+from hasim.pacemaker.scheduler.history.digest import parameter_digest
+from hasim.pacemaker.world import Stage
+
+PENDING, PENDING_RC = -1, 193
+"""Execution status and exit status of an operation that has not ended."""
+LAST_FAILURE = "_last_failure_0"
+SECRET = ("passwd", "password")
+"""Parameters that are always treated as secret."""
+
+
+def failed(result: Result) -> bool:
+    """Whether a result is a failure in the history: a failed execution, or another exit status than expected."""
+    if result.status in (PENDING, CANCELLED):
+        return False
+    return result.status != 0 or result.rc != result.request.target
+
+
+def entry(stage: Stage, node: str, name: str, result: Result, call: int, host: str = "") -> Element:
+    """The lrm_rsc_op element of a result under the given id; a last failure lacks some digests."""
+    request = _recorded(result)
+    repeat = result.repeat
+    attributes = {
+        "id": name,
+        "operation_key": request.name,
+        "operation": request.operation,
+        "crm-debug-origin": "do_update_resource",
+        "crm_feature_set": FEATURE_SETS[stage.dialect],
+        "transition-key": request.key,
+        "transition-magic": f"{result.status}:{result.rc};{request.key}",
+        "exit-reason": result.reason,
+        "on_node": host or keeper(stage, node) or node,
+        "call-id": str(call),
+        "rc-code": str(result.rc),
+        "op-status": str(result.status),
+        "interval": str(request.interval),
+        "last-rc-change": str(stage.start + result.begun // 1000),
+        "exec-time": "0" if repeat else str(result.exec_ms),
+        "queue-time": "0",
+        **_migration(request),
+        "op-digest": parameter_digest({**request.parameters, **request.meta}, recurring=request.interval > 0),
+    }
+    if not stage.dialect.records_partial_digests and not request.interval:
+        attributes["last-run"] = attributes["last-rc-change"]
+    if name != f"{request.resource}{LAST_FAILURE}":
+        attributes |= _restart_digest(stage, request) | _secure_digest(stage, request)
+    return Element("lrm_rsc_op", attributes)
+
+
+def _recorded(result: Result) -> Request:
+    """The request as it is written to the history: a successful reload as a start, any other reload as a monitor.
+
+    `pcmk__create_history_xml` does this, and a real node did too. The parameters of the reload can then be compared
+    with the next ones.
+    """
+    request = result.request
+    if request.operation not in ("reload", "reload-agent"):
+        return request
+    return replace(request, operation="start" if (result.status, result.rc) == (0, 0) else "monitor")
+
+
+def _migration(request: Request) -> dict[str, str]:
+    """The source and target node, which the operations of a live migration have in their entries."""
+    if request.operation not in ("migrate_to", "migrate_from"):
+        return {}
+    names = ("migrate_source", "migrate_target")
+    return {name: request.meta.get(f"CRM_meta_{name}", "") for name in names}
+
+
+def _restart_digest(stage: Stage, request: Request) -> dict[str, str]:
+    """The parameters that need a restart and their digest, for agents that can reload."""
+    agent = find(request.agent_class, request.provider, request.type, stage.stand_ins)
+    if agent is None or agent.reloadable is None or request.interval or not stage.dialect.records_partial_digests:
+        return {}
+    names = [name for name in reversed(agent.parameters) if name not in agent.reloadable]
+    digest = parameter_digest(request.parameters, only=names)
+    return {"op-force-restart": f"  {' '.join(names)}  ", "op-restart-digest": digest}
+
+
+def _secure_digest(stage: Stage, request: Request) -> dict[str, str]:
+    """The names of an agent's secret parameters, and the digest of all others."""
+    agent = find(request.agent_class, request.provider, request.type, stage.stand_ins)
+    names = [name for name in reversed(agent.parameters) if name in SECRET] if agent is not None else []
+    if not names or not stage.dialect.records_partial_digests:
+        return {}
+    told = {**request.parameters, **request.meta}
+    digest = parameter_digest(told, recurring=request.interval > 0, without=names)
+    return {"op-secure-params": f"  {' '.join(names)}  ", "op-secure-digest": digest}
+
+
+def usual_id(dialect: Dialect, request: Request) -> str:
+    """The id of the entry for an operation that did not fail.
+
+    Each recurring operation has an entry of its own; all others share one for the last operation. In dialect 3.0, a
+    live migration's operations have their own entries as well.
+    """
+    apart = dialect.keeps_last_migration and request.operation in ("migrate_to", "migrate_from")
+    return request.name if request.interval or apart else f"{request.resource}_last_0"
+
+
+def ids(dialect: Dialect, result: Result) -> list[str]:
+    """The ids of the entries in which a result is stored; failures have an additional one for the last failure."""
+    usual = usual_id(dialect, result.request)
+    if failed(result):
+        return ([] if result.request.interval else [usual]) + [f"{result.request.resource}{LAST_FAILURE}"]
+    return [usual]
+
+
+def remember(stage: Stage, node: str, result: Result, host: str = "") -> None:
+    """Store a result in the controller's history and in the CIB; notifications are not stored.
+
+    ``host`` has the controller that does it, by default the one that serves the node.
+    """
+    request = result.request
+    if request.operation == "notify":
+        return
+    host = host or keeper(stage, node)
+    history = history_of(stage, node, host).get(request.resource) or _empty(request)
+    for name in ids(stage.dialect, result):
+        history = status_edits.put_operation(history, entry(stage, node, name, result, request.call, host))
+    _keep(stage, node, request.resource, history, host, {"crm-debug-origin": "do_update_resource"})
+
+
+def _empty(request: Request) -> Element:
+    names = {"id": request.resource, "type": request.type, "class": request.agent_class}
+    return Element("lrm_resource", names | ({"provider": request.provider} if request.provider else {}))
+
+
+def history_of(stage: Stage, node: str, host: str = "") -> Mapping[str, Element]:
+    """The results of operations on a node, as lrm_resource elements by resource.
+
+    A cluster node's controller has them in memory, those of a Pacemaker Remote node are only in the CIB.
+    """
+    controller = stage.stacks[node].controller if node in stage.stacks else None
+    if controller is not None:
+        return controller.history
+    host = host or keeper(stage, node)
+    cib = stage.stacks[host].cib if host else None
+    state = status_edits.node_state(cib.status, node) if cib is not None else None
+    found = state.find("lrm", "lrm_resources") if state is not None else None
+    return {one.id: one for one in found.children} if found is not None else {}
+
+
+def _keep(
+    stage: Stage,
+    node: str,
+    resource: str,
+    history: Element | None,
+    host: str = "",
+    state: Mapping[str, str | None] = MappingProxyType({}),
+) -> None:
+    """Store a resource's history; ``state`` are attributes that the node's state gets with it."""
+    host = host or keeper(stage, node)
+    controller = stage.stacks[host].controller if host else None
+    if controller is None:
+        return
+    if host == node:
+        kept = {name: one for name, one in controller.history.items() if name != resource or history is not None}
+        if history is not None:
+            kept[resource] = history
+        set_controller(stage, node, history=kept)
+    node_id = identity(stage, node)
+    if stage.stacks[host].cib is not None and controller.joined:
+        update_status(
+            stage, host, lambda section: status_edits.put_resource(section, node_id, resource, history, state)
+        )
+
+
+def drop(stage: Stage, node: str, resource: str) -> None:
+    """Delete a resource's whole history."""
+    if resource in history_of(stage, node):
+        _keep(stage, node, resource, None)
+
+
+def drop_entries(stage: Stage, node: str, resource: str, names: frozenset[str]) -> None:
+    """Delete some entries of a resource's history."""
+    history = history_of(stage, node).get(resource)
+    if history is not None and any(one.id in names for one in history.children):
+        _keep(stage, node, resource, status_edits.drop_operations(history, names))
+
+
+def identity(stage: Stage, node: str) -> str:
+    """A node's id as it is written in the CIB."""
+    corosync = stage.stacks[node].corosync if node in stage.stacks else None
+    return str(corosync.node_id) if corosync else node
+
+
+_RC_TEXTS = {
+    0: "ok", 1: "error", 2: "invalid parameter", 3: "unimplemented feature", 4: "insufficient privileges",
+    5: "not installed", 6: "not configured", 7: "not running", 8: "promoted", 9: "promoted (failed)",
+}  # fmt: skip
+
+
+def rc_text(rc: int) -> str:
+    """The text for an agent's exit status in the log."""
+    return _RC_TEXTS.get(rc, "unknown")

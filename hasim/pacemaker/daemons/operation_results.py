@@ -1,0 +1,126 @@
+"""How the DC evaluates the results of operations: confirmed actions, failures, fail counts."""
+
+from __future__ import annotations
+
+from hasim.cib.values import is_true
+from hasim.linux.mutable_world import on
+from hasim.linux.process import KILL
+from hasim.linux.world import Event
+from hasim.pacemaker.daemon_state import Request, controller_of
+from hasim.pacemaker.daemons import attributes
+from hasim.pacemaker.daemons.attributes import FAIL_COUNT, LAST_FAILURE
+from hasim.pacemaker.daemons.controller import dc_of, is_dc, log, option
+from hasim.pacemaker.daemons.executor import Result
+from hasim.pacemaker.daemons.operation_history import failed, rc_text
+from hasim.pacemaker.daemons.transition_engine import abort, confirm
+from hasim.pacemaker.remote.router_node import keeper
+from hasim.pacemaker.world import Stage
+
+COUNTED = frozenset({"promote", "demote", "migrate_to", "migrate_from", "asyncmon"})
+"""Operations whose failures add one to the fail count, besides recurring ones."""
+
+
+@on("history-written")
+def judge(stage: Stage, event: Event) -> None:
+    """Evaluate a result that has been written to the CIB."""
+    node, outcome = event.node, event.data["result"]
+    dc = dc_of(stage, event.data.get("host") or keeper(stage, node))
+    if not dc:
+        return
+    request = outcome.request
+    action, transition, _, uuid = request.key.split(":", 3)
+    controller = controller_of(stage, dc)
+    run = controller.run
+    current = run is not None and uuid == controller.uuid and int(transition) == run.number
+    current = current and run is not None and int(action) not in run.confirmed and not outcome.repeat
+    bad = failed(outcome)
+    ignored = current and request.meta.get("CRM_meta_on_fail") == "ignore"
+    if bad:
+        _log_unexpected(stage, dc, node, outcome, "" if current else "arrived after initial scheduling")
+        count_failure(stage, dc, node, request, noted_only=ignored)
+    if current and bad and not ignored:
+        abort(stage, dc, "Event failed")
+        confirm(stage, dc, int(transition), int(action), failed=True)
+    elif current:
+        confirm(stage, dc, int(transition), int(action))
+    else:
+        abort(stage, dc, "Change in recurring result" if request.interval else "Inactive graph")
+
+
+def _log_unexpected(stage: Stage, dc: str, node: str, outcome: Result, event: str) -> None:
+    request = outcome.request
+    action, transition, _ = request.key.split(":", 2)
+    what = f"Transition {transition} action {action} ({request.name} on {node})"
+    text = f"{what}: expected '{rc_text(request.target)}' but got '{rc_text(outcome.rc)}'"
+    end = f"target-rc={request.target} rc={outcome.rc} call-id={request.call}" + (f" event='{event}'" if event else "")
+    log(stage, dc, "process_graph_event", f"{text} | {end}")
+
+
+def count_failure(stage: Stage, dc: str, node: str, request: Request, *, noted_only: bool = False) -> None:
+    """Increase the fail count for a failed operation; an unexpected probe result does not count.
+
+    With `noted_only`, only the time of the failure is stored. This is used for a failure with on-fail=ignore during its
+    transition. (Failures that a recurring monitor finds later are counted, whatever on-fail says.)
+    """
+    change = _change(stage, dc, request)
+    if not change:
+        return
+    suffix = f"{request.resource}#{request.operation}_{request.interval}"
+    attributes.update(stage, dc, node, LAST_FAILURE + suffix, str(int(stage.now)))
+    if not noted_only:
+        attributes.update(stage, dc, node, FAIL_COUNT + suffix, change, cause="failure")
+
+
+def _change(stage: Stage, dc: str, request: Request) -> str:
+    if request.operation == "stop":
+        return "INFINITY"
+    if request.operation == "start":
+        return "INFINITY" if is_true(option(stage, dc, "start-failure-is-fatal", "true")) else "value++"
+    if request.operation == "asyncmon" and stage.dialect.counts_reported_failures_twice:
+        return "value+=2"  # 2.1 counts this failure twice
+    return "value++" if request.interval or request.operation in COUNTED else ""
+
+
+@on("attribute-written")
+def attribute_changed(stage: Stage, event: Event) -> None:
+    """Run the scheduler again after a transient attribute has changed in the CIB."""
+    dc = dc_of(stage, event.node)
+    if dc:
+        abort(stage, dc, "Transient attribute change")
+
+
+PROPERTIES_DELAY = 1000
+"""Ms from a change of cluster properties to the run of the scheduler, when all daemons have the new values."""
+
+
+@on("configuration")
+def configuration_changed(stage: Stage, event: Event) -> None:
+    """Run the scheduler again after a change of the configuration."""
+    dc = dc_of(stage, event.node)
+    if dc:
+        delay = PROPERTIES_DELAY if event.data["properties"] else 15
+        abort(stage, dc, "Configuration change", delay=delay)
+
+
+@on("status-written")
+def status_changed(stage: Stage, event: Event) -> None:
+    """Run the scheduler again after a tool has changed the status section."""
+    dc = dc_of(stage, event.node)
+    if dc:
+        abort(stage, dc, "Status change")
+
+
+@on("recheck")
+def recheck(stage: Stage, event: Event) -> None:
+    """Run the scheduler again because time has passed: a failure may have expired, a rule's date may have come."""
+    controller = stage.stacks[event.node].controller
+    if controller and controller.recheck == event.number and is_dc(stage, event.node):
+        abort(stage, event.node, "Cluster recheck", delay=0)
+
+
+@on("process-ended")
+def service_killed(stage: Stage, event: Event) -> None:
+    """Record that the main process of a web server was killed."""
+    process = event.data["process"]
+    if event.data["signal"] == KILL and event.data["name"] == "httpd" and process.parent == 1:
+        stage.record("killed", event.node, f"httpd on {event.node} was killed", process="httpd", pid=process.pid)

@@ -1,0 +1,295 @@
+"""The DC's work: run the scheduler, execute its transition graph, and start over when something new happens."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+from hasim.cib.values import parse_integer
+from hasim.linux.fast_replace import replace
+from hasim.linux.mutable_world import on
+from hasim.linux.time_formats import zone
+from hasim.linux.world import Event
+from hasim.pacemaker.daemon_state import Run, change, controller_of, new_run, set_controller
+from hasim.pacemaker.daemons.cibstore import cib_of
+from hasim.pacemaker.daemons.controller import exit_soon, is_dc, log, option, turn
+from hasim.pacemaker.daemons.graph_log import log_terminated
+from hasim.pacemaker.daemons.recheck import plan_recheck
+from hasim.pacemaker.daemons.scheduler_cache import decided
+from hasim.pacemaker.daemons.scheduler_log import log_decision
+from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.history.failcount import fail_count
+from hasim.pacemaker.scheduler.summary import ResourceRow
+from hasim.pacemaker.scheduler.transition import GraphAction, Synapse
+from hasim.pacemaker.world import Stage
+
+CALCULATE = 15
+"""Ms from an abort to the run of the scheduler, so that simultaneous events lead to one run."""
+HOP = 10
+"""Ms from the start of an action until the executor of its node has it."""
+CONFIRM = 6
+"""Ms from a result until the actions that waited for it start."""
+PARALLEL = 4
+"""The default of node-action-limit: twice the number of cores, which is two here."""
+
+
+def abort(stage: Stage, dc: str, reason: str, delay: int | None = CALCULATE) -> None:
+    """Abort the present transition: start none of its remaining actions, and run the scheduler again.
+
+    The scheduler runs in ``delay`` ms, but not before a later time that is already planned. With None the caller, or a
+    later event, has to start it.
+    """
+    if not is_dc(stage, dc):
+        return
+    controller = controller_of(stage, dc)
+    if controller.run is not None and not controller.run.aborted:
+        if delay is not None or controller.run.in_flight():
+            number = controller.run.number
+            log(stage, dc, "abort_transition_graph", f"Transition {number} aborted: {reason}", "info")
+        set_controller(stage, dc, run=replace(controller.run, aborted=reason))
+        stage.after(0, "fire", dc)
+    if delay is not None:
+        _calculate_in(stage, dc, delay)
+
+
+def _calculate_in(stage: Stage, dc: str, delay: int) -> None:
+    controller = controller_of(stage, dc)
+    planned = next((e for e in stage.pending("calculate") if e.number == controller.due), None)
+    when = max(stage.time + delay, planned.time if planned else stage.time)
+    if planned and planned.time == when:
+        return
+    stage.cancel(controller.due)
+    set_controller(stage, dc, due=stage.after(when - stage.time, "calculate", dc))
+
+
+@on("calculate")
+def calculate(stage: Stage, event: Event) -> None:
+    """Run the scheduler, or wait until the actions of the last transition that are in progress have ended."""
+    dc = event.node
+    controller = stage.stacks[dc].controller
+    if controller is None or controller.due != event.number or not is_dc(stage, dc):
+        return
+    set_controller(stage, dc, due=0)
+    joining = any(one.node == dc for one in stage.pending("join", "election"))
+    if joining or stage.stacks[dc].cib is None:
+        return
+    if controller.run is not None and controller.run.in_flight():
+        set_controller(stage, dc, run=replace(controller.run, aborted=controller.run.aborted or "new calculation"))
+        return
+    _decide(stage, dc)
+
+
+def _decide(stage: Stage, dc: str) -> None:
+    turn(stage, dc, "S_POLICY_ENGINE")
+    given = cib_of(stage, dc)
+    decision = decided(given, int(stage.now), zone(stage.timezone))
+    controller = controller_of(stage, dc)
+    number = controller.transitions
+    saved = stage.stacks[dc].inputs
+    source = f"/var/lib/pacemaker/pengine/pe-input-{len(saved)}.bz2"
+    change(stage, dc, inputs=(*saved, given))
+    run = new_run(number, decision.graph, source)
+    set_controller(stage, dc, run=run, transitions=number + 1)
+    summary = [_told(row) for row in decision.summary.resources if row.runnable]
+    log_decision(stage, dc, decision, f"Calculated transition {number}, saving inputs in {source}")
+    if summary or decision.graph.synapses:
+        text = f"transition {number}: {'; '.join(' '.join(line.split()) for line in summary) or 'monitors and probes'}"
+        stage.record("transition", dc, text, number=number, actions=summary, cib=given)
+    _note_bans(stage, dc, decision.cluster)
+    turn(stage, dc, "S_TRANSITION_ENGINE")
+    plan_recheck(stage, dc, decision.cluster)
+    stage.after(HOP, "fire", dc)
+
+
+def _note_bans(stage: Stage, dc: str, cluster: Cluster) -> None:
+    """Record each node on which a resource's failures have newly reached its migration threshold."""
+    found = {}
+    for leaf in cluster.leaves():
+        for node in cluster.nodes if leaf.migration_threshold > 0 else ():
+            count = fail_count(leaf, node).count
+            if count >= leaf.migration_threshold:
+                found[leaf.name, node.name] = count
+    controller = controller_of(stage, dc)
+    for (resource, name), count in found.items():
+        if (resource, name) not in controller.banned:
+            text = f"{resource} may no longer run on {name}: its failures have reached the migration threshold"
+            stage.record("ban", name, text, resource=resource, fail_count=count)
+    if controller.banned != found.keys():
+        set_controller(stage, dc, banned=frozenset(found))
+
+
+def _told(row: ResourceRow) -> str:
+    """Describe a row of the transition summary in words."""
+    where = row.origin if row.verb == "Stop" else row.destination or row.origin
+    if row.origin and row.destination and row.origin != row.destination:
+        where = f"{row.origin} -> {row.destination}"
+    reason = f"  due to {row.reason}" if row.reason else ""
+    return f"{row.verb:<10} {row.resource} ( {where} ){reason}"
+
+
+@on("fire")
+def fire(stage: Stage, event: Event) -> None:
+    """Start all actions whose inputs are confirmed, or end the transition if no action is in progress."""
+    dc = event.node
+    controller = stage.stacks[dc].controller
+    if controller is None or controller.run is None or not is_dc(stage, dc):
+        return
+    run = controller.run
+    if not run.aborted:
+        run = _fire_ready(stage, dc, run)
+    set_controller(stage, dc, run=replace(run, look=None))
+    if not run.flying:
+        _end(stage, dc, run)
+
+
+def _fire_ready(stage: Stage, dc: str, run: Run) -> Run:
+    """Start all actions that are ready; pseudo-actions are confirmed at once, which may make further actions ready."""
+    crowds, limits = _Crowds.of(run), _Limits.of(stage, dc)
+    waiting, fired, flying, confirmed = set(run.open), set(run.fired), set(run.flying), set(run.confirmed)
+    progress, held = True, set[int]()
+    while progress:
+        progress, held = False, set()
+        for place in sorted(waiting):
+            synapse = run.graph.synapses[place]
+            if not confirmed.issuperset(synapse.inputs) or synapse.actions[0].id in fired:
+                continue
+            if any(_crowded(run, crowds, limits, action) for action in synapse.actions):
+                held.add(place)
+                continue
+            _start(stage, dc, run, synapse)
+            waiting.discard(place)
+            for action in synapse.actions:
+                crowds.add(action)
+                fired.add(action.id)
+                if action.kind == "pseudo_event":
+                    confirmed.add(action.id)
+                    waiting.update(run.followers.get(action.id, ()))
+                else:
+                    flying.add(action.id)
+            progress = True
+    sets = {"open": held, "fired": fired, "flying": flying, "confirmed": confirmed}
+    return replace(run, **{name: frozenset(numbers) for name, numbers in sets.items()})
+
+
+@dataclass(frozen=True, slots=True)
+class _Limits:
+    """How many operations, and how many migrations, may run on one node; a migration limit below 1 is none."""
+
+    operations: int
+    migrations: int
+
+    @classmethod
+    def of(cls, stage: Stage, dc: str) -> _Limits:
+        """Read the limits from the cluster properties."""
+        operations = parse_integer(option(stage, dc, "node-action-limit", "0")) or 0
+        migrations = parse_integer(option(stage, dc, "migration-limit", "-1")) or 0
+        return cls(operations if operations > 0 else PARALLEL, migrations)
+
+
+@dataclass(slots=True)
+class _Crowds:
+    """How many operations, and how many migrations, the controller of each cluster node has in progress.
+
+    Those on a Pacemaker Remote node count for the node that is connected to it.
+    """
+
+    operations: dict[str, int] = field(default_factory=dict)
+    migrations: dict[str, int] = field(default_factory=dict)
+
+    @classmethod
+    def of(cls, run: Run) -> _Crowds:
+        """Count the actions that were started and have no result yet."""
+        crowds = cls()
+        for action in run.in_flight():
+            crowds.add(action)
+        return crowds
+
+    def add(self, action: GraphAction) -> None:
+        """Count one more action."""
+        if action.kind == "rsc_op":
+            host = action.router_node or action.node
+            self.operations[host] = self.operations.get(host, 0) + 1
+            if action.operation in _MIGRATIONS:
+                self.migrations[host] = self.migrations.get(host, 0) + 1
+
+
+_MIGRATIONS = ("migrate_to", "migrate_from")
+
+
+def _crowded(run: Run, crowds: _Crowds, limits: _Limits, action: GraphAction) -> bool:
+    """Whether batch-limit or the node's limits delay this operation."""
+    if action.kind != "rsc_op":
+        return False
+    batch = int(run.graph.attributes.get("batch-limit", "0") or 0)
+    host = action.router_node or action.node
+    moving = crowds.migrations.get(host, 0)
+    if action.operation in _MIGRATIONS and 0 < limits.migrations <= moving:
+        return True
+    return 0 < batch <= sum(crowds.operations.values()) or crowds.operations.get(host, 0) >= limits.operations
+
+
+def _start(stage: Stage, dc: str, run: Run, synapse: Synapse) -> None:
+    for action in synapse.actions:
+        if action.kind != "pseudo_event":
+            _log_start(stage, dc, action)
+            stage.after(HOP, "dispatch", dc, transition=run.number, action=action)
+        elif action.operation == "stonith":
+            stage.tell("implied-fencing", dc, nodes=action.downed)
+
+
+def _log_start(stage: Stage, dc: str, action: GraphAction) -> None:
+    local = "locally " if (action.router_node or action.node) == dc else ""
+    what = f"Initiating {action.operation} operation {action.operation_key} {local}on {action.node}"
+    log(stage, dc, "execute_rsc_action", f"{what} | action {action.id}")
+
+
+def confirm(stage: Stage, dc: str, transition: int, action: int, *, failed: bool = False) -> None:
+    """Record that an action has ended; actions that waited for it may then start."""
+    controller = stage.stacks[dc].controller
+    run = controller.run if controller else None
+    if run is None or run.number != transition or action not in run.graph.actions:
+        return
+    waiting, look = run.open.union(run.followers.get(action, ())), run.look
+    if look is None or look < stage.time:
+        stage.after(CONFIRM, "fire", dc)
+        look = stage.time + CONFIRM
+    marks = run.failed | {action} if failed else run.failed
+    flying, confirmed = run.flying - {action}, run.confirmed | {action}
+    run = replace(run, open=waiting, flying=flying, confirmed=confirmed, failed=marks, look=look)
+    set_controller(stage, dc, run=run)
+
+
+def fail_actions_on(stage: Stage, dc: str, node: str) -> None:
+    """Fail the actions in progress on a lost node, as no result will arrive."""
+    controller = stage.stacks[dc].controller
+    run = controller.run if controller else None
+    for action in run.in_flight() if run else []:
+        if node in (action.node, action.router_node) and action.operation != "stonith" and run is not None:
+            confirm(stage, dc, run.number, action.id, failed=True)
+
+
+def _end(stage: Stage, dc: str, run: Run) -> None:
+    left = len(run.graph.actions) - len(run.fired)
+    word = "Complete" if not left else "Stopped" if run.aborted else "Terminated"
+    counts = f"Complete={len(run.confirmed)}, Pending=0, Fired=0, Skipped=0, Incomplete={left}, Source={run.source}"
+    severity = "warning" if word == "Terminated" else "notice"
+    log(stage, dc, "pcmk__execute_graph", f"Transition {run.number} ({counts}): {word}", severity)
+    if word == "Terminated":
+        log_terminated(stage, dc, run)
+    if run.fired - run.failed or word == "Terminated":
+        stage.record(
+            "transition-end",
+            dc,
+            f"transition {run.number} is {word.lower()}",
+            number=run.number,
+            end=word.lower(),
+            confirmed=run.confirmed,
+            failed_actions=run.failed,
+        )
+    set_controller(stage, dc, run=None)
+    if run.last and not run.aborted:
+        exit_soon(stage, dc)
+    elif run.aborted and not any(one.node == dc for one in stage.pending("join", "election")):
+        turn(stage, dc, "S_POLICY_ENGINE")
+        _calculate_in(stage, dc, CONFIRM)
+    elif not run.aborted:
+        turn(stage, dc, "S_IDLE")

@@ -1,0 +1,56 @@
+"""Which cluster node's controller has operations run on a node, and receives their results.
+
+A cluster node's own controller does. A Pacemaker Remote node is served by the cluster node that is connected to it.
+Everything that concerns "the controller of a node" asks :func:`keeper`, so nothing else tells the two apart.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from hasim.cib.values import is_true
+from hasim.linux.reachability import connect
+
+if TYPE_CHECKING:
+    from hasim.cib import Element
+    from hasim.pacemaker.daemon_state import Remoted
+    from hasim.pacemaker.world import Stage
+
+
+def keeper(stage: Stage, node: str) -> str:
+    """The cluster node whose controller serves a node, perhaps the node itself; "" if nobody is connected to it."""
+    stack = stage.stacks.get(node)
+    if stack is not None and (stack.corosync is not None or stack.launcher is not None or stack.controller is not None):
+        return node
+    holders = []
+    for name, other in stage.stacks.items():
+        connection = other.controller.connections.get(node) if other.controller is not None else None
+        if connection is not None and not connection.taken:
+            holders.append(name)
+    remoted = stack.remoted if stack is not None else None
+    if remoted is not None and remoted.client in holders:
+        return remoted.client
+    return holders[0] if holders else ""
+
+
+def remoted_of(stage: Stage, node: str) -> Remoted | None:
+    """The pacemaker-remoted of a machine; None if there is none, or no such machine."""
+    stack = stage.stacks.get(node)
+    return stack.remoted if stack is not None else None
+
+
+def linked(stage: Stage, host: str, node: str) -> bool:
+    """Whether packets pass between the controller on ``host`` and the executor that runs operations on ``node``."""
+    if host == node:
+        return True
+    remoted = remoted_of(stage, node)
+    if remoted is None or host not in stage.machines or not stage.machines[host].on:
+        return False
+    places = {(address, remoted.port) for address in stage.machines[node].addresses}
+    places |= {place for place, name in stage.network.forwards.items() if name == node}
+    return any(connect(stage, host, address, port) == node for address, port in places)
+
+
+def is_remote(state: Element) -> bool:
+    """Whether a ``node_state`` is that of a Pacemaker Remote node."""
+    return is_true(state.get("remote_node"))

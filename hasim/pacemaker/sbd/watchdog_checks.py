@@ -1,0 +1,88 @@
+"""What Pacemaker requires of sbd before it relies on ``stonith-watchdog-timeout``.
+
+A lost node counts as fenced after that time only because its own watchdog resets it earlier. So Pacemaker ends at once,
+and stays down, on a node without sbd or whose watchdog takes longer (`pcmk__valid_sbd_timeout` in
+`lib/common/watchdog.c`).
+"""
+
+from __future__ import annotations
+
+from hasim.cib import Cib
+from hasim.cib.duration import parse_duration
+from hasim.linux.mutable_world import on
+from hasim.linux.world import Event
+from hasim.pacemaker.daemons.cibstore import cib_of, sharing, update_configuration
+from hasim.pacemaker.daemons.controller import controllers, log
+from hasim.pacemaker.daemons.election import put_property
+from hasim.pacemaker.sbd.state import configured
+from hasim.pacemaker.world import Stage
+
+OPTIONS = ("stonith-watchdog-timeout", "fencing-watchdog-timeout")
+"""The cluster property, by its old name and that of Pacemaker 3."""
+
+
+def configured_timeout(cib: Cib) -> str:
+    """The value of stonith-watchdog-timeout in a CIB; "" if it is not set."""
+    pairs = (pair for group in cib.crm_config.all("cluster_property_set") for pair in group.all("nvpair"))
+    return next((pair.get("value") or "" for pair in pairs if pair.get("name") in OPTIONS), "")
+
+
+def watchdog_timeout(stage: Stage, node: str) -> int:
+    """Ms after which this node assumes that a lost node has reset itself; 0 if it never assumes that.
+
+    A negative value stands for twice the SBD_WATCHDOG_TIMEOUT of this node.
+    """
+    cib = stage.stacks[node].cib
+    text = configured_timeout(cib).strip() if cib is not None else ""
+    return 2 * _own_timeout(stage, node) if text.startswith("-") else parse_duration(text)
+
+
+def _own_timeout(stage: Stage, node: str) -> int:
+    """SBD_WATCHDOG_TIMEOUT of a node in ms; 0 if it is not set."""
+    return parse_duration(configured(stage.machines[node].files).get("SBD_WATCHDOG_TIMEOUT"))
+
+
+def unfit(stage: Stage, node: str) -> str:
+    """Why Pacemaker must not run here with the configured stonith-watchdog-timeout, in its own words; "" if it may."""
+    timeout = watchdog_timeout(stage, node)
+    cib = stage.stacks[node].cib
+    if not timeout or cib is None:
+        return ""
+    value = configured_timeout(cib)
+    if stage.stacks[node].sbd is None:
+        return f"stonith-watchdog-timeout configured ({value}) but SBD not active"
+    own = _own_timeout(stage, node)
+    return f"stonith-watchdog-timeout ({value}) too short (must be >{own}ms)" if timeout < own else ""
+
+
+@on("configuration")
+def changed(stage: Stage, event: Event) -> None:
+    """Check all nodes that get a changed cluster property."""
+    if event.data["properties"]:
+        for node in sharing(stage, event.node):
+            _check(stage, node)
+
+
+@on("join")
+def joined(stage: Stage, event: Event) -> None:
+    """Check all nodes of a partition after a join, by which they get the DC's configuration."""
+    for node in controllers(stage, event.node):
+        _check(stage, node)
+
+
+def _check(stage: Stage, node: str) -> None:
+    """End Pacemaker on a node that is not fit; its resources go on running."""
+    if stage.stacks[node].controller is None or not (reason := unfit(stage, node)):
+        return
+    log(stage, node, "pcmk__valid_sbd_timeout", f"Shutting down: {reason}", "emerg")
+    stage.record("fatal", node, f"Pacemaker on {node} ends and stays down: {reason}", reason=reason)
+    stage.after(0, "fence-exit", node)
+
+
+@on("stonith-timeout-low")
+def raise_timeout(stage: Stage, event: Event) -> None:
+    """Set the stonith-timeout that the agent external/sbd recommends, as it does itself before it fails."""
+    if stage.stacks[event.node].cib is not None:
+        cib = cib_of(stage, event.node)
+        config = put_property(cib.crm_config, "stonith-timeout", str(event.data["seconds"]))
+        update_configuration(stage, event.node, cib.with_section(config), "crm_attribute", "root")

@@ -1,0 +1,37 @@
+"""The levels ``crm script`` and ``crm configure template``: their commands are known, but all of them are refused."""
+
+from __future__ import annotations
+
+from hasim.tools.crm.command_tree import Level
+from hasim.tools.crm.shell import Shell
+
+SCRIPT = Level("script", "cluster scripts")
+TEMPLATE = Level("template", "configurations made from templates")
+
+_SCRIPT = {
+    "list": ("[args ...]", "list the scripts"),
+    "show": ("name [show_all]", "describe a script"),
+    "verify": ("name [args ...]", "check a script"),
+    "run": ("name [args ...]", "run a script"),
+    "json": ("command", "run a command given as JSON"),
+}
+_TEMPLATE = {
+    "new": ("name [args ...]", "begin a configuration from templates"),
+    "load": ("[name]", "take up a configuration"),
+    "edit": ("[name]", "edit a configuration"),
+    "show": ("[name]", "show a configuration"),
+    "apply": ("[args ...]", "make a configuration part of the cluster's"),
+    "list": ("[templates]", "list configurations and templates"),
+    "delete": ("name [force]", "delete a configuration"),
+}
+_ALIASES = {("script", "show"): ("info", "describe")}
+
+
+def _nothing(shell: Shell, arguments: list[str]) -> None:
+    """Stands in for commands that are not modelled; never called."""
+
+
+for _level, _commands in ((SCRIPT, _SCRIPT), (TEMPLATE, _TEMPLATE)):
+    for _name, (_usage, _help) in _commands.items():
+        _aliases = _ALIASES.get((_level.name, _name), ())
+        _level.command(_name, _usage, aliases=_aliases, help=_help, modelled=False)(_nothing)

@@ -1,0 +1,133 @@
+"""The top level of crm with its commands, and the tree of all levels."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from hasim.tools.crm.command_tree import CommandError, Level
+from hasim.tools.crm.configure import assist
+from hasim.tools.crm.configure import cib_commands as configure_whole
+from hasim.tools.crm.configure import edit_commands as configure_edits
+from hasim.tools.crm.configure import level as configure
+from hasim.tools.crm.history import level as history
+from hasim.tools.crm.history import transitions as history_transitions
+from hasim.tools.crm.levels import (
+    cib,
+    cibstatus,
+    cluster,
+    corosync,
+    maintenance,
+    node,
+    options,
+    ra,
+    resource,
+    resource_attributes,
+    site,
+    trace,
+    unsupported,
+)
+from hasim.tools.crm.levels.common_commands import add_common_commands
+from hasim.tools.crm.shell import Shell
+
+ROOT = Level("root", "the cluster's shell")
+
+STATUS_OPTIONS = {
+    "bynode": "-n",
+    "inactive": "-r",
+    "ops": "-o",
+    "timing": "-t",
+    "failcounts": "-f",
+    "verbose": "-V",
+    "quiet": "-Q",
+    "html": "--as-html",
+    "xml": "--as-xml",
+    "simple": "-s",
+    "tickets": "-c",
+    "noheaders": "-D",
+    "detail": "-R",
+    "brief": "-b",
+    "full": "-ncrft",
+}
+"""Arguments of ``crm status`` and the options of crm_mon that they stand for."""
+
+
+@ROOT.command("status", "[args ...]")
+def status(shell: Shell, arguments: list[str]) -> bool:
+    """show the cluster's state, with options of crm_mon or their names: bynode, inactive, ops, timing, failcounts"""
+    shows_more = not shell.context.dialect.has_crmsh_2
+    chosen = [STATUS_OPTIONS.get(each, each) for each in arguments] or ["-r"] * shows_more
+    pending = ["-j"] * shows_more
+    code, text, error = shell.quietly("crm_mon", "-1", *pending, *chosen)
+    if code != 0:
+        shell.context.err(error)
+        raise CommandError(f"crm_mon (rc={code}): {text.strip()}")
+    shell.console.out(text.strip() + "\n")
+    return True
+
+
+@ROOT.command("verify", "[args ...]")
+def verify(shell: Shell, arguments: list[str]) -> bool:
+    """check the configuration and the state of the cluster: verify [scores]"""
+    code, text, error = shell.quietly("crm_verify", "-LVVV")
+    _, simulated, _ = shell.quietly("crm_simulate", "-L", *(["-s"] if "scores" in arguments else []))
+    shell.console.out("\n".join(each for each in (text + simulated.strip(), error.strip()) if each))
+    return code == 0 and not error
+
+
+@ROOT.command("report", "[args ...]", modelled=False)
+def report(shell: Shell, arguments: list[str]) -> None:
+    """collect logs and settings of all nodes"""
+
+
+_BELOW_ROOT = (
+    cib.LEVEL,
+    cibstatus.LEVEL,
+    cluster.LEVEL,
+    configure.LEVEL,
+    corosync.LEVEL,
+    history.LEVEL,
+    maintenance.LEVEL,
+    node.LEVEL,
+    options.LEVEL,
+    ra.LEVEL,
+    resource.LEVEL,
+    unsupported.SCRIPT,
+    site.LEVEL,
+)
+_BELOW_CONFIGURE = (
+    assist.LEVEL,
+    cib.LEVEL,
+    cibstatus.LEVEL,
+    history.LEVEL,
+    ra.LEVEL,
+    unsupported.TEMPLATE,
+)
+ROOT.levels = {each.name: each for each in _BELOW_ROOT}
+configure.LEVEL.levels = {each.name: each for each in _BELOW_CONFIGURE}
+cib.LEVEL.levels = {cibstatus.LEVEL.name: cibstatus.LEVEL}
+
+
+def all_levels() -> Iterator[tuple[tuple[str, ...], Level]]:
+    """Every level with the words that lead to it, the root first; one that can be reached in two ways comes once."""
+    seen: list[Level] = []
+    waiting: list[tuple[tuple[str, ...], Level]] = [((), ROOT)]
+    while waiting:
+        path, level = waiting.pop(0)
+        if not any(level is each for each in seen):
+            seen.append(level)
+            yield path, level
+            waiting += [((*path, name), below) for name, below in level.levels.items()]
+
+
+for _path, _level in all_levels():
+    add_common_commands(_level, is_root=not _path)
+
+__all__ = [
+    "ROOT",
+    "all_levels",
+    "configure_edits",
+    "configure_whole",
+    "history_transitions",
+    "resource_attributes",
+    "trace",
+]

@@ -1,0 +1,181 @@
+"""The registry of pcs commands: one definition of each serves parsing, its options, its help and completion."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from importlib import import_module
+from typing import TYPE_CHECKING
+
+from hasim.cib import Unsupported
+
+if TYPE_CHECKING:
+    from hasim.tools.pcs.invocation import Run
+
+__all__ = ["NOUNS", "Command", "command", "commands", "continuations", "find", "older_name", "refused"]
+
+Function = Callable[["Run", list[str]], None]
+
+
+@dataclass(frozen=True, slots=True)
+class Command:
+    """One command of pcs.
+
+    `path` are the words that name it, `arguments` describes what follows them, `options` are the ones that it accepts.
+    """
+
+    path: tuple[str, ...]
+    arguments: str
+    help: str
+    options: tuple[str, ...]
+    function: Function
+    modelled: bool = True
+    """False for a command that the real pcs has and that is refused here."""
+
+
+_commands: dict[tuple[str, ...], Command] = {}
+_defaults: dict[tuple[str, ...], str] = {}
+NOUNS: dict[str, tuple[str, ...]] = {
+    "resource": (
+        "resource.create",
+        "resource.update",
+        "resource.group",
+        "resource.clone",
+        "resource.bundle",
+        "resource.delete",
+        "resource.move",
+        "resource.state",
+        "resource.disable",
+        "resource.relocate",
+        "resource.show",
+        "resource.agents",
+        "resource.relations",
+        "settings.defaults",
+    ),
+    "cluster": (
+        "cluster.state",
+        "cluster.cib",
+        "cluster.setup",
+        "cluster.config",
+        "cluster.link",
+        "cluster.node",
+        "cluster.remote",
+    ),
+    "stonith": ("settings.stonith", "settings.sbd", "resource.show", "settings.stonith_level", "settings.defaults"),
+    "property": ("settings.property",),
+    "constraint": (
+        "constraint.every",
+        "constraint.location",
+        "constraint.relation",
+        "constraint.sets",
+        "constraint.ticket",
+    ),
+    "status": ("settings.status", "cluster.pcsd"),
+    "config": ("settings.config",),
+    "node": ("settings.node",),
+    "quorum": ("cluster.quorum",),
+    "host": ("cluster.host",),
+    "tag": ("settings.tag",),
+    "pcsd": ("cluster.pcsd",),
+    "acl": ("settings.acl",),
+    "alert": ("settings.alert",),
+}
+"""Noun (the first word after `pcs`) -> the modules that define its commands; they are imported at its first use."""
+NOT_MODELLED = ("booth", "client", "dr", "qdevice")
+
+
+def command(
+    path: str, arguments: str = "", *, options: str = "", default_of: str | None = None
+) -> Callable[[Function], Function]:
+    """Decorator: register the function as the command of these words. The first paragraph of its docstring is the help.
+
+    The last word may list alternatives (`a|b`). If only the words of `default_of` are typed, this command is meant.
+    """
+
+    def register(function: Function) -> Function:
+        *head, last = path.split()
+        for name in last.split("|"):
+            whole = (*head, name)
+            summary = (function.__doc__ or "").split("\n\n")[0].strip()
+            _commands[whole] = Command(whole, arguments, summary, tuple(options.split()), function)
+        if default_of is not None:
+            _defaults[tuple(default_of.split())] = last.split("|")[0]
+        return function
+
+    return register
+
+
+def older_name(path: str, newer: str) -> None:
+    """Register a deprecated name of a command (`a|b`: alternatives of the last word); using it prints a warning."""
+    meant = _commands[tuple(newer.split())]
+
+    def run_it(run: Run, words: list[str]) -> None:
+        run.deprecated(f"This command is deprecated and will be removed. Please use 'pcs {newer}' instead.")
+        meant.function(run, words)
+
+    run_it.__doc__ = f"An older name of `{newer}`."
+    command(path, meant.arguments, options=" ".join(meant.options))(run_it)
+
+
+def refused(path: str, help: str, options: str = "") -> None:
+    """Register a command of the real pcs that is not modelled and is refused (`a|b`: alternatives of the last word).
+
+    `options` are those that the real pcs accepts for it; any other is rejected with its own message.
+    """
+    *head, last = path.split()
+    for name in last.split("|"):
+        whole = (*head, name)
+
+        def run_it(run: Run, words: list[str], whole: tuple[str, ...] = whole) -> None:
+            raise Unsupported(f"pcs {' '.join(whole)}")
+
+        _commands[whole] = Command(whole, "...", help, tuple(options.split()), run_it, modelled=False)
+
+
+def _load(noun: str) -> None:
+    """Import the modules that define the commands of a noun."""
+    for module in NOUNS.get(noun, ()):
+        import_module(f"hasim.tools.pcs.{module}")
+
+
+def commands(noun: str) -> list[Command]:
+    """All commands of a noun, in the order in which they were defined."""
+    _load(noun)
+    return [each for each in _commands.values() if each.path[0] == noun]
+
+
+def find(words: Sequence[str]) -> tuple[Command | None, list[str]]:
+    """The command that the words begin with, and the words after it.
+
+    If there is no such command: None, and the words from the beginning that do lead to some command.
+    """
+    _load(words[0] if words else "")
+    path: tuple[str, ...] = ()
+    rest = list(words)
+    while True:
+        if rest and _is_known((*path, rest[0])):
+            path = (*path, rest.pop(0))
+        elif path in _commands:
+            return _commands[path], rest
+        elif not rest and path in _defaults:
+            path = (*path, _defaults[path])
+        elif (*path, "*") in _commands:
+            return _commands[(*path, "*")], rest
+        else:
+            return None, list(path)
+
+
+def continuations(words: Sequence[str]) -> dict[str, str]:
+    """The words that can follow these on the way to a command (word -> help); empty if there are none."""
+    if not words:
+        return dict.fromkeys(NOUNS, "")
+    found: dict[str, str] = {}
+    for each in commands(words[0]):
+        at = len(words)
+        if each.path[:at] == tuple(words) and len(each.path) > at and each.path[at] != "*":
+            found.setdefault(each.path[at], each.help if len(each.path) == at + 1 else "")
+    return found
+
+
+def _is_known(path: tuple[str, ...]) -> bool:
+    return any(each[: len(path)] == path for each in _commands)

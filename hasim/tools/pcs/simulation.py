@@ -1,0 +1,58 @@
+"""Simulates what the cluster would do with a configuration, by running crm_simulate on this node."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+from hasim.cib import Cib, Element, parse_xml
+from hasim.linux.programs.registry import run_program
+from hasim.tools.cib_file import MemoryFiles
+from hasim.tools.pcs.invocation import Run
+
+__all__ = ["Operation", "Rehearsal", "rehearse"]
+
+_WATCHED = ("start", "stop", "promote", "demote", "migrate_from", "migrate_to")
+
+
+@dataclass(frozen=True, slots=True)
+class Operation:
+    """An operation that the simulated cluster executes.
+
+    `name` is the name of the resource's instance, `resource` that of the primitive.
+    """
+
+    resource: str
+    name: str
+    kind: str
+    node: str
+
+
+@dataclass(frozen=True, slots=True)
+class Rehearsal:
+    """The result of a simulation: crm_simulate's output, the operations, and the CIB with the status afterwards."""
+
+    text: str
+    operations: tuple[Operation, ...]
+    after: Cib
+
+
+def rehearse(run: Run, cib: Cib) -> Rehearsal:
+    """Simulate the transition that this CIB would cause."""
+    pieces: list[str] = []
+    files = MemoryFiles({"/in.xml": cib.text()})
+    context = replace(run.context.quiet()[0], files=files, cwd="/", out=pieces.append, err=pieces.append)
+    run_program(context, "crm_simulate", ["-x", "/in.xml", "-S", "-O", "/out.xml", "-G", "/graph.xml"])
+    graph, after = parse_xml(files.read("/graph.xml")), Cib.parse(files.read("/out.xml"))
+    return Rehearsal("".join(pieces), _operations(graph), after)
+
+
+def _operations(graph: Element) -> tuple[Operation, ...]:
+    """The operations in a transition graph that change where or in which role a resource runs."""
+    found: list[tuple[int, Operation]] = []
+    for each in graph.walk():
+        kind = (each.get("operation") or "").lower()
+        if each.tag == "rsc_op" and kind in _WATCHED:
+            number, node = int(each.get("id") or 0), each.get("on_node") or ""
+            inside = [(part.id, part.get("long-id") or part.id) for part in each.all("primitive")]
+            found += [(number, Operation(id, name, kind, node)) for id, name in inside]
+    return tuple(operation for _, operation in sorted(found, key=lambda pair: pair[0]))

@@ -1,0 +1,348 @@
+"""Runs command lines on a simulated node, in a login shell whose state the machine keeps between lines.
+
+The shell interpreter itself is `hasim.linux.shell`; this module gives it a machine with the cluster's tools.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+
+from hasim.cib import CibError, Unsupported
+from hasim.cib.connection import ClusterAccess
+from hasim.i18n.display import display_text, truncate
+from hasim.linux.execution_budget import Interrupted, TooDeep, limited, spend
+from hasim.linux.filesystem import FileSystem, normal
+from hasim.linux.machine import LoginShell, Power
+from hasim.linux.programs import module_index as _table  # noqa: F401 (makes the base system's programs known)
+from hasim.linux.programs import registry
+from hasim.linux.programs.machine_context import MachineFiles, MachineGone
+from hasim.linux.reachability import NoAnswer
+from hasim.linux.services.launch import set_runner
+from hasim.linux.shell import builtins as _builtins  # noqa: F401 (registers the shell's own commands)
+from hasim.linux.shell.interpreter import Interpreter
+from hasim.linux.shell.state import NAME, Input, ShellExit, State, Streams, collect
+from hasim.linux.shell.word_parser import Unmodelled
+from hasim.linux.time_formats import zone
+from hasim.pacemaker.unsupported import agent_file
+from hasim.pacemaker.world import Stage
+from hasim.tools.cib_file import CibFile
+from hasim.tools.crmsh.agents import added_agents
+from hasim.tools.live_access import LiveAccess, NodeContext
+from hasim.tools.program_latency import ending, start_up
+
+REFUSED = 3
+"""The exit status of a command that uses something which is not modelled."""
+UNUSABLE = 78
+"""The exit status of a tool that gets a configuration which no cluster could use."""
+CONNECTION_LOST = 255
+INTERRUPTED = 130
+_PROGRAM = 150
+"""Steps of the input's budget that every program costs."""
+_CLUSTER_TOOL = 2_000
+"""Further steps that a cluster tool costs."""
+_SHOWN = 10
+"""Steps that each printed character costs, so that a command which prints millions of them is interrupted."""
+PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/root/bin"
+_ALIASES = {"ll": "ls -l"}
+_READS_INPUT = frozenset(
+    {
+        *(
+            "awk",
+            "cat",
+            "cibadmin",
+            "crm",
+            "cut",
+            "diff",
+            "egrep",
+            "fgrep",
+            "gawk",
+            "grep",
+            "head",
+            "less",
+            "more",
+            "nl",
+        ),
+        *("sed", "sh", "bash", "sort", "ssh", "tac", "tail", "tee", "tr", "uniq", "wc", "xargs"),
+    }
+)
+"""Programs that consume all of their standard input; others leave it to the next command."""
+
+
+@dataclass(frozen=True, slots=True)
+class Result:
+    """What a line wrote to its two streams, and its exit status."""
+
+    stdout: str = ""
+    stderr: str = ""
+    exit: int = 0
+
+    _repr_pretty_ = display_text
+
+    def __repr__(self) -> str:
+        return f"Result(stdout={truncate(self.stdout)!r}, stderr={truncate(self.stderr)!r}, exit={self.exit})"
+
+    def __str__(self) -> str:
+        lines = [text.rstrip("\n") for text in (self.stdout, self.stderr) if text]
+        return "\n".join(lines if lines and not self.exit else [*lines, f"[exit {self.exit}]"])
+
+
+def run_line(stage: Stage, node: str, line: str) -> Result:
+    """Run a command line in the node's login shell until it ends; simulated time passes meanwhile.
+
+    ValueError if there is no such node. A node that is off cannot be reached, as by ssh.
+    """
+    if node not in stage.machines:
+        raise ValueError(f"unknown node {node!r}; known are {', '.join(stage.machines)}")
+    if stage.machines[node].power is not Power.ON:
+        return Result("", f"ssh: connect to host {node} port 22: {NoAnswer.NO_ROUTE}\n", CONNECTION_LOST)
+    out: list[str] = []
+    err: list[str] = []
+    state = _login(stage, node, line)
+    streams = Streams(Input(), {1: collect(out, _SHOWN), 2: collect(err, _SHOWN)})
+    try:
+        with limited(), added_agents(partial(_has_agent, stage, node)):
+            status = run_text(stage, node, line, state, streams)
+    except Interrupted:
+        err.append("^C\n")
+        status = INTERRUPTED
+    if stage.machines[node].on:
+        _remember(stage, node, state, status)
+    return Result("".join(out), "".join(err), status)
+
+
+def _has_agent(stage: Stage, node: str, name: str) -> bool:
+    """Whether the file of an agent, such as ``ocf:linbit:drbd``, is on a machine."""
+    path = agent_file(*name.split(":"))
+    return path is not None and stage.machines[node].file(path) is not None
+
+
+def run_text(stage: Stage, node: str, text: str, state: State, streams: Streams) -> int:
+    """Run shell text with the given state and streams, on a machine that is on; return the exit status.
+
+    If the text uses something that is not modelled, or a configuration that no cluster could use, it ends with a
+    message and the exit status `REFUSED` or `UNUSABLE`.
+    """
+    shell = Interpreter(MachineHost(stage, node), state)
+    try:
+        return shell.run_text(text, streams)
+    except ShellExit as end:
+        return end.status
+    except (Unsupported, Unmodelled) as refusal:
+        streams.err(f"{_one_line(refusal)}\n")
+        return REFUSED
+    except TooDeep:
+        streams.err("hasim does not model commands nested this deeply\n")
+        return REFUSED
+    except CibError as fault:
+        streams.err(f"{_one_line(fault)}\n")
+        return UNUSABLE
+    except MachineGone:
+        streams.err(f"Connection to {node} closed by remote host.\nConnection to {node} closed.\n")
+        return CONNECTION_LOST
+
+
+def _one_line(refusal: Exception) -> str:
+    text = " ".join(str(refusal).split())
+    return text if isinstance(refusal, CibError) else f"hasim does not model {text}"
+
+
+def write_file(stage: Stage, node: str, path: str, text: str) -> None:
+    """Write a file as an editor saves it, making its directory if it is missing.
+
+    ValueError with a message of one line if there is no such node, if it is off, or if the file cannot be written.
+    """
+    if node not in stage.machines:
+        raise ValueError(f"unknown node {node!r}; known are {', '.join(stage.machines)}")
+    machine = stage.machines[node]
+    if not machine.on:
+        raise ValueError(f"{node} is off: {path} cannot be written")
+    path = normal(path, machine.shell.cwd)
+    try:
+        stage.machines[node] = machine.with_file(path, text, now=stage.now)
+    except OSError as error:
+        raise ValueError(f"{path}: {error.strerror}") from None
+
+
+# -- the login shell -----------------------------------------------------------------------------------------------
+
+
+def fresh_state(node: str) -> State:
+    """The state of a shell in which root has just logged in."""
+    variables = {
+        "HOME": "/root",
+        "HOSTNAME": node,
+        "LANG": "C",
+        "LOGNAME": "root",
+        "PATH": PATH,
+        "SHELL": "/bin/bash",
+        "TERM": "xterm",
+        "USER": "root",
+        "UID": "0",
+        "EUID": "0",
+        "BASH_VERSION": "4.2.46(2)-release",
+        "PS1": "[\\u@\\h \\W]\\$ ",
+    }
+    exported = set(variables) - {"UID", "EUID", "BASH_VERSION", "PS1"}
+    return State(variables=variables, exported=exported, aliases=dict(_ALIASES))
+
+
+def _login(stage: Stage, node: str, line: str) -> State:
+    """The shell state that the machine kept from the last line, with `line` added to the history."""
+    kept = stage.machines[node].shell
+    state = fresh_state(node)
+    if kept.variables:
+        state.variables, state.exported = dict(kept.variables), set(kept.exported)
+        state.functions, state.aliases = dict(kept.functions), dict(kept.aliases)
+        state.options = set(kept.options)
+    state.cwd, state.previous, state.status = kept.cwd, kept.previous, kept.status
+    state.history = (*kept.history, line) if line.strip() else kept.history
+    return state
+
+
+def _remember(stage: Stage, node: str, state: State, status: int) -> None:
+    """Keep the shell's state in the machine for the next line."""
+    kept = LoginShell(
+        cwd=state.cwd,
+        previous=state.previous,
+        variables=state.variables,
+        exported=frozenset(state.exported),
+        functions=state.functions,
+        aliases=state.aliases,
+        options=frozenset(state.options),
+        status=status,
+        history=state.history,
+    )
+    stage.machines[node] = replace(stage.machines[node], shell=kept)
+
+
+# -- the machine under the shell -----------------------------------------------------------------------------------
+
+
+@dataclass
+class MachineHost:
+    """A simulated machine, with the interface that the shell interpreter needs."""
+
+    stage: Stage
+    node: str
+
+    @property
+    def tree(self) -> FileSystem:
+        """The machine's files as they are now."""
+        return self.stage.machines[self.node].files
+
+    @property
+    def now(self) -> float:
+        """The simulated time, in seconds."""
+        return self.stage.time / 1000
+
+    def write(self, path: str, text: str, *, append: bool) -> None:
+        """Write to a file; raises OSError if that is impossible."""
+        disk = MachineFiles(self.stage, self.node)
+        (disk.append if append else disk.write)(path, text)
+
+    def execute(
+        self, path: str, arguments: list[str], streams: Streams, environment: Mapping[str, str], state: State
+    ) -> int:
+        """Run the program at `path`: a file with text as a shell script, an empty one as the registered program."""
+        real = self.tree.resolve(path)
+        text = self.tree.read(real)
+        if text:
+            return self._script(text, arguments, streams, environment, state)
+        program = registry.lookup(real.rpartition("/")[2])
+        if program is None:
+            raise Unmodelled(f"the program {path}")
+        spend(_PROGRAM)
+        stdin = streams.stdin.rest() if arguments[0].rpartition("/")[2] in _READS_INPUT else streams.stdin.peek()
+        cluster, file = self._cluster(environment, state)
+        context = self._context(streams, stdin, environment, state, cluster)
+        name = arguments[0].rpartition("/")[2]
+        if seconds := start_up(name):
+            spend(_CLUSTER_TOOL)
+            context.wait(seconds)
+        status = program(context, arguments[1:])
+        if seconds := ending(name):
+            context.wait(seconds)
+        context.check_power()
+        if file and isinstance(cluster, CibFile) and cluster.changed:
+            self.write(file, cluster.text, append=False)
+        return status & 255
+
+    def _script(
+        self, text: str, arguments: list[str], streams: Streams, environment: Mapping[str, str], state: State
+    ) -> int:
+        """Run a script in a shell of its own."""
+        inner = fresh_state(self.node)
+        inner.variables.update(environment)
+        inner.exported |= set(environment)
+        inner.cwd, inner.name = state.cwd, arguments[0]
+        inner.positional, inner.aliases = arguments[1:], {}
+        try:
+            return Interpreter(self, inner).run_text(text, streams)
+        except ShellExit as end:
+            return end.status
+
+    def _cluster(self, environment: Mapping[str, str], state: State) -> tuple[ClusterAccess, str]:
+        """Access to the running cluster and "", or to the file that `CIB_file` names and its path."""
+        if not environment.get("CIB_file"):
+            return LiveAccess(self.stage, self.node), ""
+        path = normal(environment["CIB_file"], state.cwd)
+        if not self.tree.is_file(path):
+            return LiveAccess(self.stage, self.node), ""
+        return CibFile(self.tree.read(path)), path
+
+    def _context(
+        self, streams: Streams, stdin: str, environment: Mapping[str, str], state: State, cluster: ClusterAccess
+    ) -> NodeContext:
+        stage = self.stage
+        disk = MachineFiles(stage, self.node)
+
+        def pause(seconds: float) -> None:
+            stage.wait(round(seconds * 1000))
+            if not stage.machines[self.node].on:
+                raise MachineGone(self.node)
+
+        def execute(words: Sequence[str], text: str) -> int:
+            inner = Interpreter(self, state.copy())
+            return inner.external(list(words), Streams(Input(text), streams.sinks), dict(context.environment))
+
+        context = NodeContext(
+            out=streams.out,
+            err=streams.err,
+            files=disk,
+            cluster=cluster,
+            clock=lambda: stage.now,
+            dialect=stage.machines[self.node].dialect,
+            pause=pause,
+            node=self.node,
+            stdin=stdin,
+            environment=dict(environment),
+            cwd=state.cwd,
+            timezone=zone(stage.timezone),
+            stage=stage,
+            disk=disk,
+            shell=state,
+            execute=execute,
+            fresh_state=fresh_state,
+            run_text=partial(run_text, stage),
+        )
+        return context
+
+
+def _unit_command(stage: Stage, node: str, words: tuple[str, ...], environment: Mapping[str, str]) -> int:
+    """Run a short command of a unit file, such as ExecStartPre, and discard its output."""
+    state = fresh_state(node)
+    state.cwd, state.name = "/", NAME
+    state.variables.update(environment)
+    state.exported |= set(environment)
+    try:
+        with limited():
+            return Interpreter(MachineHost(stage, node), state).external(list(words), Streams(Input(), {}))
+    except Interrupted:
+        return INTERRUPTED
+    except (Unsupported, Unmodelled, TooDeep):
+        return REFUSED
+
+
+set_runner(_unit_command)

@@ -1,0 +1,59 @@
+"""The numbers of configured nodes and resources."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from hasim.pacemaker.scheduler.model import Cluster, Primitive, Resource, Role
+from hasim.tools.status_format.display_options import Style
+
+__all__ = ["Counts", "count", "node_count_text", "resource_count_text"]
+
+
+@dataclass(frozen=True, slots=True)
+class Counts:
+    """The numbers of all resource instances, of disabled ones, and of those blocked by a failure."""
+
+    instances: int
+    disabled: int
+    blocked: int
+
+
+def count(cluster: Cluster) -> Counts:
+    """Count resource instances, without inactive ones that were removed from the configuration."""
+    counted = list(_counted(cluster))
+    return Counts(len(counted), sum(map(_disabled, counted)), sum(leaf.blocked for leaf in counted))
+
+
+def _counted(cluster: Cluster) -> Iterator[Resource]:
+    """The primitives, and other resources without members."""
+    for top in cluster.resources:
+        for part in top.walk():
+            if isinstance(part, Primitive):
+                if not part.removed or part.role > Role.STOPPED:
+                    yield part
+            elif not part.children and not part.removed:
+                yield part
+
+
+def _disabled(leaf: Resource) -> bool:
+    role = Role.parse(leaf.meta.get("target-role", ""))
+    return role is Role.STOPPED or (role is Role.UNPROMOTED and leaf.top.promotable)
+
+
+def node_count_text(cluster: Cluster) -> str:
+    """The text for the number of nodes, such as `2 nodes configured`."""
+    number = len(cluster.nodes)
+    return f"{number} node{'' if number == 1 else 's'} configured"
+
+
+def resource_count_text(counts: Counts, style: Style) -> str:
+    """The text for the numbers of resources, such as `4 resource instances configured (1 DISABLED)`."""
+    plain = style.dialect.has_plain_lists
+    noun = "resource" if plain else "resource instance"
+    text = f"{counts.instances} {noun}{'' if counts.instances == 1 else 's'} configured"
+    wording = "BLOCKED from starting due to failure" if plain else "BLOCKED from further action due to failure"
+    remarks = [f"{counts.disabled} DISABLED"] if counts.disabled else []
+    remarks += [f"{counts.blocked} {wording}"] if counts.blocked else []
+    return text + (f" ({', '.join(remarks)})" if remarks else "")

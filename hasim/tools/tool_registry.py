@@ -1,0 +1,49 @@
+"""Finds the `Tool` definition of a program by its name, for help, completion and the table in `docs/commands.md`."""
+
+from __future__ import annotations
+
+from functools import cache
+from importlib import import_module
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from hasim.tools.tool_spec import Tool
+
+__all__ = ["TOOL_MODULES", "tool", "tools"]
+
+TOOL_MODULES = {
+    "attrd_updater": "hasim.tools.low_level.attrd_updater",
+    "cibadmin": "hasim.tools.low_level.cibadmin",
+    "crm_attribute": "hasim.tools.low_level.crm_attribute",
+    "crm_diff": "hasim.tools.low_level.crm_diff",
+    "crm_error": "hasim.tools.low_level.crm_error",
+    "crm_failcount": "hasim.tools.low_level.crm_failcount",
+    "crm_master": "hasim.tools.low_level.crm_master",
+    "crm_mon": "hasim.tools.crm_mon.options",
+    "crm_node": "hasim.tools.low_level.crm_node",
+    "crm_resource": "hasim.tools.crm_resource.program",
+    "crm_rule": "hasim.tools.low_level.crm_rule",
+    "crm_shadow": "hasim.tools.low_level.crm_shadow",
+    "crm_simulate": "hasim.tools.crm_simulate.options",
+    "crm_standby": "hasim.tools.low_level.crm_standby",
+    "crm_ticket": "hasim.tools.low_level.crm_ticket",
+    "crm_verify": "hasim.tools.low_level.crm_verify",
+    "crmadmin": "hasim.tools.low_level.crmadmin",
+    "stonith_admin": "hasim.tools.low_level.stonith_admin",
+}
+"""Name of a tool -> the module whose `TOOL` is its definition."""
+
+
+@cache
+def tool(name: str) -> Tool | None:
+    """The definition of a tool; None for a program that has none."""
+    if name not in TOOL_MODULES:
+        return None
+    found: Tool = import_module(TOOL_MODULES[name]).TOOL
+    return found
+
+
+def tools() -> list[Tool]:
+    """All definitions, by name."""
+    found = (tool(name) for name in sorted(TOOL_MODULES))
+    return [each for each in found if each is not None]

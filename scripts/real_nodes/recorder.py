@@ -1,0 +1,176 @@
+"""Plays a session on real nodes and notes with each input what it answered, and the state wherever it settled."""
+
+from __future__ import annotations
+
+import json
+import time
+import xml.etree.ElementTree as ET
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+from hasim.session.scenarios.config_files import TUTORIAL
+from scripts.real_nodes.cluster_state import WEB, facts
+from scripts.real_nodes.hosts import Hosts
+
+Line = dict[str, Any]
+IDLE = ("S_IDLE", "S_NOT_DC")
+QUIET = 7
+"""So long (s) all controllers have nothing to do before a cluster has settled: a dampened attribute may follow."""
+SEEN = 14
+"""By then (s) every monitor of ten seconds has run once since the last input."""
+REACHED = 32
+"""The same where a ping has to give up first, or to begin anew."""
+LIMIT = 150
+BUSY = """\
+until timeout 1 crmadmin -q -S $(hostname); do sleep 0.1; done
+for _ in {1..100}; do timeout 1 crmadmin -q -S $(hostname); done"""
+STATE = """\
+pidof corosync >/dev/null && pidof pacemakerd >/dev/null || { echo none; exit; }
+pidof pacemaker-controld >/dev/null || { echo starting; exit; }
+timeout 5 crmadmin -q -S $(hostname) 2>&1 | tail -1"""
+MISSING = """\
+pidof corosync >/dev/null && pidof pacemakerd >/dev/null || exit
+for daemon in based fenced execd attrd schedulerd controld; do
+    pidof pacemaker-$daemon >/dev/null || echo pacemaker-$daemon
+done"""
+"""Pacemaker's daemons that do not run where they should."""
+
+
+class Unlucky(Exception):
+    """Something happened that is chance, and that the simulated nodes do not do."""
+
+
+def record(session: Path, recording: Path, folder: Path) -> None:
+    """Play a session file on new nodes whose own files lie in `folder`, and write what came of it."""
+    head, *lines = (json.loads(line) for line in session.read_text().splitlines() if line)
+    with Hosts(folder, len(head.get("nodes", ("node1", "node2"))), head.get("remotes", ())) as hosts:
+        _begin(hosts, head)
+        player = Player(hosts)
+        played = [head, *(player.play(line) for line in lines)]
+        _keep_logs(hosts, recording)
+    recording.write_text("".join(json.dumps(line) + "\n" for line in played))
+
+
+def _begin(hosts: Hosts, head: Line) -> None:
+    """The scenario of the head. All nodes start at the same time, as the simulated ones have; the first is DC."""
+    first, *others = hosts.members
+    hosts.start(*hosts.names)
+    # The controller that has used most processor time wins the election, so the first one gets something to do.
+    hosts.run(first, BUSY)
+    online = dict.fromkeys(hosts.members, "online")
+    _until(lambda: facts(lambda at, line: hosts.run(at, line).stdout, hosts.members).get("nodes") == online)
+    if hosts.run(first, "crmadmin -q -D").stdout.strip() != first:
+        raise Unlucky(f"{first} is not DC")
+    _order_states(hosts)
+    _configure(hosts, head.get("configure") or (TUTORIAL if head["scenario"] == "tutorial" else ""))
+    hosts.run(first, "crm_attribute -n dc-deadtime -D")
+    Player(hosts).settle()
+    if head["scenario"] == "tutorial" and _site(hosts) != [first]:
+        for verb in ("-v on", "-D"):
+            for name in others:
+                hosts.run(first, f"crm_attribute -N {name} -n standby -l reboot {verb}")
+            Player(hosts).settle()
+        if _site(hosts) != [first]:
+            raise Unlucky(f"the site does not run on {first}")
+
+
+def _order_states(hosts: Hosts) -> None:
+    """Bring the nodes' states in the CIB into the order of the simulated ones, the DC's last.
+
+    On real nodes it is chance whose is written first, and among places that are as good as each other it decides.
+    """
+    first, *others = hosts.members
+    status = ET.fromstring(hosts.run(first, "cibadmin -Q -l -o status").stdout)
+    status[:] = sorted(status, key=lambda state: [*others, first].index(state.get("uname", "")))
+    hosts.write(first, "/root/status.xml", ET.tostring(status, encoding="unicode"))
+    hosts.run(first, "cibadmin -R -o status -x /root/status.xml")
+    Player(hosts).settle()
+
+
+def _site(hosts: Hosts) -> list[str]:
+    """Where the web server runs."""
+    return [name for name in hosts.names if hosts.run(name, WEB).stdout]
+
+
+def _configure(hosts: Hosts, text: str) -> None:
+    if text:
+        hosts.write(hosts.members[0], "/root/load.crm", text)
+        hosts.run(hosts.members[0], "crm configure load update /root/load.crm")
+
+
+def _until(done: Callable[[], bool], longest: float = 90) -> None:
+    end = time.monotonic() + longest
+    while not done():
+        if time.monotonic() > end:
+            raise RuntimeError("the cluster does not come up")
+        time.sleep(0.5)
+
+
+def _keep_logs(hosts: Hosts, recording: Path) -> None:
+    """Copy the nodes' logs beside the recording: they tell why."""
+    for name in hosts.names:
+        hosts.power_on(name)
+        text = hosts.run(name, "cat /var/log/pacemaker/pacemaker.log").stdout
+        recording.with_suffix(f".{name}.log").write_text(text)
+
+
+class Player:
+    """Does one input after the other."""
+
+    def __init__(self, hosts: Hosts) -> None:
+        self.hosts = hosts
+        self._begun = time.monotonic()
+        self._seen_from = self._begun  # when every monitor will have run since the last input
+
+    def play(self, line: Line) -> Line:
+        """One input; what it answered, or the state after it where it is to settle, stands with it."""
+        if "settle" in line:
+            self.settle()
+            self._check_daemons()
+            state = facts(self._ask, self.hosts.names)
+            return line | {"time": round(time.monotonic() - self._begun, 1), "state": state}
+        if "wait" in line:
+            time.sleep(line["wait"])
+            return line
+        answer = None
+        if "run" in line:
+            answer = self.hosts.run(line["at"], line["run"])
+        elif "write" in line:
+            self.hosts.write(line["at"], line["write"], line["text"])
+        else:
+            self.hosts.fault(line["fault"], line)
+        far = line.get("fault") in ("host-down", "host-up", "unreachable", "reachable", "unplug", "plug")
+        self._seen_from = max(self._seen_from, time.monotonic() + (REACHED if far else SEEN))
+        told = {"stdout": answer.stdout, "stderr": answer.stderr, "exit": answer.exit} if answer else {}
+        return line | ({"answer": told} if told else {})
+
+    def _check_daemons(self) -> None:
+        """Pacemakerd gives up on a dead daemon if it does not reach Corosync at that very moment.
+
+        It says "until cluster returns", but that never left. So after the death of pacemaker-based, now and then no
+        fencer is started again, and the controller of 2.1.5 does nothing but try to reach it.
+        """
+        for name in self.hosts.names:
+            missing = self.hosts.run(name, MISSING).stdout.split() if self.hosts.on(name) else []
+            if missing:
+                raise Unlucky(f"{', '.join(missing)} was not started again on {name}")
+
+    def _ask(self, at: str, line: str) -> str:
+        """What a line prints. A Pacemaker Remote node without a connection would think of the cluster for minutes."""
+        about_cluster = line.startswith(("crm_mon", "cibadmin"))
+        return "" if about_cluster and at in self.hosts.remotes else self.hosts.run(at, line).stdout
+
+    def settle(self) -> None:
+        """Wait until the controllers have had nothing to do for a while, and all monitors have run."""
+        begun = quiet = time.monotonic()
+        while True:
+            states = [self.hosts.run(name, STATE).stdout.strip() for name in self.hosts.members if self.hosts.on(name)]
+            now = time.monotonic()
+            alive = [state for state in states if state != "none"]
+            idle = all(state in IDLE for state in alive) and (not alive or "S_IDLE" in alive)
+            if not idle or self.hosts.booting:
+                quiet = now
+            if now - begun > LIMIT or (now - quiet > QUIET and now > self._seen_from):
+                return
+            time.sleep(1.5)

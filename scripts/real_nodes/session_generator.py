@@ -1,0 +1,253 @@
+"""Sessions as learners have them: things break, are looked at, and are mended, or not. A seed always makes the same."""
+
+from __future__ import annotations
+
+import random
+from typing import Any
+
+from hasim.session.scenarios.config_files import TUTORIAL
+from scripts.real_nodes.hosts import ADDRESSES, GATEWAY
+
+Line = dict[str, Any]
+DAEMONS = ["controld", "execd", "attrd", "based", "fenced", "schedulerd"]
+
+COMMANDS = {
+    4: """\
+crm resource move web {node} | crm resource clear web
+crm resource move web {node} force | crm resource clear web
+crm node standby {node} | crm node online {node}
+crm resource stop {name} | crm resource start {name}
+crm resource cleanup
+crm resource cleanup {name}""",
+    2: """\
+crm resource move httpd {node} force | crm resource clear httpd
+crm resource ban web {node} | crm resource clear web
+crm resource refresh {name}
+crm resource restart {name}
+crm resource unmanage {name} | crm resource manage {name}
+crm node maintenance {node} | crm node ready {node}
+crm configure property maintenance-mode=true | crm configure property maintenance-mode=false
+crm configure rsc_defaults resource-stickiness={score}
+crm configure rsc_defaults migration-threshold={few}
+crm resource meta {name} set migration-threshold {few} | crm resource meta {name} delete migration-threshold
+crm resource meta {name} set failure-timeout {seconds}s
+crm configure location l-web web {score}: {node} | crm configure delete l-web
+crm configure location l-ban web -inf: {node} | crm configure delete l-ban
+pcs resource move web {node} | pcs resource clear web
+pcs node standby {node} | pcs node unstandby {node}
+pcs resource disable {name} | pcs resource enable {name}
+pcs resource cleanup""",
+    1: """\
+crm resource meta {name} set resource-stickiness {score}
+crm resource meta web set target-role Stopped | crm resource meta web delete target-role
+crm configure delete web_location
+crm configure delete {name}
+crm configure property no-quorum-policy={policy}
+crm configure property symmetric-cluster=false | crm configure property symmetric-cluster=true
+crm configure property stop-all-resources=true | crm configure property stop-all-resources=false
+crm configure property start-failure-is-fatal=false
+crm resource failcount {name} set {node} {few} | crm resource failcount {name} delete {node}
+crm_resource --move -r web | crm_resource --clear -r web
+crm_resource --ban -r httpd | crm_resource --clear -r httpd
+crm_attribute -N {node} -n standby -v on -l reboot | crm_attribute -N {node} -n standby -D -l reboot
+pcs resource delete {name}
+pcs resource ban web {node} | pcs resource clear web
+pcs resource restart {name}
+pcs resource meta {name} migration-threshold={few}
+pcs resource defaults update resource-stickiness={score}
+pcs property set maintenance-mode=true | pcs property set maintenance-mode=false
+systemctl stop pacemaker | systemctl start pacemaker
+systemctl restart pacemaker
+systemctl stop pacemaker corosync | systemctl start corosync pacemaker""",
+}
+"""By weight: what is typed, and what takes it back."""
+OWN = """\
+crm configure location l-own d1 {score}: {node} | crm configure delete l-own
+crm configure colocation c-own inf: d1 web | crm configure delete c-own
+crm configure colocation c-own -inf: d1 web | crm configure delete c-own
+crm configure colocation c-own inf: web d1 | crm configure delete c-own
+crm configure order o-own Mandatory: web d1 | crm configure delete o-own
+crm configure order o-own Mandatory: d1 web | crm configure delete o-own
+crm configure clone d1-clone d1
+crm configure delete d1
+crm resource stop d1 | crm resource start d1
+crm resource move d1 {node} | crm resource clear d1
+rm -f /run/Dummy-d1.state
+rm -f /run/Dummy-d1.state
+pcs resource delete d1
+pcs resource move d1 {node} | pcs resource clear d1
+pcs constraint location d1 prefers {node}={score}
+pcs constraint colocation add d1 with web INFINITY"""
+"""The same for a resource of the learner's own."""
+MAKING = (
+    "crm configure primitive d1 ocf:pacemaker:Dummy op monitor interval=10s",
+    "pcs resource create d1 ocf:pacemaker:Dummy",
+)
+WORDS: dict[str, tuple[str, ...]] = {
+    "name": ("web", "httpd", "httpd", "vip", "clone_ping"),
+    "score": ("0", "100", "500", "INFINITY"),
+    "other": ("one", "two", "three", "state", "each", "states", "eaches"),
+    "few": ("1", "2", "5"),
+    "seconds": ("20", "40"),
+    "policy": ("stop", "freeze", "ignore"),
+}
+LARGER = """\
+primitive state ocf:pacemaker:Stateful op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted
+clone states state meta promotable=true
+primitive one ocf:pacemaker:Dummy op monitor interval=10s on-fail=standby
+primitive two ocf:pacemaker:Dummy op monitor interval=10s meta allow-migrate=true
+primitive three ocf:pacemaker:Dummy op monitor interval=10s meta migration-threshold=1
+primitive each ocf:pacemaker:Dummy op monitor interval=10s
+clone eaches each meta interleave=true
+colocation two-with-state inf: two states:Promoted
+order state-then-two Mandatory: states:promote two:start
+colocation three-not-with-web -100: three web
+order each-then-three Optional: eaches three
+location two-here two 50: node2
+"""
+"""What some sessions have beside the tutorial's site, whose defaults are milder there."""
+MILDER = {
+    "no-quorum-policy=ignore": "no-quorum-policy=stop",
+    "INFINITY migration-threshold=3": "100 migration-threshold=2",
+}
+WITH_LARGER = """\
+rm -f /run/Dummy-{other}.state
+rm -f /run/Dummy-{other}.state
+rm -f /run/Dummy-{other}.state
+rm -f /run/Stateful-state.state
+rm -f /run/Stateful-state.state
+crm resource move {other} {node} | crm resource clear {other}
+crm resource move {other} {node} force | crm resource clear {other}
+crm resource ban {other} {node} | crm resource clear {other}
+crm resource stop {other} | crm resource start {other}
+crm resource cleanup {other}
+crm resource restart {other}
+crm resource demote states | crm resource promote states
+crm_resource --move -r states -N {node} --promoted | crm_resource --clear -r states
+crm resource meta {other} set migration-threshold {few}
+crm resource meta states set promoted-max 2 | crm resource meta states delete promoted-max
+crm resource meta eaches set clone-max 1 | crm resource meta eaches delete clone-max
+crm configure delete three-not-with-web
+crm configure delete state-then-two
+crm configure rsc_defaults resource-stickiness={score}
+crm configure property no-quorum-policy={policy}"""
+KILLS = (
+    "kill -9 $(cat /run/httpd/httpd.pid)",
+    "kill -9 $(cat /run/httpd/httpd.pid)",
+    "pkill -9 httpd",
+    "ip addr del 192.168.0.203/24 dev ens33",
+)
+CONF = "/etc/httpd/conf/httpd.conf"
+BREAKING = (
+    (f"mv {CONF} /root/httpd.conf", f"mv /root/httpd.conf {CONF}"),
+    (f"echo Nonsense >> {CONF}", f"sed -i /Nonsense/d {CONF}"),
+)
+"""What breaks the web server's configuration, and what mends that."""
+
+
+class Learner:
+    """One learner at a cluster. `mends` keeps what would undo the things that were done."""
+
+    def __init__(self, seed: int, nodes: tuple[str, ...], larger: bool) -> None:
+        self.larger = larger
+        self.chance = random.Random(seed)
+        self.nodes = nodes
+        self.off: set[str] = set()
+        self.mends: list[list[Line]] = []
+        self.lines: list[Line] = []
+        self.own = False
+
+    def session(self) -> list[Line]:
+        """Some deeds with time between them; it ends settled."""
+        for _ in range(self.chance.randint(4, 7)):
+            mend = self.mends and self.chance.random() < 0.4
+            lines = self.mends.pop(self.chance.randrange(len(self.mends))) if mend else self._deed()
+            self.off -= {line["node"] for line in lines if line.get("fault") == "power-on"}
+            self.lines += lines
+            self._pause()
+        if self.lines[-1] != {"settle": True}:
+            self.lines.append({"settle": True})
+        return self.lines
+
+    def _pause(self) -> None:
+        """Let time pass. Deeds whose effect comes sooner or later by chance are waited for."""
+        drawn = self.chance.random()
+        if drawn < 0.65 or self._takes_time(self.lines[-1]):
+            self.lines.append({"settle": True})
+        elif drawn < 0.85:
+            self.lines.append({"wait": self.chance.choice((2, 15, 30))})
+
+    def _deed(self) -> list[Line]:
+        drawn = self.chance.random()
+        node = self._somewhere()
+        if drawn < 0.2:
+            at = self.nodes[0] if self.chance.random() < 0.75 and self.nodes[0] not in self.off else node
+            return [{"at": at, "run": self.chance.choice(KILLS)}]
+        if drawn < 0.27:
+            daemon = self.chance.choice([*(f"pacemaker-{one}" for one in DAEMONS), "pacemakerd", "corosync"])
+            return [{"at": node, "run": f"kill -9 $(pidof {daemon})"}]
+        if drawn < 0.33:
+            breaks, mends = self.chance.choice(BREAKING)
+            self.mends.append([{"at": node, "run": mends}])
+            return [{"at": node, "run": breaks}]
+        if drawn < 0.45:
+            return self._fault(node)
+        return self._command(drawn > 0.85)
+
+    @staticmethod
+    def _takes_time(line: Line) -> bool:
+        """Whether it is chance how soon this has its effect: hosts boot at once, simulated machines do not."""
+        typed = line.get("run", "")
+        return typed in KILLS or typed.startswith("rm ") or "host" in line or line.get("fault") == "power-on"
+
+    def _somewhere(self) -> str:
+        """A node that is on."""
+        return self.chance.choice([one for one in self.nodes if one not in self.off])
+
+    def _command(self, own: bool) -> list[Line]:
+        at = self._somewhere()
+        if own and not self.own:
+            self.own = True
+            return [{"at": at, "run": self.chance.choice(MAKING)}]
+        weights = [weight * text.count("\n") for weight, text in COMMANDS.items()]
+        listed = (
+            OWN
+            if own
+            else WITH_LARGER
+            if self.larger and self.chance.random() < 0.7
+            else self.chance.choices(list(COMMANDS.values()), weights)[0]
+        )
+        words = {name: self.chance.choice(given) for name, given in WORDS.items()}
+        typed = self.chance.choice(listed.splitlines()).format(**words, node=self.chance.choice(self.nodes))
+        line, _, undoing = typed.partition(" | ")
+        if undoing:
+            self.mends.append([{"at": at, "run": undoing}])
+        return [{"at": at, "run": line}]
+
+    def _fault(self, node: str) -> list[Line]:
+        others = [one for one in self.nodes if one != node]
+        kinds: list[tuple[str, str, list[Line]]] = [
+            ("cut", "heal", [{"between": [node, other]} for other in others]),
+            ("host-down", "host-up", [{"host": GATEWAY}]),
+            ("unreachable", "reachable", [{"node": node, "host": GATEWAY}]),
+        ]
+        if not self.off:
+            kinds += [("power-off", "power-on", [{"node": node}])] * 3
+        breaks, mends, places = self.chance.choice(kinds)
+        self.off |= {node} if breaks == "power-off" else set()
+        if breaks != "host-down":  # when the gateway is back, it is chance which node notices first and gets the site
+            self.mends.append([{"fault": mends, **place} for place in places])
+        return [{"fault": breaks, **place} for place in places]
+
+
+def make(seed: int) -> list[Line]:
+    """A session's head and inputs. Every other one has three nodes, half of them have more than the tutorial's site."""
+    nodes = tuple(ADDRESSES)[: 3 if seed % 2 else 2]
+    larger = seed // 2 % 2 == 1
+    head = {"hasim": 1, "scenario": "tutorial", "dialect": "2.1", "nodes": list(nodes), "about": f"random, seed {seed}"}
+    if larger:
+        site = TUTORIAL
+        for strict, mild in MILDER.items():
+            site = site.replace(strict, mild)
+        head |= {"scenario": "two-servers", "configure": site + LARGER}
+    return [head, {"settle": True}, *Learner(seed, nodes, larger).session()]

@@ -1,0 +1,137 @@
+"""Events that take a cluster down, as `hasim check` finds them, to be played on real nodes.
+
+    python -m tests.analysis.predicted_outages FOLDER [NAME...]                            writes them as session files
+    nice -n -10 python -m scripts.real_nodes play RECORDINGS --again FOLDER/*    plays them; root only
+    python -m scripts.real_nodes keep RECORDINGS/*.jsonl tests/data/foretold     where tests play them in the simulation
+
+What hasim foretells of each event stands with it (``state``: where everything truly runs); real nodes are its judge.
+"""
+
+from __future__ import annotations
+
+import json
+import sys
+from pathlib import Path
+from typing import Any, Final
+
+from hasim.analysis.fault_injection import attempt
+from hasim.analysis.faults import Event
+from hasim.pacemaker.services import services
+from hasim.session import Session
+
+GATEWAY, SWITCH = "192.168.0.1", "192.168.0.250"
+VIP: Final = "primitive vip IPaddr2 params ip=192.168.0.203 nic=ens33 op monitor interval=10s\n"
+APP: Final = "primitive app ocf:pacemaker:Dummy op monitor interval=10s\n"
+# Nodes that lose each other shoot at the same moment: which one is first is chance, unless a device has a delay.
+FENCED: Final = f"""\
+primitive switch stonith:fence_apc \\
+    params ip={SWITCH} username=apc pcmk_host_map="node1:1;node2:2" pcmk_delay_base="node1:5s;node2:0s"
+{VIP}property stonith-enabled=true no-quorum-policy=stop
+"""
+BOARDS: Final = f"""\
+{VIP}primitive f1 stonith:fence_ipmilan params ip=192.168.0.101 username=x pcmk_host_list=node1 pcmk_delay_base=5s
+primitive f2 stonith:fence_ipmilan params ip=192.168.0.102 username=x pcmk_host_list=node2
+location f1-not-1 f1 -inf: node1
+location f2-not-2 f2 -inf: node2
+property stonith-enabled=true
+"""
+OPT_IN: Final = f"""\
+{VIP}{APP}location vip-on-1 vip 100: node1
+location app-on-1 app 100: node1
+location app-on-2 app 50: node2
+property stonith-enabled=false symmetric-cluster=false
+"""
+PREFERRED: Final = f"""\
+{VIP}{APP}group g vip app
+location prefer-node1 g inf: node1
+property stonith-enabled=false
+rsc_defaults resource-stickiness=100
+"""
+PROMOTED: Final = f"""\
+primitive db ocf:pacemaker:Stateful op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted
+clone dbs db meta promotable=true
+{VIP}colocation vip-with-db inf: vip dbs:Promoted
+order db-first Mandatory: dbs:promote vip:start
+property stonith-enabled=false no-quorum-policy=ignore
+rsc_defaults migration-threshold=1
+"""
+PINGED: Final = f"""\
+primitive p-ping ocf:pacemaker:ping params host_list={GATEWAY} multiplier=100 dampen=5s name=pingd \\
+    op monitor interval=15s
+clone c-ping p-ping
+{VIP}{APP}group g vip app
+location g-net g rule -inf: not_defined pingd or pingd lte 0
+property stonith-enabled=false
+rsc_defaults resource-stickiness=100
+"""
+SITES: Final = f"""\
+primitive switch stonith:fence_apc \\
+    params ip={SWITCH} username=apc pcmk_host_map="node1:1;node2:2;node3:3;node4:4"
+{VIP}{APP}group g vip app
+location prefer-node1 g 100: node1
+property stonith-enabled=true no-quorum-policy=stop
+"""
+FAILS: Final = Event("fails", "node1", "httpd", 3)
+CUT: Final = Event("cut", "node1", "node2")
+SITE: Final = ("node1", "node2"), ("node3", "node4")
+OFF: Final = {node: Event("power-off", node) for node in ("node1", "node2")}
+PLAYS: Final[dict[str, tuple[str, tuple[Event, ...]]]] = {
+    "link-cut": ("", (CUT,)),
+    "gateway-lost": ("", (Event("host-down", other=GATEWAY),)),
+    "corosync-dies": ("", (Event("killed", "node1", "corosync"),)),
+    "forgotten-move-then-power": ("", (Event("move", other="web"), OFF["node2"])),
+    "old-failures-then-power": ("", (FAILS, OFF["node2"])),
+    "old-failures-then-standby": ("", (FAILS, Event("standby", "node2"))),
+    "failures-on-both": ("", (FAILS, Event("fails", "node2", "httpd", 3))),
+    "standby-then-link-cut": (FENCED, (Event("standby", "node1"), CUT)),
+    "fence-device-then-power": (FENCED, (Event("host-down", other=SWITCH), OFF["node2"])),
+    "boards-link-cut-then-power": (BOARDS, (CUT, OFF["node1"])),
+    "boards-forgotten-move-then-cable": (BOARDS, (Event("move", other="vip"), Event("unplug", "node2"))),
+    "opt-in-power": (OPT_IN, (OFF["node1"],)),
+    "opt-in-link-cut": (OPT_IN, (CUT,)),
+    "preferred-standby-move-power": (PREFERRED, (Event("standby", "node1"), Event("move", other="g"), OFF["node1"])),
+    "promoted-link-cut": (PROMOTED, (CUT,)),
+    "promoted-controller-dies": (PROMOTED, (Event("killed", "node2", "pacemaker-controld"),)),
+    "promoted-forgotten-move-then-power": (PROMOTED, (Event("move", other="dbs"), OFF["node1"])),
+    "site-of-the-service-off": (SITES, (Event("site-off", other="site=one", among=SITE[0]),)),
+    "other-site-off": (SITES, (Event("site-off", other="site=two", among=SITE[1]),)),
+    "sites-cut": (SITES, (Event("site-cut", other="site=one", among=SITE[0]),)),
+    "pinged-gateway-unseen-then-power": (PINGED, (Event("unreachable", "node1", GATEWAY), OFF["node2"])),
+}
+"""For each file what is configured in a cluster that has nothing ("": the tutorial's site), and what happens."""
+
+
+def played(configured: str, events: tuple[Event, ...]) -> str:
+    """The text of a session file."""
+    scenario = "two-servers" if configured else "tutorial"
+    nodes = [name for site in SITE for name in site] if any(each.among for each in events) else None
+    session = Session(scenario, dialect="2.1", configure=configured or None, nodes=nodes)
+    session.settle()
+    rows: list[dict[str, Any]] = [step.input.to_json() for step in session.history]
+    world = session.world
+    for event in events:
+        trial = attempt(world, event, services(session.world))
+        assert trial is not None, event
+        world = trial.world
+        rows += [each.to_json() for each in trial.inputs]
+        rows[-1]["state"] = {"running": _running(world)}
+    head = {**session.head, "about": "; ".join(event.text("en") for event in events)}
+    return "".join(json.dumps(row, ensure_ascii=False) + "\n" for row in (head, *rows))
+
+
+def _running(world: Any) -> dict[str, list[str]]:
+    from hasim.pacemaker.cluster_status import running
+
+    return {name: nodes for name, nodes in running(world).items() if name in ("vip", "httpd")}
+
+
+def main() -> None:
+    """Write those that are named, else all."""
+    folder, *names = sys.argv[1:]
+    Path(folder).mkdir(parents=True, exist_ok=True)
+    for name in names or PLAYS:
+        (Path(folder) / f"{name}.session.jsonl").write_text(played(*PLAYS[name]), encoding="utf-8")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,28 @@
+"""The connection to the kernel, which holds no message back."""
+
+from typing import Any
+
+import pytest
+from jupyter_server.serverapp import ServerApp
+
+from hasim.cli import _nodelay
+
+
+def test_a_server_takes_the_option() -> None:
+    server = ServerApp()
+    server.parse_command_line([_nodelay.OPTION])
+    assert server.config.ServerApp.kernel_websocket_connection_class == f"{_nodelay.__name__}.PromptConnection"
+
+
+def test_small_messages_are_sent_at_once(monkeypatch: pytest.MonkeyPatch) -> None:
+    asked: list[Any] = []
+
+    class Handler:
+        def set_nodelay(self, wanted: bool) -> None:
+            asked.append(wanted)
+
+    monkeypatch.setattr(_nodelay.ZMQChannelsWebsocketConnection, "connect", lambda self: asked.append("connected"))
+    one = _nodelay.PromptConnection.__new__(_nodelay.PromptConnection)
+    monkeypatch.setattr(_nodelay.PromptConnection, "websocket_handler", Handler())
+    _nodelay.PromptConnection.connect(one)
+    assert asked == [True, "connected"]

@@ -1,0 +1,54 @@
+"""Where each learner of a class is, from the files that are there anyway."""
+
+from __future__ import annotations
+
+import os
+import time
+from pathlib import Path
+
+import pytest
+
+from hasim import Session
+from hasim.cli import main
+from hasim.course import Grade
+from hasim.course.grading.progress import Saved, Whereabouts, table, whereabouts
+
+
+def saved(name: str, minutes: float, *lines: str) -> Saved:
+    session = Session("bare")
+    for line in lines:
+        session.run("node1", line)
+    return Saved(name, minutes * 60, session.dumps())
+
+
+def test_a_learner_is_where_the_newest_file_is() -> None:
+    files = [
+        saved("01-failover.ab12.hasim.jsonl", 50, "ls"),
+        saved("02-quorum.cd34.hasim.jsonl", 7, "ls", "crm_mon -1"),
+    ]
+    grades = {files[0].name: Grade("", "l01/a", done=True), files[1].name: Grade("", "l02/b", misconception="waits")}
+    found = whereabouts("hanako", files, lambda file: grades[file.name])
+    assert found == Whereabouts("hanako", 7, "02-quorum", 1, 2, ("l02/b: waits",), "crm_mon -1")
+
+
+def test_who_is_idle_for_longest_stands_at_the_top() -> None:
+    rows = [Whereabouts("a", 1, "x"), Whereabouts("花子", 9, "y", last="\x1b[2J" + "z" * 99), Whereabouts("c")]
+    lines = table(rows, "en").splitlines()
+    assert [line.split()[1] for line in lines[1:]] == ["c", "花子", "a"]
+    assert "\x1b" not in lines[2]
+    assert len(lines[2]) < 120
+
+
+def test_a_class_is_shown(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    (tmp_path / "taro").mkdir()
+    home = tmp_path / "hanako" / "hasim-lessons"
+    home.mkdir(parents=True)
+    file = home / "03-screens.ab12.hasim.jsonl"
+    file.write_text(saved("", 0, "crm_mon -1").text + '{"at": "node1", "ru', encoding="utf-8")
+    os.utime(file, (time.time() - 600,) * 2)
+    assert main(["class", str(tmp_path)]) == 0
+    _, first, second = capsys.readouterr().out.splitlines()
+    assert first.split()[:2] == ["-", "taro"]
+    assert second.split() == ["10", "hanako", "03-screens", "crm_mon", "-1"]
+    assert main(["class", str(tmp_path / "none")]) == 66
+    assert main(["class"]) == 64

@@ -1,0 +1,102 @@
+"""Constraints that contradict each other are named, and so is what waits for what."""
+
+from __future__ import annotations
+
+import sys
+
+import pytest
+
+from hasim import Session
+from hasim.importers import take
+
+CIRCLE = """\
+node 1: node1
+node 2: node2
+primitive a Dummy op monitor interval=10s
+primitive b Dummy op monitor interval=10s
+primitive c Dummy op monitor interval=10s
+order harmless Optional: c a
+colocation apart -inf: b a
+order first-a Optional: a:start b:stop symmetrical=false
+property stonith-enabled=false no-quorum-policy=ignore
+rsc_defaults resource-stickiness=1
+"""
+REAL = [  # of Pacemaker 2.1.5, without the resource c
+    (
+        "warning: Transition 2 (Complete=1, Pending=0, Fired=0, Skipped=0, Incomplete=3, "
+        "Source=/var/lib/pacemaker/pengine/pe-input-2.bz2): Terminated"
+    ),
+    "warning: Transition failed: terminated",
+    "notice: Graph 2 with 4 actions: batch-limit=0 jobs, network-delay=60000ms",
+    "notice: [Action    5]: Pending resource op a_monitor_10000                on node2 (priority: 0, waiting: 4)",
+    "notice: [Action    4]: Pending resource op a_start_0                      on node2 (priority: 0, waiting: 6)",
+    "notice: [Action    3]: Completed resource op a_stop_0                     on node1 (priority: 0, waiting: none)",
+    "notice: [Action    6]: Pending resource op b_stop_0                       on node2 (priority: 0, waiting: 4)",
+]
+
+
+def standby(text: str) -> Session:
+    """A cluster whose resource `a` has to leave node1 for the node of `b`."""
+    session = take(text).session()
+    session.settle()
+    assert "node1" in session.run("node1", "crm_resource -W -r a").stdout
+    session.run("node1", "crm_standby -N node1 -v on")
+    session.settle()
+    return session
+
+
+@pytest.mark.parametrize("resource", ["a", "b"])
+def test_the_constraints_of_a_circle_are_named(resource: str) -> None:
+    answer = standby(CIRCLE).why(resource)
+    assert ["circle"] == [each.key for each in answer.causes]
+    assert answer.causes[0].elements == ("apart", "first-a")
+    assert "start a → stop b → start a" in str(answer) or "stop b → start a → stop b" in str(answer)
+
+
+@pytest.mark.parametrize("constraint", ["apart", "first-a"])
+def test_without_either_of_them_the_resource_starts(constraint: str) -> None:
+    session = standby(CIRCLE)
+    offered = [command for each in session.why("a").remedies for command in each.commands]
+    assert f"crm configure delete {constraint}" in offered
+    session.run("node1", f"crm configure delete {constraint}")
+    session.settle()
+    assert "node2" in session.run("node1", "crm_resource -W -r a").stdout
+
+
+def test_the_log_says_what_a_real_controller_writes() -> None:
+    session = standby("".join(line for line in CIRCLE.splitlines(True) if " c " not in line))
+    log = session.run("node1", "cat /var/log/pacemaker/pacemaker.log").stdout.splitlines()
+    told = [line.partition("\t")[2] for line in log]
+    start = told.index(REAL[0])
+    assert told[start : start + len(REAL)] == REAL
+
+
+def test_what_only_waits_for_a_circle_is_told_so() -> None:
+    session = standby(CIRCLE + "primitive d Dummy\norder d-after-a Mandatory: a d\n")
+    answer = session.why("d")
+    assert ["circle"] == [each.key for each in answer.causes]
+    assert "start d → start a → stop b → start a" in str(answer)
+
+
+def test_it_is_said_whom_a_remedy_stops() -> None:
+    session = standby(CIRCLE)
+    remedies = {each.commands[0].split()[-1]: each for each in session.why("a").remedies}
+    assert [each.resource for each in remedies["first-a"].effects] == ["b"]
+    assert remedies["apart"].effects == ()
+
+
+def test_clones_that_wait_for_each_other_are_named() -> None:
+    clones = "clone ca a\nclone cb b\norder one Mandatory: ca cb\norder other Mandatory: cb ca\n"
+    session = take(CIRCLE.partition("order harmless")[0] + clones + "property stonith-enabled=false\n").session()
+    session.settle()
+    (cause,) = session.why("a").causes
+    assert cause.elements == ("one", "other")
+    assert "b" in cause.fields["chain"]
+
+
+def test_only_a_real_cycle_needs_networkx(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setitem(sys.modules, "networkx", None)
+    acyclic = standby(CIRCLE.replace("order first-a Optional: a:start b:stop symmetrical=false\n", ""))
+    assert "apart" in str(acyclic.why("b"))
+    with pytest.raises(ImportError, match="networkx"):
+        standby(CIRCLE.replace("first-a", "uncached")).why("a")

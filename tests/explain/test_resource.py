@@ -1,0 +1,158 @@
+"""Each kind of trouble is told by its true cause, and the first remedy removes it."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+import pytest
+
+from hasim import Session
+from hasim.i18n import LANGUAGES
+from hasim.importers import take
+
+NODES = "node 1: n1\nnode 2: n2\n"
+NO_FENCING = "property stonith-enabled=false"
+LOST = ("fault", "n1")
+
+
+@dataclass(frozen=True, slots=True)
+class Trouble:
+    """A configuration, what is done (a line typed on n1, or a node that loses its power), and what the answer holds."""
+
+    name: str
+    configure: str
+    about: str
+    cause: str
+    remedy: str = ""
+    deeds: tuple[str | tuple[str, str], ...] = ()
+
+    def session(self) -> Session:
+        """The cluster in trouble."""
+        session = take((NODES + self.configure).encode()).session()
+        session.settle()
+        for deed in self.deeds:
+            if isinstance(deed, str):
+                assert session.run("n1", deed).exit == 0
+            else:
+                session.fault("power-off", node=deed[1])
+                session.wait(60)
+            session.settle()
+        return session
+
+
+DUMMY = f"primitive d Dummy op monitor interval=10\n{NO_FENCING}"
+DEVICE = 'primitive f stonith:fence_ipmilan params ip=10.0.0.9 username=x pcmk_host_list="{hosts}"\n'
+TROUBLES = (
+    Trouble("no fence device", "primitive d Dummy", "d", "no fence device is configured", "configure a fence device"),
+    Trouble("unmanaged", DUMMY, "d", "is-managed=false", "manage d again", ("crm resource unmanage d",)),
+    Trouble("maintenance", DUMMY, "d", "n1 is in maintenance", "end the maintenance", ("crm node maintenance n1",)),
+    Trouble("disabled", DUMMY, "d", "target-role=Stopped", "ask for d to run", ("crm resource stop d",)),
+    Trouble("ticket", f"primitive d Dummy\nrsc_ticket t T: d\n{NO_FENCING}", "d", "ticket T", "grant the ticket T"),
+    Trouble(
+        "utilization",
+        "primitive d Dummy utilization cpu=4\nproperty stonith-enabled=false placement-strategy=utilization",
+        "d",
+        "too little cpu",
+        "more capacity",
+    ),
+    Trouble(
+        "health",
+        "primitive d Dummy\nproperty stonith-enabled=false node-health-strategy=only-green",
+        "d",
+        "#health-disk is red",
+        "healthy",
+        tuple(f"crm_attribute -N {node} -n '#health-disk' -v red" for node in ("n1", "n2")),
+    ),
+    Trouble(
+        "attribute", f"primitive d Dummy\nlocation l d rule -inf: kind ne web\n{NO_FENCING}", "d", "kind is not set", ""
+    ),
+    Trouble(
+        "a bond to what is banned",
+        f"primitive a Dummy\nprimitive b Dummy\ncolocation c inf: b a\nlocation l a -inf: n1\nlocation m b -inf: n2\n"
+        f"{NO_FENCING}",
+        "b",
+        "the constraint l keeps a off n1",
+        "remove the constraint",
+    ),
+    Trouble(
+        "a lost node that no device knows",
+        "primitive d Dummy\n" + DEVICE.format(hosts="other"),
+        "d",
+        "no fence device knows that name (f)",
+        "have the fence device f know n1",
+        (LOST,),
+    ),
+    Trouble(
+        "a device that may not be used",
+        "primitive d Dummy\n" + DEVICE.format(hosts="n1 n2") + "location l f -inf: n1\nlocation m f -inf: n2",
+        "d",
+        "(f) is allowed on none of the nodes",
+        "make sure on the spot",
+        (LOST,),
+    ),
+    Trouble(
+        "a group's member",
+        f"primitive a Dummy meta target-role=Stopped\nprimitive b Dummy\ngroup g a b\n{NO_FENCING}",
+        "b",
+        "a is disabled",
+        "ask for a to run",
+    ),
+)
+
+
+@pytest.mark.parametrize("trouble", TROUBLES, ids=lambda each: each.name)
+def test_the_cause_comes_first_and_so_does_what_removes_it(trouble: Trouble) -> None:
+    session = trouble.session()
+    answer = session.why(trouble.about)
+    assert answer.troubled
+    assert answer.proven
+    assert trouble.cause in str(answer).splitlines()[0]
+    assert not trouble.remedy or trouble.remedy in str(answer.remedies[0])
+
+
+def test_a_protection_is_not_offered_where_the_cause_can_be_removed() -> None:
+    configure = f"primitive db Dummy meta target-role=Stopped\nprimitive app Dummy\norder o db app\n{NO_FENCING}"
+    session = Trouble("", configure, "", "").session()
+    offered = [str(each) for each in (*session.remedies("app"), *session.remedies("app", "n1"))]
+    assert offered
+    assert not any("constraint" in each for each in offered)
+
+
+def test_the_past_can_be_asked_about() -> None:
+    session = Session("tutorial")
+    session.run("node1", "crm node standby node1")
+    session.settle()
+    session.run("node1", "crm node online node1")
+    session.settle()
+    assert "vip runs on node1" in session.why("vip", moment=0).cause
+    assert "node1 is in standby" in session.why("vip", moment=2).cause
+    assert "reason then: node1 is in standby" in session.why("vip").cause
+
+
+def test_what_truly_runs_is_told_where_the_cluster_is_wrong() -> None:
+    session = take((NODES + DUMMY).encode()).session()
+    session.settle()
+    session.fault("cut", between=["n1", "n2"])
+    session.settle()
+    assert session.why("d").cause.endswith("In truth it runs on n1 and n2.")
+    assert "the network between them is cut" in session.why("n2").cause
+    assert session.remedies("n2") == []
+
+
+def test_unknown_names_are_refused() -> None:
+    session = Session("tutorial")
+    with pytest.raises(KeyError, match="Unknown resource or node 'nobody'"):
+        session.why("nobody")
+    with pytest.raises(KeyError, match="The cluster is not running"):
+        Session("bare").why("vip")
+
+
+@pytest.mark.parametrize("lang", LANGUAGES)
+def test_everything_amiss_is_listed(lang: str) -> None:
+    session = Session("tutorial", lang=lang)
+    assert session.troubles() == []
+    session.run("node1", "crm resource stop web")
+    session.settle()
+    session.run("node1", "crm node standby node2")
+    session.settle()
+    assert [each.subject for each in session.troubles()] == ["vip", "node2"]

@@ -1,0 +1,35 @@
+"""Which nodes were as good as the one that was chosen, by the scores of the decision."""
+
+import pytest
+
+from hasim.course.predicates import as_good
+from hasim.session import Session
+
+DB = "primitive db ocf:pacemaker:Dummy\nlocation home db 100: node3\n"
+PAIR = "primitive ip ocf:pacemaker:Dummy\ngroup web ip db\n"
+OTHER = "primitive other ocf:pacemaker:Dummy meta priority=10\n"
+WITH = "primitive ip ocf:pacemaker:Dummy\ncolocation both inf: ip db\n"
+
+
+@pytest.mark.parametrize(
+    ("more", "resource", "equal"),
+    [
+        ("", "db", {"node2"}),
+        ("location second db 10: node1\n", "db", set()),
+        ("location never db -inf: node2\n", "db", set()),
+        (PAIR, "db", {"node2"}),
+        (WITH, "ip", {"node2"}),
+        (f"{OTHER}location there other inf: node2\n", "db", set()),  # node1 has less to do
+    ],
+)
+def test_only_a_node_that_its_name_puts_behind_was_as_good(more: str, resource: str, equal: set[str]) -> None:
+    configuration = f"property stonith-enabled=false\n{DB}{more}"
+    session = Session("two-servers", nodes=["node1", "node2", "node3"], configure=configuration)
+    session.settle()
+    assert as_good(session, resource, 0) == set()
+    before = session.time
+    session.fault("unplug", node="node3")
+    session.settle()
+    assert session.running()[resource] == ["node1"]
+    assert as_good(session, resource, before) == equal
+    assert as_good(session, resource, session.time) == set()  # it has stayed since

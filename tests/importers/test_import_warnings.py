@@ -1,0 +1,56 @@
+"""What a command line says of the configuration before it answers about it."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from xml.etree import ElementTree
+
+import pytest
+
+from hasim.cli import main
+from hasim.importers import take
+
+SCRIPT = "pcs property set stonith-enabled=false\npcs resource create db ocf:acme:database\n"
+MISSING = "pcs resource enable"
+
+
+@pytest.mark.parametrize(("lang", "word"), [("en", "failed"), ("ja", "失敗")])
+@pytest.mark.parametrize("command", [["why"], ["check", "--seconds", "0"], ["availability", "--years", "1"]])
+def test_commands_that_failed_are_named_on_standard_error(
+    command: list[str], lang: str, word: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    path = tmp_path / "cluster.sh"
+    path.write_text(f"{SCRIPT}{MISSING} absent\n", encoding="utf-8")
+    main([*command, str(path), "--lang", lang])
+    first, second, *rest = capsys.readouterr().err.splitlines()
+    assert first.startswith(f"{path}: ")
+    assert word in first
+    assert second.startswith(f"  {MISSING} absent: ")
+    assert any("ocf:acme:database" in line for line in rest) == (command != ["why"])
+
+
+def test_of_many_only_some_are_told() -> None:
+    taken = take(SCRIPT + "".join(f"{MISSING} absent{number}\n" for number in range(30)))
+    remarks = taken.remarks()
+    assert len(remarks) < 10
+    assert remarks[0].startswith("30 ")
+    assert any("24 more" in line for line in remarks)
+
+
+def test_a_configuration_that_is_all_there_needs_no_remark() -> None:
+    assert take("node a\nnode b\nprimitive d ocf:pacemaker:Dummy\nproperty stonith-enabled=false\n").remarks() == []
+
+
+def test_other_programs_are_told_too(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    old, new = tmp_path / "old.sh", tmp_path / "new.sh"
+    old.write_text(SCRIPT, encoding="utf-8")
+    new.write_text(f"{SCRIPT}{MISSING} absent\n", encoding="utf-8")
+    for files, count in ([new], 1), ([old, new], 1), ([old], 0):
+        words = ["check", *map(str, files), *(["--seconds", "0"] if len(files) == 1 else []), "--format"]
+        main([*words, "json"])
+        told = json.loads(capsys.readouterr().out)["remarks"]
+        assert sum(f"{MISSING} absent" in line for line in told) == count
+        main([*words, "junit"])
+        said = ElementTree.fromstring(capsys.readouterr().out).findtext("testsuite/system-err") or ""
+        assert said.split("\n") == told

@@ -1,0 +1,37 @@
+"""A learner asks what takes the cluster down, by keyboard alone, looks at a finding, and comes back."""
+
+import pytest
+
+from hasim.i18n import say
+from scripts import browser
+from tests.lab.journey import Journey
+
+
+@pytest.mark.browser
+def test_what_takes_it_down_is_found_and_played(journey: Journey) -> None:
+    journey.page.set_viewport_size({"width": 1280, "height": 720})
+    journey.lab(lang="ja")
+    journey.board()
+    page = journey.page
+    assert page.locator(".hasim-weak-find").bounding_box()["y"] < 700  # in sight without scrolling
+    page.focus(".hasim-weak-find")
+    page.keyboard.press("Enter")
+    happens = say("check.event.cut", "ja", node="node1", other="node2")
+    journey.shows(".hasim-weak-finding", happens)
+    page.wait_for_function("() => document.activeElement.matches('.hasim-weak-stop')")
+    journey.photograph("weakness-found")
+    page.keyboard.press("Enter")
+    journey.shows(".hasim-weak-stop", say("weak.go_on", "ja"))
+    for _ in range(3):  # the failover table, close, the first finding
+        page.keyboard.press("Tab")
+    page.keyboard.press("Enter")
+    journey.runs("httpd", "node2")
+    journey.runs("httpd", "node1")
+    page.reload()  # the search and its findings live in the kernel
+    page.wait_for_function(browser.READY)
+    page.wait_for_selector(".hasim-weak-back")
+    journey.photograph("weakness-played")
+    page.focus(".hasim-weak-back")
+    page.keyboard.press("Enter")
+    page.locator(".hs-node[data-node='node2'] .hs-item[data-key='httpd']").wait_for(state="detached")
+    journey.shows(".hasim-weak-finding", happens)

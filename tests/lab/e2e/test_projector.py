@@ -1,0 +1,77 @@
+"""A demonstration on a projector: each scene of each lecture is wholly in view, and the keys belong to the lecture."""
+
+from typing import Any
+
+import pytest
+
+from hasim.lab.lesson.demo import names
+from scripts import browser
+
+pytestmark = pytest.mark.browser
+
+SIZES = ((1280, 720), (1920, 1080))
+SMALLEST = 0.02
+"""Height of the type in the picture, as a part of the window's: beside a screenful of text it gets no smaller."""
+
+CUT_OFF = """async (smallest) => {
+  await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done))));
+  const board = [...document.querySelectorAll(".hasim-large")].find((each) => each.clientHeight);
+  const cut = [];
+  const all = (selector) => [...board.querySelectorAll(selector)].filter((each) => each.offsetParent);
+  const within = (each, frame) => {
+    const a = each.getBoundingClientRect(), b = frame.getBoundingClientRect();
+    return a.top >= b.top - 1 && a.left >= b.left - 1 && a.bottom <= b.bottom + 1 && a.right <= b.right + 1;
+  };
+  const look = () => {
+    const picture = all(".hs-node, .hs-item, .hs-visitor, .hs-host, .hs-barred, .hs-lost, .hs-state, .hs-note");
+    cut.push(...picture.filter((each) => !within(each, board.querySelector(".hs-view"))));
+    cut.push(...all(".hasim-note, .hs-caption, .hs-view, .hasim-script button").filter((each) => !within(each, board)));
+    cut.push(...all(".hs-item").filter((each) => parseFloat(getComputedStyle(each).fontSize) < smallest * innerHeight));
+  };
+  look();
+  for (const moment of board.querySelectorAll("[data-frame]")) { moment.click(); look(); }
+  return [board.clientWidth === innerWidth && board.clientHeight === innerHeight, ...cut.map((each) => each.innerText)];
+}"""
+
+
+def test_the_keyboard_belongs_to_the_lecture_until_the_text_is_wanted(journey: Any) -> None:
+    page, keys = journey.page, journey.page.keyboard
+    journey.lab("1 + 1", "2 + 2")
+    journey.add_cell("from hasim.lab import demo\nboard = demo('13-moving')\nboard")
+    page.wait_for_selector(".hasim-whole .hs-picture")
+    for key in "dd":
+        keys.press(key)
+    keys.press("Escape")  # `d` has opened and closed a panel
+    keys.press("PageDown")
+    journey.shows(".hasim-note", "node2")
+    journey.runs("httpd", "node2")
+    journey.photograph("projector")
+    keys.press("Escape")
+    page.wait_for_selector(".hasim-whole", state="detached")
+    assert page.locator(".jp-Notebook .jp-CodeCell").count() == 3
+    page.click(".jp-Notebook .cm-content >> nth=0")  # the notebook can be used again
+    page.wait_for_selector(".jp-Notebook .cm-focused")
+
+
+@pytest.mark.parametrize("lang", ["en", "ja"])
+def test_every_scene_is_wholly_in_view(lang: str, journey: Any) -> None:
+    page = journey.page
+    journey.lab("from hasim.lab import demo", lang=lang)
+    found = {}
+    for name in names():
+        journey.add_cell(f"board = demo({name!r}, lang={lang!r})\nboard")
+        page.wait_for_selector(".hasim-whole .hs-picture:visible")
+        if lang == "ja":
+            page.keyboard.press("b")  # notes in both languages, which take more room
+        last, position, hidden = browser.ask(page, "(len(board.lecture.scenes), 0, False)")
+        while hidden or position < last:
+            page.keyboard.press("PageDown")
+            # The key and the query travel separately, so ask until the key has arrived.
+            states = (browser.ask(page, "(board.lecture.position, board.hidden)") for _ in range(2000))
+            position, hidden = next(filter((position, hidden).__ne__, states))
+            for width, height in SIZES:
+                page.set_viewport_size({"width": width, "height": height})
+                filled, *cut = page.evaluate(CUT_OFF, SMALLEST)
+                if cut or not filled:
+                    found[name, position, hidden, width] = cut
+    assert not found, "\n".join(f"{where}: {cut}" for where, cut in found.items())

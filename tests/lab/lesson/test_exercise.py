@@ -1,0 +1,174 @@
+"""An exercise in a lesson: the panel shows goals and hints, and never the way there."""
+
+from pathlib import Path
+
+import pytest
+
+from hasim.course import grade
+from hasim.export.report import report
+from hasim.lab.lesson.exercise import ExercisePanel, exercise, recalled
+from hasim.lab.model import autosave_path
+from hasim.lab.model.equivalent_commands import last_command
+from hasim.lab.panels import terminal
+from hasim.lab.panels.events import happenings
+from hasim.lab.widgets.history_list import inputs_html
+from tests.support.exercise_cases import cases
+
+
+def page(panel: ExercisePanel) -> str:
+    return str(panel._page.value)
+
+
+@pytest.mark.parametrize(("lang", "hint"), [("en", "has to"), ("ja", "教える")])
+def test_a_task_shows_its_goals_and_the_hint(lang: str, hint: str) -> None:
+    panel = exercise("failover/bring-back", lang=lang)
+    assert "" == page(panel)
+    panel.check()
+    assert 2 == page(panel).count("✘ ") - 1
+    assert hint in page(panel)
+    for each in cases()["failover/bring-back"].right:
+        panel.session.input(each)
+    assert panel.check().done
+    assert 6 == page(panel).count("✔ ")
+
+
+@pytest.mark.parametrize("name", ["incidents/no-failover", "incidents/half-alive", "incidents/network-is-fine"])
+def test_nothing_on_the_board_tells_what_was_broken(name: str) -> None:
+    board = exercise(name, lang="en").board
+    session = board.session
+    for key in ("terminal", "events", "travel"):
+        board.drawer.open(key)
+    assert [terminal.transcript(session, node) for node in session.nodes] == ["", ""]
+    assert [terminal.history(session, node) for node in session.nodes] == [(), ()]
+    assert list(happenings(session)) == []
+    assert last_command(session) == ()
+    assert "crm " not in inputs_html(session, "en", board.moments)
+    assert "crm " not in report(session, "en").partition('<section id="file"')[0]
+    start = session.world
+    for back in (board.undo, board.reset, board.unfold, lambda: board.travel(-1), lambda: board.jump(forth=False)):
+        back()
+        assert board.session.world is start
+
+
+def test_start_over_takes_everything_back() -> None:
+    panel = exercise("failover/bring-back", lang="en")
+    start = panel.session.world
+    panel.session.run("node1", "crm node standby node2")
+    panel.again()
+    assert panel.session.world is start
+    assert "" == page(panel)
+
+
+def test_a_question_keeps_its_answer_with_the_session_and_can_be_played() -> None:
+    panel = exercise("failover/one-more", lang="en")
+    panel.check()
+    assert "Choose an answer, then check it" in page(panel)
+    assert panel._answers is not None
+    panel._answers.value = "node2"
+    assert '"answer": "node2"' in panel.session.dumps()
+    assert panel.check().done is False
+    assert "Hint: " in page(panel)
+    panel._answers.value = "nowhere"
+    panel.play()
+    assert panel.check().done is True
+    assert [] == panel.session.running()["httpd"]
+
+
+def test_an_unknown_exercise_is_named_with_those_there_are() -> None:
+    with pytest.raises(KeyError, match="failover/bring-back"):
+        exercise("no/such", lang="en")
+
+
+def test_a_fault_is_shown_where_the_verdict_would_stand(monkeypatch: pytest.MonkeyPatch) -> None:
+    panel = exercise("failover/bring-back", lang="en")
+    monkeypatch.setattr(panel, "exercise", None)
+    panel._guarded(panel.check)
+    assert "AttributeError" in page(panel)
+
+
+def test_an_exam_gives_no_hints() -> None:
+    panel = exercise("failover/bring-back", lang="en", hints=False)
+    verdict = panel.check()
+    assert verdict.hint
+    assert verdict.hint not in page(panel)
+    assert "not yet" in page(panel)
+
+
+def test_the_number_of_the_exam_is_kept_with_the_session() -> None:
+    one, two = (exercise("exam/build", lang="en", hints=False, exam=number) for number in (1, 2))
+    assert one.exercise.text != two.exercise.text
+    assert '"exam": 2' in two.session.dumps()
+
+
+def test_an_answer_is_in_the_autosave_and_is_graded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("HASIM_AUTOSAVE", str(tmp_path))
+    panel = exercise("failover/one-more", lang="en")
+    assert panel._answers is not None
+    panel._answers.value = "nowhere"
+    (file,) = tmp_path.glob("*.jsonl")
+    assert grade("hanako", file.read_text(encoding="utf-8")).done
+    panel._answers.value = "node2"
+    assert "restarted-in-place" == grade("hanako", file.read_text(encoding="utf-8")).misconception
+
+
+@pytest.fixture
+def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    monkeypatch.setenv("HASIM_AUTOSAVE", str(tmp_path))
+    return tmp_path
+
+
+def cell(name: str, lang: str = "en") -> ExercisePanel:
+    """The panel of an exercise when its cell is run, perhaps again."""
+    autosave_path._made.clear()
+    return exercise(name, lang=lang)
+
+
+@pytest.mark.parametrize(("lang", "told"), [("en", "as you left it"), ("ja", "前回のまま")])
+def test_a_cell_that_runs_again_shows_the_exercise_as_it_was_left(folder: Path, lang: str, told: str) -> None:
+    name = "failover/bring-back"
+    panel = cell(name, lang)
+    assert told not in page(panel)
+    for each in cases()[name].right:
+        panel.session.input(each)
+    solved = panel.check()
+    assert solved.done
+    again = cell(name, lang)
+    assert (again.verdict, again.session.world) == (solved, panel.session.world)
+    assert told in page(again)
+    again.again()
+    assert again.session.world == again.session.origin
+    anew = cell(name, lang)
+    assert (anew.verdict, anew.session.history) == (None, ())
+    assert len(list(folder.glob("*.hasim.jsonl"))) == 1
+
+
+def test_a_cell_that_runs_again_shows_the_answer_and_whether_it_was_right(folder: Path) -> None:
+    panel = cell("failover/one-more")
+    assert panel._answers is not None
+    panel._answers.value = "node2"
+    unchecked = cell("failover/one-more")
+    assert (unchecked.answer, unchecked.verdict) == ("node2", None)
+    assert unchecked._answers is not None
+    assert unchecked._answers.value == "node2"
+    wrong = unchecked.check()
+    checked = cell("failover/one-more")
+    assert (checked.answer, checked.verdict) == ("node2", wrong)
+    assert checked._answers is not None
+    checked._answers.value = "nowhere"
+    assert cell("failover/one-more").verdict is None
+
+
+def test_a_session_that_cannot_be_played_to_its_end_has_no_verdict(folder: Path) -> None:
+    panel = cell("failover/bring-back")
+    for each in cases()["failover/bring-back"].right:
+        panel.session.input(each)
+    panel.check()
+    (file,) = folder.glob("*.hasim.jsonl")
+    head, *rest = file.read_text(encoding="utf-8").splitlines()
+    file.write_text("\n".join([head, *rest[:-1], '{"wait": "long"}', ""]), encoding="utf-8")
+    assert cell("failover/bring-back").verdict is None
+
+
+@pytest.mark.parametrize("kept", [None, "done", [], {}, {"marks": [1]}, {"marks": [["a", True]]}])
+def test_nonsense_among_kept_verdicts_is_left_out(kept: object) -> None:
+    assert recalled(kept) is None

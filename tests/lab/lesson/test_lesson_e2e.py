@@ -1,0 +1,69 @@
+"""One whole lesson, as a learner goes through it: cell by cell, with predictions, checks and exercises."""
+
+import json
+
+import pytest
+
+from hasim.course import Question, Task, find
+from hasim.i18n import say
+from tests.lab.journey import Journey
+from tests.support.lesson_runner import NOTEBOOKS
+
+LESSON = "05-scores.ipynb"
+
+
+def cells(lang: str) -> dict[str, str]:
+    """The lesson's code cells by their ids."""
+    notebook = json.loads((NOTEBOOKS / lang / LESSON).read_text(encoding="utf-8"))
+    return {cell["id"]: "".join(cell["source"]) for cell in notebook["cells"] if cell["cell_type"] == "code"}
+
+
+def hint(exercise: str, slip: str, lang: str) -> str:
+    """The hint of a misconception, in the learner's language."""
+    found = find(exercise)
+    assert isinstance(found, Task | Question)
+    return next(each.hint.render(lang, {}) for each in found.slips if each.name == slip)
+
+
+@pytest.mark.browser
+def test_a_learner_goes_through_lesson_5(journey: Journey) -> None:
+    journey.lesson(LESSON, "en")
+    verdicts = []
+    for cell, source in cells("en").items():
+        output = journey.run_cell(cell)
+        if source.startswith("%%predict"):
+            output.get_by_role("button", name="node3", exact=True).click()
+            verdict = journey.page.locator(".hasim-predict [role=status]").nth(len(verdicts))
+            verdict.wait_for()
+            verdicts.append(verdict.inner_text()[0])
+        elif cell == "exercise-home":
+            journey.photograph("lesson-5-task")
+            solve(journey, "en")
+        elif cell == "exercise-sum":
+            answer(journey, "en")
+    assert ["✔", "✘", "✘", "✘"] == verdicts  # node3 was right only where the wish for it won
+    saved = json.loads(journey.save())
+    outputs = [output for cell in saved["cells"] for output in cell.get("outputs", ())]
+    assert [] == [output for output in outputs if output["output_type"] == "error"]
+
+
+def solve(journey: Journey, lang: str) -> None:
+    """The task: first with too small a number, then with one that wins."""
+    panel = journey.page.locator(".hasim-exercise").last
+    verdict = panel.locator(".hasim-verdict")
+    for wish, text in ((100, hint("scores/home", "outbid", lang)), (300, say("exercise.done", lang, met=4, of=4))):
+        journey.add_cell(f"%%on node1\ncrm -F configure delete home\ncrm configure location home db {wish}: node1")
+        panel.locator(".hasim-exercise-check").click()
+        verdict.filter(has_text=text).wait_for()
+        journey.photograph(f"lesson-5-{wish}")
+
+
+def answer(journey: Journey, lang: str) -> None:
+    """The question: first a misreading, then the truth."""
+    panel = journey.page.locator(".hasim-exercise").last
+    wrong, right = hint("scores/sum", "infinity-always-wins", lang), say("exercise.right", lang)
+    for node, text in (("node3", wrong), ("node2", right)):
+        panel.locator("button", has_text=node).click()
+        panel.locator(".hasim-exercise-check").click()
+        panel.locator(".hasim-verdict").filter(has_text=text).wait_for()
+        journey.photograph(f"lesson-5-{node}")

@@ -1,0 +1,134 @@
+"""A cell that asks before it runs: what can be asked, and that nothing on the page answers before the learner does."""
+
+from typing import Any
+
+import pytest
+from IPython.core.error import UsageError
+
+from hasim.course.predictions import Judged, Prediction
+from hasim.i18n import LANGUAGES
+from hasim.lab import Board
+from hasim.lab.magics import predict
+from hasim.session import Session
+from scripts import browser
+
+
+def test_each_node_sees_whom_it_hears(start: Session) -> None:
+    session = start.fork("")
+    one, two = (Prediction("online", "", node, "node1", session.time) for node in session.nodes)
+    assert one.truth(session) == two.truth(session) == "node1,node2"
+    session.fault("cut", between=["node1", "node2"])
+    session.settle()
+    assert (one.truth(session), two.truth(session)) == ("node1", "node2")
+    session.fault("power-off", node="node2")
+    assert two.truth(session) == ""
+
+
+@pytest.mark.parametrize("lang", LANGUAGES)
+@pytest.mark.parametrize(
+    ("line", "ends"),
+    [
+        ("where httpd", {"en": "httpd runs on node1", "ja": "httpd は node1 で動いています"}),
+        ("fail-count httpd node1", {"en": "is 0", "ja": "0 です"}),
+        ("online node2", {"en": "node2 sees node1 and node2 online", "ja": "オンラインなのは node1、node2 です"}),
+    ],
+)
+def test_without_a_learner_the_cell_runs_and_tells(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], line: str, ends: Any, lang: str
+) -> None:
+    monkeypatch.setenv(predict.ASKING, "off")
+    ran: list[str] = []
+    monkeypatch.setattr(predict, "_run", ran.append)
+    Board(Session("tutorial", lang=lang))
+    predict.predict(line, "the cell")
+    assert ran == ["the cell"]
+    assert capsys.readouterr().out.rstrip("\n").endswith(ends[lang])
+
+
+@pytest.mark.parametrize("nodes", [["node1", "node2"], ["node1", "node2", "node3"]])
+def test_a_split_brain_can_be_foretold(nodes: list[str]) -> None:
+    configuration = "property stonith-enabled=false no-quorum-policy=ignore\nprimitive db ocf:pacemaker:Dummy"
+    session = Session("two-servers", nodes=nodes, configure=configuration)
+    session.settle()
+    choices = predict.options("where", session.nodes, "en", several=False)
+    for other in nodes[1:]:
+        session.fault("cut", between=["node1", other])
+    session.settle()
+    right = []
+    for answer in choices:
+        said = Prediction("where", "db", "", answer, session.time)
+        right += [choices[answer]] if Judged(said, said.truth(session), session.time).hit else []
+    assert right == ["node1 and node2" if len(nodes) == 2 else "several nodes at once"]
+
+
+def test_an_unknown_question_is_refused(start: Session) -> None:
+    Board(start.fork(""))
+    with pytest.raises(UsageError, match="online NODE"):
+        predict.predict("who httpd", "")
+
+
+def test_a_cell_that_asks_again_has_not_run(start: Session, monkeypatch: pytest.MonkeyPatch) -> None:
+    ran: list[str] = []
+    monkeypatch.setattr(predict, "_run", ran.append)
+    Board(start.fork(""))
+    for cell, before in (("a", []), ("a", []), ("b", ["cell a"])):
+        monkeypatch.setattr(predict, "cell_id", lambda cell=cell: cell)
+        predict.predict("where httpd", f"cell {cell}")
+        assert ran == before
+    monkeypatch.setattr(predict, "cell_id", lambda: "c")
+    predict.finish()
+    assert ran == ["cell a", "cell b"]
+
+
+@pytest.mark.browser
+def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(journey: Any) -> None:
+    page, press = journey.page, journey.page.keyboard.press
+    page.set_viewport_size({"width": 1280, "height": 720})
+    journey.lesson("01-failover.ipynb", "en")
+    explained = page.get_by_text("That was a failover")
+    explained.wait_for(state="hidden")
+    page.click(".jp-Notebook .jp-MarkdownCell")
+    for node, right in (("node1", "node2"), ("node2", "nowhere")):
+        for _ in range(7):  # more than there are cells up to the question
+            press("Shift+Enter")
+        question = page.locator(".hasim-asking")
+        question.wait_for()
+        press("Shift+Enter")
+        page.wait_for_selector(".hasim-asking:focus")
+        assert browser.ask(page, "session.running()['httpd']") == [node]
+        if node == "node1":
+            assert not explained.is_visible()
+            question.get_by_role("button", name=right, exact=True).click()
+        else:  # by keyboard; "nowhere" is the first answer
+            press("Tab")
+            press("Enter")
+        verdict = page.locator(".hasim-predict [role=status]").last
+        verdict.filter(has_text="✔").wait_for()
+        page.wait_for_function(
+            "(each) => each.getBoundingClientRect().bottom < innerHeight", arg=verdict.element_handle()
+        )
+        explained.wait_for()
+    verdict.click()  # whoever reads the result is not asked anew
+    press("Shift+Enter")  # the text below the question
+    press("Shift+Enter")
+    page.locator("[data-mime-type='application/vnd.jupyter.stdout']", has_text="1 packets transmitted").wait_for()
+
+
+@pytest.mark.browser
+def test_shift_enter_goes_on_where_jupyterlab_lacks_the_extension(journey: Any) -> None:
+    page = journey.page
+    page.route("**/lab/extensions/hasim/**", lambda route: route.abort())
+    journey.lesson("09-quorum.ipynb", "en")
+    page.click(".jp-Notebook .jp-MarkdownCell")
+    question = page.locator(".hasim-asking")
+    source = ""
+    while not source.startswith("%%predict"):
+        source = page.evaluate("window.jupyterapp.shell.currentWidget.content.activeCell.model.sharedModel.getSource()")
+        browser.command(page, "notebook:run-cell-and-select-next")
+        page.wait_for_function(browser.READY)
+    question.get_by_role("button", name="node1", exact=True).click()
+    page.locator(".hasim-predict [role=status]").wait_for()
+    page.keyboard.press("Shift+Enter")  # the text below the question
+    page.keyboard.press("Shift+Enter")
+    page.wait_for_function("() => document.querySelectorAll('.jp-CodeCell')[2].innerText.startsWith('[3]')")
+    assert question.count() == 0

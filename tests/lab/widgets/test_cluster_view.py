@@ -1,0 +1,124 @@
+"""What the living picture is told: a film of what is new, or a still of where one went back to."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+
+import pytest
+
+from hasim.i18n import say
+from hasim.lab import Board
+from hasim.lab.widgets import cluster_view
+from hasim.session import Session
+from hasim.views.animation.outage_text import outage
+from tests.lab.board_inspection import items, request_plot
+from tests.support import ROOT
+
+
+def test_a_step_is_a_film_and_going_back_a_still(board: Board) -> None:
+    assert board.picture.shown["still"]
+    board.kill("httpd", "node1")
+    shown = board.picture.shown
+    assert not shown["still"]
+    assert not shown["open"]
+    assert shown["frames"][0]["nodes"] != shown["frames"][-1]["nodes"]
+    assert "on node1 died" in shown["sentence"]
+    assert board.picture.timeline == board.session.timeline()
+    board.undo()
+    assert board.picture.shown["still"]
+    assert len(board.picture.shown["frames"]) == 1
+    board.redo()
+    assert board.picture.shown["frames"] == shown["frames"]
+
+
+def test_the_first_moment_is_there_while_the_rest_is_worked_out(board: Board) -> None:
+    seen: list[tuple[int, bool, str]] = []
+
+    def follow(event: dict[str, object]) -> None:
+        shown = board.picture.shown
+        seen.append((shown["number"], shown["open"], shown["frames"][0]["text"]))
+
+    board.picture.observe(follow, "shown")
+    board.kill("httpd", "node1")
+    (number, begun, text), (again, more, same) = seen
+    assert (begun, more) == (True, False)
+    assert number == again
+    assert text == same != ""
+
+
+def test_a_picture_that_cannot_be_made_says_why_and_the_step_is_done(
+    start: Session, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    board = Board(start.fork(""))
+
+    def broken(*_: object) -> None:
+        raise RuntimeError("the film is torn")
+
+    with monkeypatch.context() as torn:
+        torn.setattr(cluster_view, "film", broken)
+        board.standby("node1")
+        assert "the film is torn" in board.picture.shown["veil"]
+        assert board.session.running()["httpd"] == ["node2"]
+    board.undo()
+    assert "httpd" in items(board)["node1"]
+
+
+@pytest.mark.parametrize("lang", ["en", "ja"])
+def test_while_visitors_miss_the_page_the_headline_says_so_after_a_look_and_after_undo(
+    start: Session, lang: str
+) -> None:
+    board = Board(start.fork(""), lang=lang)
+    assert board.picture.shown["words"]["hint"] == say("live.hint", lang)
+    for node in ("node1", "node2"):
+        for _ in range(3):
+            board.kill("httpd", node)
+    said = outage(board.picture.film.frames[-1].view, lang)
+    board.act(lambda: board.session.run("node1", "crm_mon -1"))
+    shown = board.picture.shown
+    assert (shown["sentence"], shown["frames"][-1]["text"], shown["words"]["hint"]) == ("", "", said)
+    board.cleanup("httpd")
+    board.undo()
+    assert (board.picture.shown["sentence"], board.picture.shown["words"]["hint"]) == ("", said)
+
+
+def test_plot_does_not_reveal_hidden_steps(board: Board) -> None:
+    before = request_plot(board)
+    board.hidden = True
+    board.standby("node1")
+    assert request_plot(board) == before
+    board.hidden = False
+    assert "httpd: node1 → stopped → node2" in request_plot(board)["alt"]
+
+
+WITHOUT_LIBRARIES = """
+import sys
+from IPython.core.interactiveshell import InteractiveShell
+from IPython.utils.capture import capture_output
+from hasim.export.report import report
+from hasim.lab.libraries import LIBRARIES, get_plot_status
+from hasim.lab.panels.registry import PANELS
+from hasim.lab import Board
+from hasim.session import Session
+from tests.lab.board_inspection import request_plot
+
+shell = InteractiveShell.instance()
+board = shell.user_ns["board"] = Board(Session("tutorial"), autosave=False)
+assert not sys.modules.keys() & LIBRARIES
+sys.modules.update(dict.fromkeys(LIBRARIES))
+status = get_plot_status("en")
+with capture_output() as captured:
+    shell.run_cell("board.kill('httpd', 'node1')")
+(output,) = captured.outputs
+assert "died" in output.data["text/html"] and status in output.data["text/html"]
+assert request_plot(board)["status"] == status
+for name in PANELS:
+    board.drawer.open(name)
+    board.drawer.panel(name).refresh()
+assert status in board.drawer.panel("pictures")._picture.value
+assert "httpd on node1: 0" in report(board.session)
+"""
+
+
+def test_board_works_without_plotting_libraries() -> None:
+    subprocess.run([sys.executable, "-c", WITHOUT_LIBRARIES], check=True, cwd=ROOT)

@@ -1,0 +1,85 @@
+"""Drawn command lines write and return what the real bash writes and returns.
+
+HASIM_DRAWN says how many lines are drawn, `pytest --hypothesis-seed=N` which.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from tests import support
+from tests.linux.command_generator import FILES, Draw
+from tests.support import real_program
+from tests.support.digest_file import DigestFile
+from tests.support.machines import in_folder, output, run
+
+COUNT = int(os.environ.get("HASIM_DRAWN", "400"))
+REFUSED = 3
+DIFFERENT = {
+    "syntax error in conditional expression": "bash -c ends with status 0 here, and goes on in the next line",
+    "syntax error near `(((": "bash takes a subshell with (( in it for arithmetic that spans lines",
+    "binary file matches": "grep does not print what has a null byte",
+    "division by 0": "which of several faults of an expression comes first",
+}
+"""What stands in the real program's messages where the answers differ, and why they do."""
+
+
+def real_bash(line: str, folder: Path) -> tuple[str, str, int]:
+    """What the real shell writes to its two streams, and its status, in a folder with the same files."""
+    folder.mkdir()
+    for name, text in FILES.items():
+        (folder / name).write_text(text, encoding="utf-8")
+    environment = {"PATH": os.environ["PATH"], "HOME": "/root", "LC_ALL": "C"}
+    done = subprocess.run(
+        ["bash", "-c", line],
+        executable=real_program("bash"),
+        cwd=folder,
+        capture_output=True,
+        timeout=20,
+        env=environment,
+        stdin=subprocess.DEVNULL,
+        check=False,
+    )
+    out, err = (text.decode(errors="replace").replace(str(folder), "/root/work") for text in (done.stdout, done.stderr))
+    return out, err, done.returncode
+
+
+@pytest.mark.differential
+def test_drawn_lines_do_what_bash_does(tmp_path: Path) -> None:
+    draw, wrong, refused = Draw(support.SEED), [], 0
+    for number in range(COUNT):
+        line = draw.line()
+        mine = run(in_folder(FILES), line)
+        if mine.exit == REFUSED and "hasim does not model" in mine.stderr:
+            refused += 1
+            continue
+        out, err, status = real_bash(line, tmp_path / str(number))
+        if "syntax error near unexpected token" in err and "syntax error" in mine.stderr:
+            continue  # whether the lines before it were run, and which token is named, differs now and then
+        if (mine.stdout, mine.exit) != (out, status) and not any(reason in err for reason in DIFFERENT):
+            wrong.append(
+                f"{line!r}\n  bash  {out!r} {status} {err!r}\n  hasim {mine.stdout!r} {mine.exit} {mine.stderr!r}"
+            )
+    assert not wrong, f"{len(wrong)} of {COUNT} differ:\n" + "\n".join(wrong[:10])
+    assert refused < COUNT / 20
+
+
+@pytest.mark.differential
+def test_the_messages_are_bashs_too(tmp_path: Path) -> None:
+    """But for the program's name and the number of the line, which a login shell does not say."""
+    for number, line in enumerate(
+        ("echo $((1 + ))", "[ a b ]", "[ a b c ]", "printf %d x", "sort none", "echo $((08))")
+    ):
+        _, err, _ = real_bash(line, tmp_path / str(number))
+        assert run(in_folder(FILES), line).stderr == re.sub(r"(?m)^bash: line \d+: ", "-bash: ", err)
+
+
+def test_shell_generated_snapshot(snapshot: DigestFile) -> None:
+    draw = Draw(1)
+    lines = [draw.line() for _ in range(400)]
+    snapshot.check((line, output(line, FILES)) for line in lines)

@@ -1,0 +1,131 @@
+"""Broken, hostile and absurd CIBs: every tool answers in good time with a status of its own, and never fails itself."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from hasim.cib import Cib
+from hasim.linux.programs import registry
+from tests.support import RECORDINGS, real_program
+from tests.support.cib_mutations import mutated
+from tests.support.cib_strategies import often
+from tests.support.malformed_cibs import BARE, CYCLES, DANGLING, DOCUMENTS, DUPLICATES, HUGE, NOT_A_CIB
+from tests.support.scheduler_oracle import Run, ours, parse, real
+
+FAULT = 70
+SAME = (
+    {f"{family}/{name}" for family, found in (("dangling", DANGLING), ("cycles", CYCLES)) for name in found}
+    | {f"duplicates/{name}" for name in DUPLICATES}
+    | {f"bare/{name}" for name in BARE}
+)
+NOT_SAME = {
+    "bare/absurd-date": "2.1.5 overflows",
+    "bare/negative-date": "2.1.5 prints a date that no calendar has",
+    "bare/nameless-node": "2.1.5 dies",
+    "bare/state-twice": "2.1.5 fails an assertion while it plays the transition",
+    "cycles/colocation-circle-of-groups": "mandatory colocations come first since 3.0",
+    "cycles/order-with-itself": "2.1.5 fails an assertion",
+    "cycles/template-of-itself": "an ocf agent without provider is no agent for the player of 2.1.5",
+    "dangling/clone-of-empty-group": "2.1.5 keeps the clone of nothing in its list",
+    "dangling/primitive-of-nothing": "2.1.5 fails an assertion in its list",
+}
+
+
+def programs(path: Path) -> list[list[str]]:
+    """The command lines that read a CIB file, as far as they exist."""
+    lines = [
+        ["crm_simulate", "-x", str(path), "-S", "-s"],
+        ["crm_mon", "-1rAf"],
+        ["crm", "configure", "show"],
+        ["crm_verify", "-x", str(path), "-V"],
+        ["cibadmin", "-Q"],
+    ]
+    return [line for line in lines if line[0] in registry.names()]
+
+
+def run_all(path: Path) -> list[tuple[str, Run]]:
+    """Run them all on one file, and see that none fails."""
+    done = []
+    text = path.read_text(encoding="utf-8")
+    for line in programs(path):
+        path.write_text(text, encoding="utf-8")
+        run = ours(line)
+        assert run.exit != FAULT, f"{line[0]}: {run.stderr}"
+        assert "Traceback" not in run.stdout + run.stderr
+        done.append((line[0], run))
+    return done
+
+
+@pytest.fixture
+def cib_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """Where the tools look for the CIB."""
+    path = tmp_path / "cib.xml"
+    monkeypatch.setenv("CIB_file", str(path))
+    monkeypatch.setenv("TZ", "UTC")
+    return path
+
+
+@pytest.mark.parametrize(
+    "name", [pytest.param(name, marks=[pytest.mark.slow] if name.startswith("huge/") else []) for name in DOCUMENTS]
+)
+def test_every_tool_answers(name: str, cib_file: Path) -> None:
+    cib_file.write_text(DOCUMENTS[name], encoding="utf-8")
+    run_all(cib_file)
+
+
+@pytest.mark.parametrize("name", sorted(set(NOT_A_CIB) - {"bad-encoding"}))
+def test_what_is_no_cib_is_named_in_one_line(name: str, cib_file: Path) -> None:
+    cib_file.write_text(NOT_A_CIB[name], encoding="utf-8")
+    for program, run in run_all(cib_file):
+        assert run.exit not in (0, 3), program
+        assert run.stderr.strip(), program
+
+
+@pytest.mark.parametrize("name", sorted(name for name in HUGE if name.startswith("deep")))
+def test_depth_is_bounded(name: str, cib_file: Path) -> None:
+    cib_file.write_text(HUGE[name], encoding="utf-8")
+    assert "nested deeper" in ours(["crm_simulate", "-x", str(cib_file), "-S"]).stderr
+
+
+@pytest.mark.differential
+@pytest.mark.parametrize("name", sorted(SAME - set(NOT_SAME)))
+def test_tolerates_what_the_real_program_tolerates(name: str, cib_file: Path) -> None:
+    program = real_program("crm_simulate")
+    cib_file.write_text(DOCUMENTS[name], encoding="utf-8")
+    theirs = real(program, ["-x", str(cib_file), "-S"])
+    mine = ours(["crm_simulate", "-x", str(cib_file), "-S"])
+    assert mine.exit == theirs.exit
+    assert parse(mine.stdout, "").differences(parse(theirs.stdout, "")) == {}
+
+
+@pytest.mark.slow
+def test_spoilt_clusters(cib_file: Path) -> None:
+    @often(60)
+    @given(mutated())
+    def spoil(cib: Cib) -> None:
+        cib_file.write_text(cib.text(), encoding="utf-8")
+        run_all(cib_file)
+
+    spoil()
+
+
+@pytest.mark.conformance
+def test_spoilt_suite(cib_file: Path) -> None:
+    """The regression suite's inputs hold what drawn clusters do not: bundles, guests, tickets, rules, dates."""
+    files = [
+        path for path in sorted((RECORDINGS / "pacemaker-cts" / "xml").glob("*.xml")) if path.stat().st_size < 60_000
+    ]
+    if not files:
+        pytest.skip("reference recordings are absent: pacemaker-cts")
+
+    @often(60)
+    @given(mutated(st.sampled_from(files).map(lambda path: Cib.parse(path.read_text(encoding="utf-8")))))
+    def spoil(cib: Cib) -> None:
+        cib_file.write_text(cib.text(), encoding="utf-8")
+        run_all(cib_file)
+
+    spoil()

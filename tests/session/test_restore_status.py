@@ -1,0 +1,130 @@
+"""A session that begins from a recorded status shows what the cluster showed from which it was recorded."""
+
+from __future__ import annotations
+
+import pytest
+
+from hasim.importers import take
+from hasim.session import Session
+
+CONFIGURATION = """\
+node 1: alpha
+node 2: beta
+node 3: gamma
+primitive vip IPaddr2 params ip=10.1.2.3 cidr_netmask=24 op monitor interval=10s
+primitive web apache params configfile=/etc/httpd/conf/httpd.conf op monitor interval=10s
+primitive task systemd:haproxy op monitor interval=30s
+primitive db ocf:heartbeat:pgsql op monitor interval=10s op monitor interval=9s role=Promoted
+primitive ping ocf:pacemaker:ping params host_list="10.9.9.1 10.9.9.2" multiplier=100 dampen=1s op monitor interval=10s
+primitive st stonith:fence_ipmilan params ip=10.1.0.9 pcmk_host_list="alpha beta" op monitor interval=60s
+clone pings ping
+ms dbs db
+group shop vip web
+location shop-home shop 50: alpha
+location fence-home st 50: alpha
+property stonith-enabled=true no-quorum-policy=ignore
+"""
+
+
+def screen(session: Session) -> str:
+    """What crm_mon shows on the first node that answers, from the list of nodes on."""
+    node = next(name for name in session.nodes if session.view(name))
+    return session.run(node, "crm_mon -1rfA").stdout.partition("Node List:")[2]
+
+
+def again(session: Session) -> Session:
+    """A session from what an administrator would have saved of this one."""
+    return take(session.run(next(n for n in session.nodes if session.view(n)), "cibadmin -Q").stdout).session()
+
+
+@pytest.fixture(scope="module")
+def healthy() -> Session:
+    session = take(CONFIGURATION).session()
+    session.settle()
+    return session
+
+
+BREAKS = {
+    "nothing": [],
+    "a crash": [("alpha", "kill -9 $(cat /var/run/httpd/httpd.pid)")],
+    "a start that fails": [
+        ("alpha", "echo Nonsense > /etc/httpd/conf/httpd.conf"),
+        ("alpha", "kill -9 $(pidof httpd)"),
+    ],
+    "standby until reboot": [("alpha", "crm_standby -N beta -l reboot -v on")],
+    "maintenance": [("alpha", "crm configure property maintenance-mode=true")],
+    "a node that left": [("gamma", "systemctl stop pacemaker corosync")],
+    "a move": [("alpha", "crm resource move shop beta")],
+}
+
+
+@pytest.mark.parametrize("name", BREAKS)
+def test_it_shows_what_was_shown_and_stays_so(healthy: Session, name: str) -> None:
+    session = healthy.fork(name)
+    for node, line in BREAKS[name]:
+        session.run(node, line)
+    session.settle()
+    resumed = again(session)
+    assert screen(resumed) == screen(session)
+    assert resumed.running() == session.running()
+    resumed.settle()
+    assert resumed.running() == session.running()
+
+
+def test_a_lost_node_is_unclean_at_first(healthy: Session) -> None:
+    session = healthy.fork("lost")
+    session.fault("host-down", host="10.1.0.9")
+    session.fault("power-off", node="gamma")
+    session.settle()
+    resumed = again(session)
+    view = resumed.view()
+    assert view is not None
+    assert view.nodes == {"alpha": "online", "beta": "online", "gamma": "unclean"}
+
+
+def test_what_failed_to_start_fails_again_until_it_is_cleaned_up(healthy: Session) -> None:
+    session = healthy.fork("failed")
+    for line in ("echo Nonsense > /etc/httpd/conf/httpd.conf", "kill -9 $(pidof httpd)"):
+        session.run("alpha", line)
+    session.settle()
+    resumed = again(session)
+    assert "alpha" in str(resumed.why("web"))
+    resumed.run("alpha", "crm_attribute -t status -N alpha -n 'fail-count-web#start_0' -D")
+    resumed.run("alpha", "crm configure delete shop-home")
+    resumed.settle()
+    assert resumed.running()["web"] == ["beta"]
+    resumed.run("alpha", "crm resource cleanup shop")
+    resumed.run("alpha", "crm resource move shop alpha")
+    resumed.settle()
+    assert resumed.running()["web"] == ["alpha"]
+
+
+def test_pinged_hosts_answer_as_recorded(healthy: Session) -> None:
+    session = healthy.fork("ping")
+    session.fault("unreachable", node="beta", host="10.9.9.2")
+    session.settle()
+    resumed = again(session)
+    resumed.settle()
+    view = resumed.view()
+    assert view is not None
+    assert {node: view.attributes[node]["pingd"] for node in resumed.nodes} == {
+        "alpha": "200",
+        "beta": "100",
+        "gamma": "200",
+    }
+
+
+def test_a_copy_that_was_unfit_is_not_promoted(healthy: Session) -> None:
+    session = healthy.fork("unfit")
+    view = session.view()
+    assert view is not None
+    promoted = next(node for node, role in view.resources["db"].items() if role == "Promoted")
+    text = session.run("alpha", "cibadmin -Q").stdout.replace(
+        'name="master-db" value="5"', 'name="master-db" value="-INFINITY"'
+    )
+    resumed = take(text).session()
+    resumed.fault("power-off", node=promoted)
+    resumed.settle()
+    view = resumed.view()
+    assert view is not None
+    assert view.resources["db"][promoted] == "Promoted"  # it was fenced, and is back

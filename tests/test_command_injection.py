@@ -1,0 +1,121 @@
+"""Whatever a stranger's configuration calls its things, a command that is offered does nothing but what it says."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+from collections.abc import Iterable
+
+import pytest
+
+from hasim.cib import Cib, Element
+from hasim.explain.remedies import changes as change
+from hasim.i18n import LANGUAGES
+from hasim.importers.import_notes import live_findings
+from hasim.lab.panels.commands import KINDS
+from hasim.lab.widgets.command_list import CommandList
+from hasim.tools.equivalents import equivalents
+from tests.support import real_program
+from tests.support.malformed_cibs import TEXTS, document, group, primitive
+
+TOOLS = re.compile(r"crm|crm_\w+|cibadmin|pcs|stonith_admin|systemctl")
+HANDLE = "command_not_found_handle() { printf '%s\\0' \"$1\"; }; PATH=/nowhere\n"
+"""With it, bash tells the name of every program that a line would run, and runs none."""
+
+TABLES = [(kind, command) for kind, table in KINDS.items() for command in table if "{line}" not in command.low]
+
+
+def harmless(lines: Iterable[str]) -> None:
+    """Each is a line that a terminal only shows, and runs the tools of the cluster only."""
+    real_program("bash")
+    lines = list(lines)
+    assert lines
+    assert [line for line in lines if not line.isprintable()] == []
+    done = subprocess.run(
+        ["/bin/bash", "-c", HANDLE + "\n".join(lines)], capture_output=True, env={"LC_ALL": "C.UTF-8"}
+    )
+    assert done.stderr == b""
+    names = done.stdout.decode().split("\0")[:-1]
+    assert len(names) >= len(lines)
+    assert [name for name in names if not TOOLS.fullmatch(name)] == []
+
+
+@pytest.mark.differential
+@pytest.mark.parametrize("text", TEXTS)
+def test_the_verbs_of_the_board(text: str) -> None:
+    words = dict.fromkeys(("target", "node", "name", "value", "lifetime", "operation"), text)
+    harmless(line for _, command in TABLES for old in ("1.1", "2.1") for line in command.lines(words, old).values())
+
+
+@pytest.mark.differential
+@pytest.mark.parametrize("text", TEXTS)
+def test_the_remedies(text: str) -> None:
+    constraint = Element("rsc_location", {"id": text, "rsc": text, "node": text, "score": "INFINITY"})
+    changes = (
+        change.drop(constraint),
+        change.prefer(text, text, "INFINITY", lambda _: False),
+        change.move(text, text, text),
+        change.ban(text, text),
+        change.follow(
+            Cib.parse(document(primitive("a"))), text, text, ("rsc_colocation", "rsc_order"), text, lambda cib: cib
+        ),
+        change.meta(text, "target-role", text),
+        change.option(text, text),
+        change.online(text),
+        change.ready(text),
+        change.start_node(text),
+        change.cleanup(text, text, {}, ()),
+        change.attribute(text, text, text),
+        change.capacity(text, text, text),
+        change.ticket(text),
+    )
+    assert {each.key for each in changes} <= set(change.RANKS)
+    harmless(line for each in changes for line in (each.crm, each.low))
+
+
+@pytest.mark.differential
+@pytest.mark.parametrize("text", TEXTS)
+def test_the_same_in_other_words(text: str) -> None:
+    """The elements of one configuration, named by a stranger, come and go."""
+
+    def pair(tag: str) -> Element:
+        return Element(
+            tag, {"id": f"{text}-{tag}"}, (Element("nvpair", {"id": text + tag, "name": text, "value": text}),)
+        )
+
+    empty = Cib.parse(document(primitive("a") + primitive("b") + group("g", primitive("c"))))
+    node = empty.nodes.children[0]
+    full = empty.edit(node, node.with_attributes({"uname": text}).with_child(pair("instance_attributes")))
+    agent = {"id": text, "class": "ocf", "provider": "pacemaker", "type": "Dummy"}
+    own = Element("primitive", agent, (pair("instance_attributes"), pair("meta_attributes"), pair("utilization")))
+    full = full.with_section(full.resources.with_child(own))
+    constraints = (
+        Element("rsc_location", {"id": f"l{text}", "rsc": text, "node": text, "score": "5"}),
+        Element("rsc_colocation", {"id": f"c{text}", "rsc": text, "with-rsc": "a", "score": "5"}),
+        Element("rsc_order", {"id": f"o{text}", "first": text, "then": "a"}),
+        Element("rsc_ticket", {"id": f"t{text}", "rsc": text, "ticket": text}),
+    )
+    full = full.with_section(full.constraints.with_children(constraints))
+    full = full.with_section(full.crm_config.with_child(pair("cluster_property_set")))
+    for before, after in ((empty, full), (full, empty)):
+        harmless(each.line for said in equivalents(before, after).values() for each in said)
+
+
+@pytest.mark.differential
+@pytest.mark.parametrize("text", TEXTS)
+def test_what_is_said_of_ones_own_cluster(text: str) -> None:
+    rule = Element("expression", {"id": "e", "attribute": text, "operation": "defined"})
+    cib = Cib.parse(document(primitive("a")))
+    cib = cib.with_section(cib.constraints.with_child(Element("rsc_location", {"id": "l", "rsc": "a"}, (rule,))))
+    (found,) = [each for each in live_findings(cib) if each.key == "attribute"]
+    for lang in LANGUAGES:
+        harmless(["crm_attribute" + found.means(lang).partition("crm_attribute")[2]])
+
+
+def test_a_line_with_line_breaks_is_copied_as_one_that_does_the_same() -> None:
+    shown = CommandList("en")
+    shown.show([("shell", "crm resource move web\nreboot\n"), ("crm", "crm node standby node1")])
+    assert [each["text"] for each in shown.lines] == [
+        r"eval $'crm resource move web\nreboot\n'",
+        "crm node standby node1",
+    ]

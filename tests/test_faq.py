@@ -1,0 +1,23 @@
+"""The questions that people ask most: five lines reproduce each, and the first line of the answer is the true cause."""
+
+from __future__ import annotations
+
+import pytest
+
+from docs.generators.questions import QUESTIONS, TITLES, Question, page
+from hasim.i18n import LANGUAGES
+from tests.support import ROOT
+
+MOST_LINES = 5
+
+
+@pytest.mark.parametrize("question", QUESTIONS, ids=lambda each: each.en[0])
+def test_the_first_line_is_the_true_cause(question: Question) -> None:
+    assert question.code("en").count("\n") < MOST_LINES
+    assert question.true in question.answer("en").splitlines()[0]
+
+
+@pytest.mark.parametrize("lang", LANGUAGES)
+def test_the_pages_are_up_to_date(lang: str) -> None:
+    """Where they are not: ``python -m docs.generators.questions``."""
+    assert (ROOT / "docs" / f"{TITLES[lang][3]}.md").read_text(encoding="utf-8") == page(lang)

@@ -1,0 +1,65 @@
+"""Every way of showing a cluster: the real crm_mon's screen and hasim's are the same, for all of the project's CIBs."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from tests.support import ROOT, real_program, recordings, seeds
+from tests.support.digest_file import DigestFile
+from tests.tools.low_level.harness import run
+from tests.tools.status_output.crm_mon_oracle import WAYS, named, screen_difference
+from tests.tools.status_output.output_sweep import differences
+
+CIBS = sorted((ROOT / "tests" / "corpus").glob("*.xml"))
+PEERS = recordings("peer", "xml/*.xml")
+
+
+def choose_cibs(way: str) -> list[Path]:
+    return [*CIBS, *CIBS][WAYS.index(way) % len(CIBS) :: 7][:6]
+
+
+def _compare(path: Path, way: str, turn: int) -> str:
+    """What differs, empty for nothing."""
+    line = named(way, path.read_text(encoding="utf-8"), turn)
+    found = screen_difference(path, line)
+    return f"crm_mon {line} on {path.name}\n{found}" if found else ""
+
+
+@pytest.mark.differential
+@pytest.mark.parametrize("way", WAYS)
+def test_the_projects_own_clusters(way: str) -> None:
+    """Each way of showing is tried on six clusters of the corpus, another six each."""
+    chosen = choose_cibs(way)
+    assert [found for turn, path in enumerate(chosen) if (found := _compare(path, way, turn))] == []
+
+
+@pytest.mark.differential
+@pytest.mark.unpublished
+@pytest.mark.parametrize("first", seeds(40)[::10])
+def test_changed_clusters(first: int, tmp_path: Path) -> None:
+    """Clusters changed by chance; `python -m tests.tools.status_output.output_sweep` goes on with as many as one likes."""
+    real_program("crm")
+    real_program("crm_mon")
+    found = [each for seed in range(first, first + 10) for each in differences(seed, tmp_path)]
+    assert "\n".join(map(str, found)) == ""
+
+
+@pytest.mark.differential
+@pytest.mark.unpublished
+@pytest.mark.skipif(not PEERS, reason="reference recordings are absent")
+@pytest.mark.parametrize("way", WAYS)
+def test_recorded_clusters(way: str) -> None:
+    """Large and strange clusters, for each way another twentieth of them."""
+    number = WAYS.index(way)
+    chosen = PEERS[number % 20 :: 20]
+    assert [found for turn, path in enumerate(chosen, number) if (found := _compare(path, way, turn))] == []
+
+
+def test_crm_mon_snapshot(snapshot: DigestFile) -> None:
+    def show(way: str) -> object:
+        texts = [path.read_text(encoding="utf-8") for path in choose_cibs(way)]
+        return [run(f"crm_mon {named(way, text, turn)}", text) for turn, text in enumerate(texts)]
+
+    snapshot.check((way, show(way)) for way in WAYS)

@@ -1,0 +1,43 @@
+"""What is typed into a real shell arrives there as the words that it was made from."""
+
+from __future__ import annotations
+
+import subprocess
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from hasim.tools.quoting import typed
+from tests.support import real_program
+from tests.support.malformed_cibs import TEXTS
+
+
+def read_by_bash(line: str) -> list[str]:
+    """The words that bash makes of a line. It finds no program, whatever the line may hold."""
+    script = f"PATH=/nowhere; printf '%s\\0' {line}"
+    done = subprocess.run(["/bin/bash", "-c", script], capture_output=True, check=True, env={"LC_ALL": "C.UTF-8"})
+    return done.stdout.decode().split("\0")[:-1]
+
+
+@pytest.mark.differential
+@pytest.mark.parametrize("text", TEXTS)
+def test_a_terminal_has_nothing_to_act_on(text: str) -> None:
+    real_program("bash")
+    line = typed("crm", text)
+    assert line.isprintable()
+    assert read_by_bash(line) == ["crm", text]
+
+
+@pytest.mark.differential
+@settings(max_examples=40, deadline=None)
+@given(st.lists(st.text(st.characters(exclude_characters="\0", exclude_categories=["Cs"])), min_size=1, max_size=5))
+def test_any_words_arrive_as_they_are(words: list[str]) -> None:
+    real_program("bash")
+    line = typed(*words)
+    assert line.isprintable()
+    assert read_by_bash(line) == words
+
+
+def test_plain_words_stay_as_a_person_would_type_them() -> None:
+    assert typed("crm", "resource", "move", "web-1", "node2") == "crm resource move web-1 node2"

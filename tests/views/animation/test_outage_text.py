@@ -1,0 +1,55 @@
+"""While nothing happens and visitors miss the page, the headline says so, and what keeps it down."""
+
+from __future__ import annotations
+
+import pytest
+
+from hasim.session import Session
+from hasim.views.animation.outage_text import outage
+from hasim.views.collect import build_cluster_view
+from tests.support.untranslated_text import english_in
+
+KILLS = [("node1", "pkill -9 httpd")] * 3 + [("node2", "pkill -9 httpd")] * 3
+
+
+def after(*lines: tuple[str, str], settle: bool = True) -> Session:
+    """The tutorial after some commands, each with the time that its consequences take."""
+    session = Session("tutorial")
+    for node, line in lines:
+        session.run(node, line)
+        if settle:
+            session.settle()
+    return session
+
+
+@pytest.mark.parametrize(
+    ("lines", "said"),
+    [
+        ([], ""),
+        (KILLS[:3], ""),
+        (KILLS, "Visitors are refused. No machine runs httpd: failed on node1 and node2."),
+        (
+            [("node1", "crm resource ban web node2"), *KILLS[:3]],
+            "Visitors are refused. No machine runs httpd: failed on node1 and forbidden on node2.",
+        ),
+        (
+            [("node1", "crm node standby node1"), ("node1", "crm node standby node2")],
+            "Visitors get no answer. No machine runs the address vip and httpd: node1 and node2 on standby.",
+        ),
+        (
+            [("node1", "crm resource stop web")],
+            "Visitors get no answer. No machine runs the address vip and httpd. Click a name to ask why.",
+        ),
+    ],
+)
+def test_what_keeps_the_site_down(lines: list[tuple[str, str]], said: str) -> None:
+    session = after(*lines)
+    assert outage(build_cluster_view(session.world), "en") == said
+    japanese = outage(build_cluster_view(session.world), "ja")
+    assert bool(japanese) == bool(said)
+    assert english_in(japanese) == []
+
+
+def test_a_death_that_nobody_has_noticed() -> None:
+    session = after(KILLS[0], settle=False)
+    assert outage(build_cluster_view(session.world), "en") == "Visitors are refused. Nobody has noticed yet."
