@@ -15,13 +15,13 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
-from hasim.analysis.fault_injection import attempt
-from hasim.analysis.faults import Event, faults, steps
-from hasim.analysis.state_key import essence
+from hasim.analysis.fault_injection import inject_disturbance
+from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_faults
+from hasim.analysis.state_key import compute_state_key
 from hasim.cib import Cib, Unsupported
-from hasim.pacemaker.http_client import end
+from hasim.pacemaker.http_client import stop_client
 from hasim.pacemaker.scheduler import schedule
-from hasim.pacemaker.services import services
+from hasim.pacemaker.services import find_services
 from hasim.pacemaker.world import World
 from hasim.session import Session
 
@@ -71,22 +71,22 @@ def main() -> None:
     session = Session("tutorial")
     session.run("node1", "kill -9 $(cat /etc/httpd/run/httpd.pid)")
     session.settle()
-    cib, now = session.cib("node1"), int(session.clock())
+    cib, now = session.cib("node1"), int(session.timestamp())
     assert cib is not None
     print(f"schedule(), tutorial after a kill {ratio(partial(schedule, cib, now), 180):8.2f}")
     session = Session("tutorial")
     session.wait(60)
     session.settle()
-    start = end(session.world)
-    known = services(start)
-    changed = attempt(start, Event("standby", "node2"), known)
+    start = stop_client(session.world)
+    known = find_services(start)
+    changed = inject_disturbance(start, Disturbance("standby", "node2"), known)
     assert changed is not None
-    events = [*steps(start, ["web"]), *faults(start)]
+    events = [*iter_admin_actions(start, ["web"]), *iter_major_faults(start)]
 
-    def tried(world: World, event: Event) -> None:
-        trial = attempt(world, event, known)
+    def tried(world: World, event: Disturbance) -> None:
+        trial = inject_disturbance(world, event, known)
         if trial is not None:
-            essence(trial.world)
+            compute_state_key(trial.world)
 
     each = [ratio(partial(tried, world, event), 3) for world in (start, changed.world) for event in events]
     print(f"a world that is tried             {statistics.mean(each):8.2f}")

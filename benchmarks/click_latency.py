@@ -69,7 +69,10 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         browser.write_notebook(folder / "work" / "en" / "board.ipynb", browser.BOARD, TRACE, TELL)
-        with browser.lab(folder / "work", folder / "settings") as server, browser.page(folder / "chromium") as page:
+        with (
+            browser.serve_lab(folder / "work", folder / "settings") as server,
+            browser.open_page(folder / "chromium") as page,
+        ):
             browser.open_notebook(page, server, "en/board.ipynb")
             browser.run_all(page)
             page.emulate_media(reduced_motion="reduce")

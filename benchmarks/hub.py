@@ -31,10 +31,10 @@ import psutil
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from benchmarks import hub_resource_usage
-from benchmarks.hub_learner import Learner
-from benchmarks.hub_measurements import Course, Options, Report, middle
+from benchmarks.hub_learner import SimulatedLearner
+from benchmarks.hub_measurements import LoadMeasurements, LoadOptions, LoadReport, middle
 from benchmarks.hub_report import table
-from scripts.browser import free_port
+from scripts.browser import find_free_port
 
 ROOT = Path(__file__).resolve().parents[1]
 LIMIT = 1800
@@ -56,7 +56,7 @@ def main(argv: Sequence[str] | None = None) -> int:
     return 1 if report.failures else 0
 
 
-def _options(argv: Sequence[str] | None) -> Options:
+def _options(argv: Sequence[str] | None) -> LoadOptions:
     head = (__doc__ or "").splitlines()[0]
     parser = argparse.ArgumentParser(description=head, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
     parser.add_argument("--learners", type=int, default=20, help="how many are in the class")
@@ -65,7 +65,7 @@ def _options(argv: Sequence[str] | None) -> Options:
     parser.add_argument("--first-part", dest="whole", action="store_false", help="only the lesson's first part")
     parser.add_argument("--proxy", default="configurable-http-proxy", help="the command of the hub's proxy")
     parser.add_argument("--keep", default="", help="a folder for the hub's files and log, which are kept then")
-    return Options(**vars(parser.parse_args(argv)))
+    return LoadOptions(**vars(parser.parse_args(argv)))
 
 
 def missing(proxy: str = "configurable-http-proxy") -> str:
@@ -84,7 +84,7 @@ def _which(program: str) -> str | None:
     return shutil.which(program) or shutil.which(program, path=str(Path(sys.executable).parent))
 
 
-def measure(options: Options) -> Report:
+def measure(options: LoadOptions) -> LoadReport:
     """Run a hub and the learners; returns what was measured."""
     with tempfile.TemporaryDirectory() as name, hub(Path(options.keep or name), options.proxy) as (address, process):
         return asyncio.run(_measure(address, process, options))
@@ -97,7 +97,7 @@ def hub(place: Path, proxy: str) -> Iterator[tuple[str, int]]:
     Everything that it has started is ended afterwards.
     """
     place.mkdir(parents=True, exist_ok=True)
-    ports = [str(free_port()) for _ in range(3)]
+    ports = [str(find_free_port()) for _ in range(3)]
     names = {"PLACE": str(place), "PORTS": ",".join(ports), "PROXY": _which(proxy) or proxy, "SECONDS": str(LIMIT)}
     environment = {key: value for key, value in os.environ.items() if not key.startswith(("JUPYTER", "HASIM_"))}
     environment |= {f"HASIM_HUB_{name}": value for name, value in names.items()}
@@ -134,18 +134,18 @@ def _wait_for(url: str, process: subprocess.Popen[bytes], log: Path) -> None:
     raise RuntimeError(f"the hub does not answer:\n{log.read_text()[-3000:]}")
 
 
-async def _measure(address: str, process: int, options: Options) -> Report:
+async def _measure(address: str, process: int, options: LoadOptions) -> LoadReport:
     began, busy, own = time.monotonic(), hub_resource_usage.busy(), _seconds(process)
     async with asyncio.timeout(LIMIT - 60):
         async with _course(address, process, ["alone"]) as alone:
-            await _lesson(alone, Options(1, options.clicks, min(1.0, options.pace), options.whole))
+            await _lesson(alone, LoadOptions(1, options.clicks, min(1.0, options.pace), options.whole))
             gone = hub_resource_usage.costs(process).learner("alone").seconds
-            await alone.together("stop", Learner.stop_server)
+            await alone.together("stop", SimulatedLearner.stop_server)
         names = [f"learner{number:02}" for number in range(1, options.learners + 1)]
         async with _course(address, process, names) as together:
             await _lesson(together, options)
     others = (hub_resource_usage.busy() - busy - (_seconds(process) + gone - own)) / (time.monotonic() - began)
-    return Report(alone, together, max(others, 0.0), len(os.sched_getaffinity(0)))
+    return LoadReport(alone, together, max(others, 0.0), len(os.sched_getaffinity(0)))
 
 
 def _seconds(process: int) -> float:
@@ -156,19 +156,19 @@ def _seconds(process: int) -> float:
 
 
 @asynccontextmanager
-async def _course(address: str, process: int, names: list[str]) -> AsyncIterator[Course]:
-    learners = [Learner(address, name) for name in names]
+async def _course(address: str, process: int, names: list[str]) -> AsyncIterator[LoadMeasurements]:
+    learners = [SimulatedLearner(address, name) for name in names]
     try:
-        yield Course(list(learners), process)
+        yield LoadMeasurements(list(learners), process)
     finally:
         for learner in learners:
             await learner.leave()
 
 
-async def _lesson(course: Course, options: Options) -> None:
+async def _lesson(course: LoadMeasurements, options: LoadOptions) -> None:
     """Do everything that the learners do, part by part."""
     await course.together("enter", _enter)
-    await course.together("kernel", Learner.start_kernel)
+    await course.together("kernel", SimulatedLearner.start_kernel)
     await course.together("board", lambda learner: learner.run_cells(learner.cells[:1]))
     await course.together("first", lambda learner: learner.run_cells(learner.cells[1 : middle(learner)]))
     await course.together("paced", lambda learner: _paced(course, learner, options))
@@ -177,13 +177,13 @@ async def _lesson(course: Course, options: Options) -> None:
         await course.together("rest", lambda learner: learner.run_cells(learner.cells[middle(learner) :]))
 
 
-async def _enter(learner: Learner) -> None:
+async def _enter(learner: SimulatedLearner) -> None:
     await learner.log_in()
     await learner.start_server()
     await learner.open_lab()
 
 
-async def _paced(course: Course, learner: Learner, options: Options) -> None:
+async def _paced(course: LoadMeasurements, learner: SimulatedLearner, options: LoadOptions) -> None:
     """Click with pauses, as people do: random ones with a fixed seed, from none to twice the pace."""
     chance = random.Random(learner.name)
     for _ in range(options.clicks):
@@ -192,7 +192,7 @@ async def _paced(course: Course, learner: Learner, options: Options) -> None:
             await course.click(learner, way, mark)
 
 
-async def _rush(course: Course, clicks: int) -> None:
+async def _rush(course: LoadMeasurements, clicks: int) -> None:
     """Let all learners click at the same moment."""
     for _ in range(clicks):
         await course.together("rush", lambda learner: course.click(learner, "rush kill", "hasim-act-kill"))

@@ -29,12 +29,12 @@ FETCH = {"Sec-Fetch-Mode": "cors", "Sec-Fetch-Site": "same-origin"}
 LESSON = "hasim-lessons/en/01-failover.ipynb"
 
 
-class Failed(Exception):
+class LearnerError(Exception):
     """A failure that a learner would have seen."""
 
 
 @dataclass(frozen=True, slots=True)
-class Message:
+class KernelMessage:
     """A message from the kernel: its type and content, and when it arrived (`time.perf_counter`)."""
 
     kind: str
@@ -43,67 +43,69 @@ class Message:
 
 
 @dataclass(slots=True)
-class Kernel:
+class KernelConnection:
     """The connection to one kernel, and the widgets that it has made: {comm: the widget's state}, oldest first."""
 
     socket: WebSocketClientConnection
     session: str
     widgets: dict[str, dict[str, Any]] = field(default_factory=dict)
     closed: bool = False
-    _inboxes: dict[str, asyncio.Queue[Message]] = field(default_factory=dict)
+    _inboxes: dict[str, asyncio.Queue[KernelMessage]] = field(default_factory=dict)
 
     async def listen(self) -> None:
         """Receive messages until the connection is closed."""
         while (data := await self.socket.read_message()) is not None:
             _, parts = deserialize_msg_from_ws_v1(data)
             header, parent, _, content = (json.loads(part) for part in parts[:4])
-            message = Message(header["msg_type"], content, time.perf_counter())
+            message = KernelMessage(header["msg_type"], content, time.perf_counter())
             self._know(message)
             if (inbox := self._inboxes.get(parent.get("msg_id", ""))) is not None:
                 inbox.put_nowait(message)
         self.closed = True
         for inbox in self._inboxes.values():
-            inbox.put_nowait(Message("closed", {}, time.perf_counter()))
+            inbox.put_nowait(KernelMessage("closed", {}, time.perf_counter()))
 
-    def _know(self, message: Message) -> None:
+    def _know(self, message: KernelMessage) -> None:
         comm, data = message.content.get("comm_id"), message.content.get("data") or {}
         if message.kind == "comm_open" and message.content.get("target_name") == "jupyter.widget":
             self.widgets[str(comm)] = dict(data.get("state", {}))
         elif message.kind == "comm_msg" and data.get("method") == "update" and comm in self.widgets:
             self.widgets[comm].update(data.get("state", {}))
 
-    async def ask(self, kind: str, content: dict[str, Any], *, metadata: dict[str, Any], answer: str) -> list[Message]:
+    async def ask(
+        self, kind: str, content: dict[str, Any], *, metadata: dict[str, Any], answer: str
+    ) -> list[KernelMessage]:
         """Send a message on the shell channel; returns all messages that result from it, until the kernel is idle.
 
         `answer` is the type of a reply that has to arrive too; "" for none.
         """
         if self.closed:
-            raise Failed("the connection to the kernel was closed")
+            raise LearnerError("the connection to the kernel was closed")
         header = {"msg_id": uuid4().hex, "msg_type": kind, "username": "", "session": self.session, "version": "5.3"}
         header["date"] = datetime.now(UTC).isoformat()
         message = {"header": header, "parent_header": {}, "metadata": metadata, "content": content}
         inbox = self._inboxes[header["msg_id"]] = asyncio.Queue()
         data = serialize_msg_to_ws_v1(message, "shell", pack=lambda part: json.dumps(part).encode())
         await self.socket.write_message(data, binary=True)
-        found: list[Message] = []
+        found: list[KernelMessage] = []
         idle = False
         answered = not answer
         while not (idle and answered):
             found.append(await asyncio.wait_for(inbox.get(), PATIENCE))
             if found[-1].kind == "closed":
-                raise Failed("the connection to the kernel was closed")
+                raise LearnerError("the connection to the kernel was closed")
             idle = idle or (found[-1].kind == "status" and found[-1].content["execution_state"] == "idle")
             answered = answered or found[-1].kind == answer
         del self._inboxes[header["msg_id"]]
         return found
 
-    async def run(self, code: str, cell: str) -> list[Message]:
+    async def run(self, code: str, cell: str) -> list[KernelMessage]:
         """Run a cell; raises Failed if it ends in an error."""
         content = {"code": code, "silent": False, "store_history": True, "user_expressions": {}, "allow_stdin": False}
         found = await self.ask("execute_request", content, metadata={"cellId": cell}, answer="execute_reply")
         for message in found:
             if message.kind == "error":
-                raise Failed(f"cell {cell}: {message.content['ename']}: {message.content['evalue']}")
+                raise LearnerError(f"cell {cell}: {message.content['ename']}: {message.content['evalue']}")
         return found
 
     def button(self, mark: str) -> str:
@@ -111,7 +113,7 @@ class Kernel:
         for comm, state in reversed(self.widgets.items()):
             if mark in state.get("_dom_classes", ()) and not state.get("disabled"):
                 return comm
-        raise Failed(f"no button {mark} can be pressed")
+        raise LearnerError(f"no button {mark} can be pressed")
 
     async def click(self, mark: str) -> float:
         """Click a button; returns the seconds until the last changed picture arrived."""
@@ -121,14 +123,14 @@ class Kernel:
         states = [(each, (each.content.get("data") or {}).get("state", {})) for each in found]
         pictures = [(message, state["shown"]) for message, state in states if "shown" in state]
         if not pictures:
-            raise Failed(f"nothing changed after a click on {mark}")
+            raise LearnerError(f"nothing changed after a click on {mark}")
         message, shown = pictures[-1]
         if shown["veil"] or any('role="alert"' in str(state.get("value", "")) for _, state in states):
-            raise Failed(f"a click on {mark} ended in an error")
+            raise LearnerError(f"a click on {mark} ended in an error")
         return message.at - began
 
 
-class Learner:
+class SimulatedLearner:
     """One learner at a hub. Each method is something that a learner waits for."""
 
     def __init__(self, address: str, name: str) -> None:
@@ -137,7 +139,7 @@ class Learner:
         limits = httpx.Limits(max_connections=6)  # as many as a browser opens to one host
         self._http = httpx.AsyncClient(base_url=address, follow_redirects=True, timeout=PATIENCE, limits=limits)
         self._listening: asyncio.Task[None] | None = None
-        self.kernel: Kernel
+        self.kernel: KernelConnection
         self.cells: list[tuple[str, str]] = []
         """The code cells of the lesson: (id, source)."""
 
@@ -151,7 +153,7 @@ class Learner:
         form = {"username": self.name, "password": "any", "_xsrf": self._token("/hub/")}
         answer = await self._http.post("/hub/login?next=/hub/home", data=form, headers=NAVIGATE)
         if answer.status_code != 200 or "login" in answer.url.path:
-            raise Failed(f"could not log in: {answer.status_code}")
+            raise LearnerError(f"could not log in: {answer.status_code}")
 
     async def start_server(self) -> None:
         """Ask the hub for a server and wait until it is ready."""
@@ -161,16 +163,16 @@ class Learner:
             async for line in events.aiter_lines():
                 event = json.loads(line.removeprefix("data:")) if line.startswith("data:") else {}
                 if event.get("failed"):
-                    raise Failed(f"the server did not start: {event.get('message')}")
+                    raise LearnerError(f"the server did not start: {event.get('message')}")
                 if event.get("ready"):
                     return
-        raise Failed("the server's progress ended before it was ready")
+        raise LearnerError("the server's progress ended before it was ready")
 
     async def open_lab(self) -> None:
         """Load JupyterLab's page for the lesson, its scripts, and the lesson itself."""
         page = await self._page(f"{self._own}/lab/tree/{LESSON}")
         if "jupyter-config-data" not in page.text:
-            raise Failed(f"this is not JupyterLab: {page.url}")
+            raise LearnerError(f"this is not JupyterLab: {page.url}")
         for script in re.findall(r'<script[^>]* src="([^"]+)"', page.text):
             await self._page(script)
         lesson = (await self._call("GET", f"contents/{LESSON}")).json()["content"]
@@ -187,7 +189,7 @@ class Learner:
         url = str(channels.url).replace("http", "ws", 1)
         request = HTTPRequest(url, headers=headers, connect_timeout=PATIENCE, request_timeout=PATIENCE)
         socket = await websocket_connect(request, subprotocols=[PROTOCOL], max_message_size=LARGEST)
-        self.kernel = Kernel(socket, own)
+        self.kernel = KernelConnection(socket, own)
         self._listening = asyncio.create_task(self.kernel.listen())
         await self.kernel.ask("kernel_info_request", {}, metadata={}, answer="kernel_info_reply")
 

@@ -12,15 +12,15 @@ import httpx
 from tornado.websocket import WebSocketError
 
 from benchmarks import hub_resource_usage
-from benchmarks.hub_learner import Failed, Learner
-from benchmarks.hub_resource_usage import Cost, Costs
+from benchmarks.hub_learner import LearnerError, SimulatedLearner
+from benchmarks.hub_resource_usage import HubUsage, ProcessUsage
 
-WRONG = (Failed, httpx.HTTPError, OSError, TimeoutError, WebSocketError, LookupError, ValueError)
+WRONG = (LearnerError, httpx.HTTPError, OSError, TimeoutError, WebSocketError, LookupError, ValueError)
 """Exceptions that count as a failure of one learner; the other learners continue."""
 
 
 @dataclass(frozen=True, slots=True)
-class Options:
+class LoadOptions:
     """The size of the class and what it does: `clicks` kills, each with its undo, with pauses and again without."""
 
     learners: int = 20
@@ -32,13 +32,13 @@ class Options:
 
 
 @dataclass(slots=True)
-class Course:
+class LoadMeasurements:
     """The measurements of some learners: the seconds that each waited, by part, and the costs after each part."""
 
-    learners: list[Learner]
+    learners: list[SimulatedLearner]
     hub: int
     waits: dict[str, list[float]] = field(default_factory=dict)
-    after: dict[str, Costs] = field(default_factory=dict)
+    after: dict[str, HubUsage] = field(default_factory=dict)
     failures: list[str] = field(default_factory=list)
 
     @property
@@ -46,13 +46,15 @@ class Course:
         """The names of the learners for whom nothing has failed."""
         return [learner.name for learner in self.learners]
 
-    async def together(self, part: str, do: Callable[[Learner], Awaitable[None]]) -> None:
+    async def together(self, part: str, do: Callable[[SimulatedLearner], Awaitable[None]]) -> None:
         """Let all learners do something at once, and return when the last one has finished."""
         self.waits.setdefault(part, [])
         await asyncio.gather(*(self._one(part, learner, do) for learner in list(self.learners)))
         self.after[part] = hub_resource_usage.costs(self.hub)
 
-    async def _one(self, part: str, learner: Learner, do: Callable[[Learner], Awaitable[None]]) -> None:
+    async def _one(
+        self, part: str, learner: SimulatedLearner, do: Callable[[SimulatedLearner], Awaitable[None]]
+    ) -> None:
         began = time.perf_counter()
         try:
             await do(learner)
@@ -61,7 +63,7 @@ class Course:
             self.failures.append(f"{learner.name}: {part}: {type(error).__name__}: {error}")
             self.learners.remove(learner)
 
-    async def click(self, learner: Learner, way: str, mark: str) -> None:
+    async def click(self, learner: SimulatedLearner, way: str, mark: str) -> None:
         """Make a click and record its time under the name ``way``."""
         self.waits.setdefault(way, []).append(await learner.kernel.click(mark))
 
@@ -74,21 +76,21 @@ class Course:
         before = [self.after[since].learner(name).seconds for name in self.names] if since else [0.0]
         return statistics.fmean(found) - statistics.fmean(before) if found else 0.0
 
-    def cost(self, part: str, of: Callable[[Costs, str], Cost]) -> Cost:
+    def cost(self, part: str, of: Callable[[HubUsage, str], ProcessUsage]) -> ProcessUsage:
         """The average cost of a learner after a part; `peak` is the largest of all learners."""
         found = [of(self.after[part], name) for name in self.names]
-        total = sum(found, Cost())
+        total = sum(found, ProcessUsage())
         number = max(len(found), 1)
         peak = max((each.peak for each in found), default=0.0)
-        return Cost(total.pss / number, total.private / number, peak, total.seconds / number)
+        return ProcessUsage(total.pss / number, total.private / number, peak, total.seconds / number)
 
 
 @dataclass(frozen=True, slots=True)
-class Report:
+class LoadReport:
     """The measurements of one learner alone and of the class, and how many processors other programs used meanwhile."""
 
-    alone: Course
-    together: Course
+    alone: LoadMeasurements
+    together: LoadMeasurements
     others: float
     processors: int
 
@@ -98,7 +100,7 @@ class Report:
         return self.alone.failures + self.together.failures
 
 
-def middle(learner: Learner) -> int:
+def middle(learner: SimulatedLearner) -> int:
     """The index of the first cell after the one that shows the Board: nothing has been broken yet."""
     boards = [number for number, (_, source) in enumerate(learner.cells) if source.split()[-1:] == ["board"]]
     return boards[0] + 1

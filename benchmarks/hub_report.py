@@ -5,8 +5,8 @@ from __future__ import annotations
 import statistics
 from collections.abc import Callable
 
-from benchmarks.hub_measurements import Options, Report, middle
-from benchmarks.hub_resource_usage import Cost, Costs
+from benchmarks.hub_measurements import LoadOptions, LoadReport, middle
+from benchmarks.hub_resource_usage import HubUsage, ProcessUsage
 
 WAITS = {
     "enter": "from the log-in form to JupyterLab with the lesson",
@@ -22,7 +22,7 @@ WAITS = {
 """What a learner waits for, in the order of the table."""
 
 
-def table(report: Report, options: Options) -> list[str]:
+def table(report: LoadReport, options: LoadOptions) -> list[str]:
     """The report in Markdown."""
     courses = (report.alone, report.together)
     lines = ["| seconds, median (95th percentile) | alone | " + f"{options.learners} at once |", "|---|--:|--:|"]
@@ -43,25 +43,25 @@ def table(report: Report, options: Options) -> list[str]:
     return lines
 
 
-def _first_cells(report: Report) -> int:
+def _first_cells(report: LoadReport) -> int:
     """The number of cells in the first part, without the one that makes the Board."""
     learners = report.together.learners or report.alone.learners
     return middle(learners[0]) - 1 if learners else 0
 
 
-def _parts(options: Options) -> list[tuple[str, str, str]]:
+def _parts(options: LoadOptions) -> list[tuple[str, str, str]]:
     found = [("the server", "enter", ""), ("kernel, imports and the first picture", "board", "enter")]
     found.append(("the cells that build the cluster", "first", "board"))
     return [*found, ("the other cells", "rest", "rush")] if options.whole else found
 
 
-def _memory(report: Report, options: Options) -> list[str]:
+def _memory(report: LoadReport, options: LoadOptions) -> list[str]:
     last = "rest" if options.whole else "rush"
     lines = [f"| MiB of a learner | alone | {options.learners} at once |", "|---|--:|--:|"]
-    kinds: list[tuple[str, str, Callable[[Costs, str], Cost]]] = [
-        ("the server", "enter", lambda now, name: now.servers.get(name, Cost())),
-        ("the kernel after the first picture", "board", lambda now, name: now.kernels.get(name, Cost())),
-        ("the kernel at the end", last, lambda now, name: now.kernels.get(name, Cost())),
+    kinds: list[tuple[str, str, Callable[[HubUsage, str], ProcessUsage]]] = [
+        ("the server", "enter", lambda now, name: now.servers.get(name, ProcessUsage())),
+        ("the kernel after the first picture", "board", lambda now, name: now.kernels.get(name, ProcessUsage())),
+        ("the kernel at the end", last, lambda now, name: now.kernels.get(name, ProcessUsage())),
         ("**server and kernel at the end**", last, lambda now, name: now.learner(name)),
     ]
     for title, part, of in kinds:
@@ -75,7 +75,7 @@ def _memory(report: Report, options: Options) -> list[str]:
     return lines
 
 
-def _rest(report: Report) -> list[str]:
+def _rest(report: LoadReport) -> list[str]:
     hub = list(report.together.after.values())[-1].hub
     return [
         f"Failures: {len(report.failures)}. Hub and proxy: {hub.seconds:.0f} processor seconds.",

@@ -13,7 +13,7 @@ MIB = 2**20
 
 
 @dataclass(frozen=True, slots=True)
-class Cost:
+class ProcessUsage:
     """The memory in MiB and the processor time in seconds of some processes.
 
     `pss` divides memory that several processes share among them; `private` is only what would be free if they ended.
@@ -25,8 +25,8 @@ class Cost:
     peak: float = 0.0
     seconds: float = 0.0
 
-    def __add__(self, other: Cost) -> Cost:
-        return Cost(
+    def __add__(self, other: ProcessUsage) -> ProcessUsage:
+        return ProcessUsage(
             self.pss + other.pss,
             self.private + other.private,
             self.peak + other.peak,
@@ -35,22 +35,22 @@ class Cost:
 
 
 @dataclass(frozen=True, slots=True)
-class Costs:
+class HubUsage:
     """The costs of each learner's server and kernels, and of the hub with its proxy."""
 
-    servers: dict[str, Cost]
-    kernels: dict[str, Cost]
-    hub: Cost
+    servers: dict[str, ProcessUsage]
+    kernels: dict[str, ProcessUsage]
+    hub: ProcessUsage
 
-    def learner(self, name: str) -> Cost:
+    def learner(self, name: str) -> ProcessUsage:
         """The costs of all processes of a learner."""
-        return self.servers.get(name, Cost()) + self.kernels.get(name, Cost())
+        return self.servers.get(name, ProcessUsage()) + self.kernels.get(name, ProcessUsage())
 
 
-def costs(hub: int) -> Costs:
+def costs(hub: int) -> HubUsage:
     """The current costs of the hub with that process id and of all processes that it has started."""
-    servers: dict[str, Cost] = {}
-    kernels: dict[str, Cost] = {}
+    servers: dict[str, ProcessUsage] = {}
+    kernels: dict[str, ProcessUsage] = {}
     own = cost(psutil.Process(hub))
     for process in psutil.Process(hub).children(recursive=True):
         try:
@@ -63,14 +63,14 @@ def costs(hub: int) -> Costs:
             own += found
         else:
             place = kernels if kernel else servers
-            place[name] = place.get(name, Cost()) + found
-    return Costs(servers, kernels, own)
+            place[name] = place.get(name, ProcessUsage()) + found
+    return HubUsage(servers, kernels, own)
 
 
-def cost(process: psutil.Process) -> Cost:
+def cost(process: psutil.Process) -> ProcessUsage:
     """The current cost of one process; raises psutil.NoSuchProcess if it has ended."""
     memory, times = process.memory_full_info(), process.cpu_times()
-    return Cost(memory.pss / MIB, memory.uss / MIB, _peak(process.pid), times.user + times.system)
+    return ProcessUsage(memory.pss / MIB, memory.uss / MIB, _peak(process.pid), times.user + times.system)
 
 
 def _peak(pid: int) -> float:

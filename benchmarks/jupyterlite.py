@@ -26,10 +26,10 @@ PACKED = (".packed", ".whl", ".zip", ".woff2", ".png")
 def main() -> None:
     """Open lesson 1 twice with the same browser and print a line for each visit."""
     folder = Path(sys.argv[1])
-    with tempfile.TemporaryDirectory() as profile, jupyterlite.served(folder) as site:
+    with tempfile.TemporaryDirectory() as profile, jupyterlite.serve_site(folder) as site:
         for visit in ("first visit", "next visit"):
             site.sent.clear()
-            with browser.page(Path(profile), 1280, 720) as page:
+            with browser.open_page(Path(profile), 1280, 720) as page:
                 began = time.monotonic()
                 page.goto(f"{site.address}/{LESSON}")
                 page.wait_for_selector("#hasim-waiting progress")

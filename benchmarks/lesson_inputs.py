@@ -6,21 +6,21 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from hasim.lab.model.shell_input import commands
+from hasim.lab.model.shell_input import split_commands
 
 
-def lesson_session(notebook: Path) -> str:
+def convert_lesson(notebook: Path) -> str:
     """The text of the session file. Raises ValueError if no cell of the notebook creates a session."""
     cells = json.loads(notebook.read_text(encoding="utf-8"))["cells"]
     sources = ["".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"]
-    head = next((head for source in sources if (head := session_head(source))), None)
+    head = next((head for source in sources if (head := parse_header(source))), None)
     if head is None:
         raise ValueError(f"no cell of {notebook} makes a session")
-    rows = [{"hasim": 1, **head}, *(row for source in sources for row in inputs(source))]
+    rows = [{"hasim": 1, **head}, *(row for source in sources for row in parse_inputs(source))]
     return "".join(json.dumps(row, ensure_ascii=False) + "\n" for row in rows)
 
 
-def session_head(source: str) -> dict[str, Any] | None:
+def parse_header(source: str) -> dict[str, Any] | None:
     """The constant arguments of `Session(...)`; None if the cell creates no session."""
     if source.startswith("%") or "Session(" not in source:
         return None
@@ -33,15 +33,15 @@ def session_head(source: str) -> dict[str, Any] | None:
     return None
 
 
-def inputs(source: str) -> Iterator[dict[str, Any]]:
+def parse_inputs(source: str) -> Iterator[dict[str, Any]]:
     """The inputs of a `%%on` or `%%write` cell, and a settle after them; a `%%predict` line above is skipped."""
     first, _, body = source.partition("\n")
     if first.startswith("%%predict"):
-        yield from inputs(body)
+        yield from parse_inputs(body)
         return
     magic, *words = first.split() or [""]
     if magic == "%%on":
-        yield from ({"at": node, "run": command} for node in words for command in commands(body))
+        yield from ({"at": node, "run": command} for node in words for command in split_commands(body))
     elif magic == "%%write":
         yield from ({"at": node, "write": words[-1], "text": body} for node in words[:-1])
     if magic in ("%%on", "%%write"):

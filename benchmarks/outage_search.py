@@ -28,12 +28,12 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from generated_clusters import cluster
 
-from hasim.analysis import Check
-from hasim.analysis.state_space import Reached
+from hasim.analysis import OutageSearch
+from hasim.analysis.state_space import InjectionSummary
 from hasim.cib import Element
 from hasim.cib.xml import write_xml
 from hasim.cli import main as hasim
-from hasim.cli.process_pool import SELDOM
+from hasim.cli.process_pool import GC_THRESHOLDS
 from hasim.host_files import read_text
 from hasim.session import Session
 
@@ -49,14 +49,14 @@ def workers(worlds: int = 2000, name: str = "") -> None:
     """The same search with one and with two processes; it must find the same."""
     seconds, ways = [], []
     for count in (1, 2):
-        with ProcessPoolExecutor(count, initializer=gc.set_threshold, initargs=SELDOM) as executor:
-            check = Check(session(name), executor)
+        with ProcessPoolExecutor(count, initializer=gc.set_threshold, initargs=GC_THRESHOLDS) as executor:
+            check = OutageSearch(session(name), executor)
             begun = time.perf_counter()
             for _ in check.run(lambda check=check: check.search.tried < worlds):  # type: ignore[misc]
                 pass
             seconds.append(time.perf_counter() - begun)
-        ways.append(check.search.ways)
-        tried = len(check.table) + check.search.tried
+        ways.append(check.trace_search.traces)
+        tried = len(check.failover_table) + check.trace_search.injection_count
         print(f"processes: {count}, {tried / seconds[-1]:.0f} worlds a second, {len(ways[-1])} ways to an outage")
     if ways[0] != ways[1]:
         sys.exit("one process and two have found different ways")
@@ -77,24 +77,28 @@ def large(nodes: int = 16, resources: int = 100) -> None:
 def main() -> None:
     """A line for each cluster."""
     seconds = float(sys.argv[1]) if len(sys.argv) > 1 else 10
-    gc.set_threshold(*SELDOM)  # as the command does
+    gc.set_threshold(*GC_THRESHOLDS)  # as the command does
     for name in sys.argv[2:] or [""]:
         begun = time.process_time()
-        check = Check(session(name))
+        check = OutageSearch(session(name))
         ready, faults = time.process_time(), 0.0
         last, played, basic = ready, 0, []
         for each in check.run(lambda ready=ready: time.process_time() - ready < seconds):  # type: ignore[misc]
-            if not faults and len(check.table) == check.faults:
+            if not faults and len(check.failover_table) == check.fault_count:
                 faults = time.process_time()
-            if isinstance(each, Reached) and each.event.kind in BASIC and check.search.tried > played:
+            if (
+                isinstance(each, InjectionSummary)
+                and each.event.kind in BASIC
+                and check.trace_search.injection_count > played
+            ):
                 basic.append(time.process_time() - last)
-            last, played = time.process_time(), check.search.tried
+            last, played = time.process_time(), check.trace_search.injection_count
         spent = time.process_time() - ready
-        tried = len(check.table) + check.search.tried
+        tried = len(check.failover_table) + check.trace_search.injection_count
         print(
             f"{name or 'tutorial'}: {tried / spent:.0f} worlds a second ({tried} in {spent:.1f} s); "
-            f"ready after {ready - begun:.1f} s, all {check.faults} single faults after {faults - ready:.1f} s; "
-            f"{len(check.search.ways)} ways to an outage"
+            f"ready after {ready - begun:.1f} s, all {check.fault_count} single faults after {faults - ready:.1f} s; "
+            f"{len(check.trace_search.traces)} ways to an outage"
         )
         if basic:
             print(f"  power, cable, link and standby alone: {len(basic) / sum(basic):.0f} worlds a second")

@@ -15,7 +15,7 @@ GOOD, BAD, GREY = "#008060", "#d55e00", "#80868b"
 
 def thresholds(session):
     cib = session.cib()
-    return read_thresholds(cib, int(session.clock())) if cib else {}
+    return read_thresholds(cib, int(session.timestamp())) if cib else {}
 
 
 def placement_graph(session) -> nx.DiGraph:
@@ -40,7 +40,9 @@ def failcount_steps(session):
 
 
 def tint(colour, share=0.13):
-    return tuple(share * np.array(to_rgb(colour)) + (1 - share) * np.array(to_rgb(plt.rcParams["figure.facecolor"])))
+    return tuple(
+        share * np.array(to_rgb(colour)) + (1 - share) * np.get_array(to_rgb(plt.rcParams["figure.facecolor"]))
+    )
 
 
 def plot_placement(session, *, ax=None):

@@ -71,7 +71,7 @@ def main() -> None:
     session.settle()
     found = session.cib("node1")
     assert found is not None
-    one("tutorial after a kill", found, int(session.clock()), 200, 200)
+    one("tutorial after a kill", found, int(session.timestamp()), 200, 200)
     for resources in (250, 500, 1000, 2000):
         one(f"32 nodes, {resources} resources", cluster(32, resources), int(time.time()), 1, 1)
     for name in sys.argv[1:]:

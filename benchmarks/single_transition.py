@@ -57,7 +57,7 @@ def main() -> None:
     session.run("node1", "kill -9 $(cat /etc/httpd/run/httpd.pid)")
     session.settle()
     text = session.cib().text()  # type: ignore[union-attr]
-    cib, now = Cib.parse(text), int(session.clock())
+    cib, now = Cib.parse(text), int(session.timestamp())
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder) / "tutorial.xml"
         file.write_text(text, encoding="utf-8")

@@ -12,7 +12,7 @@ import sys
 import time
 from pathlib import Path
 
-from benchmarks.lesson_inputs import lesson_session
+from benchmarks.lesson_inputs import convert_lesson
 from hasim.host_files import read_text
 from hasim.session import Session
 
@@ -21,7 +21,7 @@ RUNS = 5
 
 def main() -> None:
     """Play the session several times, and print the time that it took and the time per input."""
-    text = read_text(sys.argv[1]) if len(sys.argv) > 1 else lesson_session(Path("notebooks/en/01-failover.ipynb"))
+    text = read_text(sys.argv[1]) if len(sys.argv) > 1 else convert_lesson(Path("notebooks/en/01-failover.ipynb"))
     seconds = []
     for _ in range(RUNS):
         begin = time.perf_counter()

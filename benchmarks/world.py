@@ -11,9 +11,9 @@ import tracemalloc
 from collections.abc import Callable
 
 from hasim.linux.process import kill
-from hasim.pacemaker import Stage, World, running, settle
+from hasim.pacemaker import MutableCluster, World, find_running, settle
 from hasim.pacemaker.live_cluster import LiveCluster
-from hasim.session.scenarios import start_world
+from hasim.session.scenarios import build_initial_world
 
 DAY = 24 * 3600 * 1000
 MANY = "property stonith-enabled=false\n" + "".join(
@@ -31,15 +31,15 @@ def timed(work: Callable[[], World]) -> tuple[World, float]:
 
 def idle(world: World) -> World:
     """Simulate a day in which nothing happens."""
-    stage = Stage(world)
+    stage = MutableCluster(world)
     stage.wait(DAY)
     return stage.freeze()
 
 
 def killed_httpd(world: World) -> World:
     """Kill the main process of the web server on the node where it runs, and let the cluster recover."""
-    stage = Stage(world)
-    for node in running(world)["httpd"]:
+    stage = MutableCluster(world)
+    for node in find_running(world)["httpd"]:
         kill(stage, node, int(stage.machines[node].files.read(PID_FILE)), 9)
     settle(stage)
     return stage.freeze()
@@ -47,7 +47,7 @@ def killed_httpd(world: World) -> World:
 
 def cleaned(world: World) -> World:
     """Clean up the failures of the web server."""
-    stage = Stage(world)
+    stage = MutableCluster(world)
     access = LiveCluster(stage, "node1")
     access.clear_failures("httpd", None)
     for node in stage.nodes:
@@ -58,8 +58,8 @@ def cleaned(world: World) -> World:
 
 def crashed_dummy(world: World) -> World:
     """Remove the state file of one of the hundred resources, so that it fails, and let the cluster recover."""
-    stage = Stage(world)
-    node = running(world)["d5"][0]
+    stage = MutableCluster(world)
+    node = find_running(world)["d5"][0]
     stage.machines[node] = stage.machines[node].without_file("/run/Dummy-d5.state")
     settle(stage)
     return stage.freeze()
@@ -73,9 +73,9 @@ def kills(world: World, deed: Callable[[World], World]) -> str:
 
 def main() -> None:
     """Measure everything and print the results."""
-    small = start_world({"scenario": "tutorial"})
+    small = build_initial_world({"scenario": "tutorial"})
     names = [f"n{number}" for number in range(1, 17)]
-    large, building = timed(lambda: start_world({"scenario": "two-servers", "nodes": names, "configure": MANY}))
+    large, building = timed(lambda: build_initial_world({"scenario": "two-servers", "nodes": names, "configure": MANY}))
     print(f"start of 16 nodes with 100 resources: {building:.0f} ms")
     for name, world in (("2 nodes", small), ("16 nodes", large)):
         print(f"an idle day of {name}: {timed(lambda world=world: idle(world))[1]:.1f} ms")

@@ -13,8 +13,8 @@ from collections.abc import Callable
 from pathlib import Path
 
 from hasim import Session
-from hasim.export.animated_svg import animated
-from hasim.views.animation import films
+from hasim.export.animated_svg import render_animated_svg
+from hasim.views.animation import build_animations
 
 HERE = Path(__file__).resolve().parent
 NOTEBOOKS = HERE.parent / "notebooks"
@@ -47,9 +47,9 @@ def film(lang: str) -> str:
     for _ in range(3):
         session.run("node1", "pkill -9 httpd")
         session.settle()
-    found = films(session.origin, session.history, lang)
+    found = build_animations(session.initial_world, session.history, lang)
     frames = [frame for each in found for frame in each.frames]
-    return animated(frames, lang, " ".join(each.sentence for each in found))
+    return render_animated_svg(frames, lang, " ".join(each.summary for each in found))
 
 
 def minutes() -> dict[str, int]:
@@ -86,12 +86,12 @@ def figures() -> tuple[int, int]:
 
 def finding(lang: str) -> str:
     """The first thing that `hasim check` says of the tutorial's cluster."""
-    from hasim.analysis.check_command import Options, checked
-    from hasim.importers import take
+    from hasim.analysis.check_command import CheckOptions, run_check
+    from hasim.importers import parse_config
 
-    taken = take(Session("tutorial").run("node1", "cibadmin -Q").stdout.encode())
-    chosen = Options(seconds=0, lang=lang)
-    told = checked(taken, chosen, None, lambda seconds: lambda: seconds > 0, lambda doing: None).text
+    taken = parse_config(Session("tutorial").run("node1", "cibadmin -Q").stdout.encode())
+    chosen = CheckOptions(seconds=0, lang=lang)
+    told = run_check(taken, chosen, None, lambda seconds: lambda: seconds > 0, lambda doing: None).text
     found = re.search(r"(?ms)^ 1\. .*?(?=^ 2\. |^$)", told)
     lines = (found[0] if found else told).splitlines()
     return "$ hasim check cib.xml\n" + "\n".join(lines)

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 __all__ = ["Session", "__version__"]
 __version__ = "0.1.0"
 
-storage.install(host_files.HostStorage())
+storage.set_storage(host_files.HostStorage())
 
 
 def __dir__() -> list[str]:

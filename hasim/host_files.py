@@ -9,7 +9,7 @@ from functools import reduce
 from operator import and_
 from pathlib import Path
 
-from hasim.cib.compression import TooLarge, unpacked
+from hasim.cib.compression import DecompressionLimitError, decompress
 
 MAX_BYTES = 64 * 1024 * 1024
 
@@ -33,8 +33,8 @@ def read_bytes(path: str) -> bytes:
     if file.is_file() and file.stat().st_size > MAX_BYTES:
         raise too_large
     try:
-        return unpacked(file.read_bytes(), MAX_BYTES)
-    except TooLarge:
+        return decompress(file.read_bytes(), MAX_BYTES)
+    except DecompressionLimitError:
         raise too_large from None
     except ValueError as error:
         raise OSError(errno.EILSEQ, f"a packed file that cannot be read: {error}", path) from None

@@ -41,8 +41,8 @@ from typing import Any
 import nbformat
 
 HERE = Path(__file__).resolve().parent
-ORIGIN = "en"
-LANGUAGES = (ORIGIN, "ja")
+SOURCE_LANGUAGE = "en"
+LANGUAGES = (SOURCE_LANGUAGE, "ja")
 CRM = re.compile(r"(?<![\w/-])crm (?:-F )?[a-z]+\b[^`\n|]*?(?=[`|\n]|\"\)|$)")
 """A command of crm in a line of code, or between backquotes in a text."""
 MARK = re.compile(r"<!-- (\w+)(?: ([\w-]+))? -->")
@@ -58,7 +58,7 @@ class SourceError(ValueError):
 
 
 @dataclass(slots=True)
-class Cell:
+class SourceCell:
     """A code cell (`code`), or a text in each language with the stamp of the English text that it was made from."""
 
     id: str
@@ -66,18 +66,18 @@ class Cell:
     texts: dict[str, str] = field(default_factory=dict)
     stamps: dict[str, str] = field(default_factory=dict)
 
-    def faults(self, languages: tuple[str, ...] = LANGUAGES) -> Iterator[str]:
+    def find_errors(self, languages: tuple[str, ...] = LANGUAGES) -> Iterator[str]:
         """What is wrong with its translations."""
         if self.code is not None:
             return
         for lang in languages:
             if not self.texts.get(lang):
                 yield f"{self.id}: there is no text in {lang!r}"
-            elif lang != ORIGIN and self.stamps.get(lang) != stamp(self.texts[ORIGIN]):
+            elif lang != SOURCE_LANGUAGE and self.stamps.get(lang) != compute_stamp(self.texts[SOURCE_LANGUAGE]):
                 yield f"{self.id}: the text in {lang!r} translates an older English one; mend it, then --stamp"
 
 
-class Pcs:
+class PcsTranslator:
     """Puts a lesson into the words of pcs. `path` is the table, which may be absent: then nothing is replaced."""
 
     def __init__(self, path: Path) -> None:
@@ -85,54 +85,58 @@ class Pcs:
         self._commands: Mapping[str, str] = self._cells.pop("commands", {})
         self._used: set[tuple[str, str, str]] = set()
 
-    def said(self, lesson: str, cell: Cell) -> Cell:
+    def translate_cell(self, lesson: str, cell: SourceCell) -> SourceCell:
         """The cell for a class that types pcs."""
-        code = None if cell.code is None else self._text(lesson, cell.id, "code", cell.code)
-        texts = {lang: self._text(lesson, cell.id, lang, text) for lang, text in cell.texts.items()}
-        return Cell(cell.id, code, texts, cell.stamps)
+        code = None if cell.code is None else self._translate_text(lesson, cell.id, "code", cell.code)
+        texts = {lang: self._translate_text(lesson, cell.id, lang, text) for lang, text in cell.texts.items()}
+        return SourceCell(cell.id, code, texts, cell.stamps)
 
-    def _text(self, lesson: str, cell: str, kind: str, text: str) -> str:
+    def _translate_text(self, lesson: str, cell: str, kind: str, text: str) -> str:
         own = self._cells.get(lesson, {}).get(cell, {})
         replaced = [kind] if kind in own else [words for words in own if words in text]
         for words in replaced:
             self._used.add((lesson, cell, words))
             text = own[words] if words == kind else text.replace(words, own[words])
-        return CRM.sub(self._command, text)
+        return CRM.sub(self._translate_command, text)
 
-    def _command(self, match: re.Match[str]) -> str:
+    def _translate_command(self, match: re.Match[str]) -> str:
         line = match[0].rstrip()
         self._used.add(("commands", "", line))
         return self._commands.get(line, line) + match[0][len(line) :]
 
-    def faults(self, lesson: str, cells: list[Cell]) -> Iterator[str]:
+    def find_errors(self, lesson: str, cells: list[SourceCell]) -> Iterator[str]:
         """Name the commands of crm that have no equivalent."""
         for cell in cells:
-            said = self.said(lesson, cell)
+            said = self.translate_cell(lesson, cell)
             for text in (said.code or "", *said.texts.values()):
                 for line in CRM.findall(text):
                     yield f"{lesson}.md: {cell.id}: pcs.toml has nothing for {line.strip()!r}"
 
-    def unused(self) -> Iterator[str]:
+    def find_unused(self) -> Iterator[str]:
         """Name what the table replaces and no lesson holds; to be asked when all lessons have been made."""
         given = [("commands", "", line) for line in self._commands]
         given += [(lesson, cell, key) for lesson, of in self._cells.items() for cell, own in of.items() for key in own]
         return (f"pcs.toml: {' '.join(each)!r} stands in no lesson" for each in given if each not in self._used)
 
 
-def stamp(text: str) -> str:
+def compute_stamp(text: str) -> str:
     """What stands for an English text; it changes with the words, not with how their lines are broken."""
     return blake2b(" ".join(text.split()).encode(), digest_size=4).hexdigest()
 
 
-def read(source: str) -> list[Cell]:
+def parse_source(source: str) -> list[SourceCell]:
     """The cells of a lesson's source. Raises SourceError with the place of the fault."""
-    cells: list[Cell] = []
-    pieces = list(_pieces(source))
+    cells: list[SourceCell] = []
+    pieces = list(_split_sections(source))
     for number, (kind, name, body) in enumerate(pieces):
         if kind in ("text", "code"):
             if not name or any(cell.id == name for cell in cells):
                 raise SourceError(f"part {number + 1}: a {kind} needs an id of its own, not {name!r}")
-            cells.append(Cell(name, _code(name, body)) if kind == "code" else Cell(name, texts={ORIGIN: body}))
+            cells.append(
+                SourceCell(name, _parse_code(name, body))
+                if kind == "code"
+                else SourceCell(name, texts={SOURCE_LANGUAGE: body})
+            )
         elif kind in LANGUAGES and cells and cells[-1].code is None:
             cells[-1].texts[kind], cells[-1].stamps[kind] = body, name
         else:
@@ -140,7 +144,7 @@ def read(source: str) -> list[Cell]:
     return cells
 
 
-def _pieces(source: str) -> Iterator[tuple[str, str, str]]:
+def _split_sections(source: str) -> Iterator[tuple[str, str, str]]:
     marks = [(match, match.end()) for match in re.finditer(rf"^{MARK.pattern}$", source, re.MULTILINE)]
     if source[: marks[0][0].start()].strip() if marks else source.strip():
         raise SourceError("the source begins with <!-- text ID --> or <!-- code ID -->")
@@ -149,27 +153,31 @@ def _pieces(source: str) -> Iterator[tuple[str, str, str]]:
         yield match[1], match[2] or "", source[end:until].strip("\n")
 
 
-def _code(name: str, body: str) -> str:
+def _parse_code(name: str, body: str) -> str:
     fenced = FENCE.match(body)
     if fenced is None:
         raise SourceError(f"{name}: code stands between ``` lines")
     return fenced[1]
 
 
-def written(cells: list[Cell]) -> str:
+def format_source(cells: list[SourceCell]) -> str:
     """The source that says the same, with fresh stamps."""
-    return "\n".join(_written(cell) for cell in cells)
+    return "\n".join(_format_cell(cell) for cell in cells)
 
 
-def _written(cell: Cell) -> str:
+def _format_cell(cell: SourceCell) -> str:
     if cell.code is not None:
         return f"<!-- code {cell.id} -->\n```python\n{cell.code}\n```\n"
-    origin = cell.texts[ORIGIN]
-    others = [f"<!-- {lang} {stamp(origin)} -->\n{text}\n" for lang, text in cell.texts.items() if lang != ORIGIN]
+    origin = cell.texts[SOURCE_LANGUAGE]
+    others = [
+        f"<!-- {lang} {compute_stamp(origin)} -->\n{text}\n"
+        for lang, text in cell.texts.items()
+        if lang != SOURCE_LANGUAGE
+    ]
     return "".join([f"<!-- text {cell.id} -->\n{origin}\n", *others])
 
 
-def notebook(cells: list[Cell], lang: str) -> Any:
+def build_notebook(cells: list[SourceCell], lang: str) -> Any:
     """The lesson in one language."""
     made = [
         nbformat.v4.new_markdown_cell(cell.texts[lang], id=cell.id)
@@ -180,40 +188,42 @@ def notebook(cells: list[Cell], lang: str) -> Any:
     return nbformat.v4.new_notebook(cells=made, metadata=METADATA)
 
 
-def text_of(made: Any) -> str:
+def serialize_notebook(made: Any) -> str:
     """A notebook as the text of its file."""
     return str(nbformat.writes(made, ensure_ascii=False)) + "\n"
 
 
-def sources(folder: Path = HERE) -> list[Path]:
+def list_sources(folder: Path = HERE) -> list[Path]:
     """The sources of the lessons, in order."""
     return sorted((folder / "source").glob("*.md"))
 
 
-def made(folder: Path = HERE) -> tuple[dict[Path, str], list[str]]:
+def render_notebooks(folder: Path = HERE) -> tuple[dict[Path, str], list[str]]:
     """The text of each notebook by its path below `folder`, and all that is wrong with the sources.
 
     A lesson with a fault has no notebooks here.
     """
-    pcs = Pcs(folder / "source" / "pcs.toml")
+    pcs = PcsTranslator(folder / "source" / "pcs.toml")
     notebooks, wrong = {}, []
-    for source in sources(folder):
-        lesson, cells = source.stem, read(source.read_text(encoding="utf-8"))
-        found = [f"{source.name}: {fault}" for cell in cells for fault in cell.faults()] or [*pcs.faults(lesson, cells)]
+    for source in list_sources(folder):
+        lesson, cells = source.stem, parse_source(source.read_text(encoding="utf-8"))
+        found = [f"{source.name}: {fault}" for cell in cells for fault in cell.find_errors()] or [
+            *pcs.find_errors(lesson, cells)
+        ]
         wrong += found
         for lang in () if found else LANGUAGES:
-            for place, said in ((lang, cells), (f"{lang}-pcs", [pcs.said(lesson, cell) for cell in cells])):
-                notebooks[Path(place, f"{lesson}.ipynb")] = text_of(notebook(said, lang))
-    return notebooks, [*wrong, *pcs.unused()]
+            for place, said in ((lang, cells), (f"{lang}-pcs", [pcs.translate_cell(lesson, cell) for cell in cells])):
+                notebooks[Path(place, f"{lesson}.ipynb")] = serialize_notebook(build_notebook(said, lang))
+    return notebooks, [*wrong, *pcs.find_unused()]
 
 
-def faults(folder: Path = HERE) -> list[str]:
+def check_notebooks(folder: Path = HERE) -> list[str]:
     """All that is wrong with the lessons below `folder`: their sources, and notebooks that differ from these."""
-    notebooks, found = made(folder)
+    notebooks, found = render_notebooks(folder)
     for path, text in notebooks.items():
         if not (folder / path).exists() or (folder / path).read_text(encoding="utf-8") != text:
             found.append(f"{path.as_posix()}: not what its source says; run notebooks/build.py")
-    names = {source.stem for source in sources(folder)}
+    names = {source.stem for source in list_sources(folder)}
     there = sorted(folder.glob("[!.]*/*.ipynb"))
     return found + [
         f"{each.relative_to(folder).as_posix()}: there is no source for it" for each in there if each.stem not in names
@@ -222,7 +232,7 @@ def faults(folder: Path = HERE) -> list[str]:
 
 def build(folder: Path = HERE) -> list[str]:
     """Write every notebook whose source is whole; the faults of the others."""
-    notebooks, found = made(folder)
+    notebooks, found = render_notebooks(folder)
     for path, text in notebooks.items():
         (folder / path).parent.mkdir(exist_ok=True)
         (folder / path).write_text(text, encoding="utf-8")
@@ -231,8 +241,8 @@ def build(folder: Path = HERE) -> list[str]:
 
 def restamp(folder: Path = HERE) -> None:
     """Declare that every translation says what the English text says."""
-    for source in sources(folder):
-        source.write_text(written(read(source.read_text(encoding="utf-8"))), encoding="utf-8")
+    for source in list_sources(folder):
+        source.write_text(format_source(parse_source(source.read_text(encoding="utf-8"))), encoding="utf-8")
 
 
 def main(argv: list[str] | None = None) -> int:
@@ -245,7 +255,7 @@ def main(argv: list[str] | None = None) -> int:
     try:
         if options.stamp:
             restamp()
-        found = faults() if options.check else build()
+        found = check_notebooks() if options.check else build()
     except SourceError as error:
         found = [str(error)]
     print("\n".join(found), end="\n" if found else "", file=sys.stderr)

@@ -21,8 +21,7 @@ from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 
-from hasim.cli import _nodelay
-from hasim.cli import lab as launch
+from hasim.cli import _nodelay, lab
 
 PATIENT = """{
   const timeout = AbortSignal.timeout.bind(AbortSignal);
@@ -80,14 +79,14 @@ board
 """The one cell of most journeys' notebooks."""
 
 
-def chromium() -> str | None:
+def find_chromium() -> str | None:
     """The path of a Chromium, or None."""
     return next(
         (path for name in ("chromium", "chromium-browser", "google-chrome") if (path := shutil.which(name))), None
     )
 
 
-def free_port() -> int:
+def find_free_port() -> int:
     """A TCP port on loopback that nobody listens on."""
     with socket.socket() as listener:
         listener.bind(("127.0.0.1", 0))
@@ -95,7 +94,7 @@ def free_port() -> int:
 
 
 @dataclass(frozen=True, slots=True)
-class Server:
+class NotebookServer:
     """A server that runs: the folder that it serves, where it listens, and what it wants to be told."""
 
     folder: Path
@@ -104,9 +103,9 @@ class Server:
 
 
 @contextmanager
-def lab(folder: Path, settings: Path) -> Iterator[Server]:
+def serve_lab(folder: Path, settings: Path) -> Iterator[NotebookServer]:
     """JupyterLab and Notebook 7 on loopback, on a folder, with settings of their own."""
-    port, token = free_port(), secrets.token_hex(16)
+    port, token = find_free_port(), secrets.token_hex(16)
     quiet = settings / "lab" / "@jupyterlab" / "apputils-extension"
     quiet.mkdir(parents=True)
     news = {"fetchNews": "false", "checkForUpdates": False}
@@ -117,21 +116,21 @@ def lab(folder: Path, settings: Path) -> Iterator[Server]:
     (completer / "manager.jupyterlab-settings").write_text(json.dumps({"providerTimeout": 60_000}))
     options = [f"--port={port}", "--ServerApp.port_retries=0", f"--IdentityProvider.token={token}", "--allow-root"]
     options += [f"--ServerApp.root_dir={folder}", "--no-browser", "--ip=127.0.0.1", "--LabApp.news_url=None"]
-    options += [_nodelay.OPTION, launch.PAGE]
+    options += [_nodelay.OPTION, lab.LABEXTENSIONS_OPTION]
     options += [*(f"--{app}.expose_app_in_browser=True" for app in ("LabApp", "JupyterNotebookApp"))]
     address = f"http://127.0.0.1:{port}"
     with _serving(["jupyterlab", *options], settings, f"{address}/api/status?token={token}"):
-        yield Server(folder, address, token)
+        yield NotebookServer(folder, address, token)
 
 
 @contextmanager
-def voila(folder: Path, settings: Path) -> Iterator[Server]:
+def serve_voila(folder: Path, settings: Path) -> Iterator[NotebookServer]:
     """Voila on loopback: the notebooks of a folder as dashboards."""
-    port = free_port()
+    port = find_free_port()
     options = ["--no-browser", "--Voila.ip=127.0.0.1", f"--port={port}", "--show_tracebacks=True", str(folder)]
     settings.mkdir(parents=True)
     with _serving(["voila", *options], settings, f"http://127.0.0.1:{port}/voila/static/voila.js"):
-        yield Server(folder, f"http://127.0.0.1:{port}")
+        yield NotebookServer(folder, f"http://127.0.0.1:{port}")
 
 
 @contextmanager
@@ -166,7 +165,7 @@ def _wait_for(address: str, server: "subprocess.Popen[bytes]", log: Path) -> Non
 
 
 @contextmanager
-def page(profile: Path, width: int = 1400, height: int = 1200) -> Iterator[Any]:
+def open_page(profile: Path, width: int = 1400, height: int = 1200) -> Iterator[Any]:
     """A page in a Chromium of its own, which finds the Japanese font that matplotlib-fontja ships.
 
     `profile` may be used again, one after the other: then what the servers sent is still in its cache.
@@ -183,7 +182,7 @@ def page(profile: Path, width: int = 1400, height: int = 1200) -> Iterator[Any]:
     with sync_playwright() as playwright:
         context = playwright.chromium.launch_persistent_context(
             profile / "chromium",
-            executable_path=chromium(),
+            executable_path=find_chromium(),
             headless=True,
             args=FLAGS,
             env=environment,
@@ -195,7 +194,7 @@ def page(profile: Path, width: int = 1400, height: int = 1200) -> Iterator[Any]:
         context.close()
 
 
-def shut_down_kernels(server: Server) -> None:
+def shut_down_kernels(server: NotebookServer) -> None:
     """End all notebook sessions of a JupyterLab server."""
     address, headers = f"{server.address}/api/sessions", {"Authorization": f"token {server.token}"}
     with urllib.request.urlopen(urllib.request.Request(address, headers=headers)) as response:
@@ -218,21 +217,21 @@ def write_notebook(path: Path, *sources: str) -> None:
     path.write_text(json.dumps(data))
 
 
-def open_notebook(page: Any, server: Server, path: str) -> None:
+def open_notebook(page: Any, server: NotebookServer, path: str) -> None:
     """Open a notebook in a JupyterLab workspace of its own and wait until its kernel is connected and idle."""
     page.goto(f"{server.address}/lab/workspaces/w{secrets.token_hex(3)}/tree/{path}?token={server.token}")
     page.wait_for_selector(".jp-NotebookPanel:not(.lm-mod-hidden) .jp-Notebook")
     page.wait_for_function(READY)
 
 
-def open_notebook_7(page: Any, server: Server, path: str) -> None:
+def open_notebook_7(page: Any, server: NotebookServer, path: str) -> None:
     """Open a notebook in Notebook 7 and wait until its kernel is connected and idle."""
     page.goto(f"{server.address}/notebooks/{path}?token={server.token}")
     page.wait_for_selector(".jp-NotebookPanel .jp-Notebook")
     page.wait_for_function(READY)
 
 
-def open_dashboard(page: Any, server: Server, path: str) -> None:
+def open_dashboard(page: Any, server: NotebookServer, path: str) -> None:
     """Open a notebook as a Voila dashboard; its cells run while it loads."""
     page.goto(f"{server.address}/voila/render/{path}")
 
@@ -243,7 +242,7 @@ def run_all(page: Any) -> None:
     page.wait_for_function(READY)
 
 
-def command(page: Any, name: str) -> None:
+def run_lab_command(page: Any, name: str) -> None:
     """Run one of JupyterLab's commands to its end, such as running a cell."""
     page.evaluate("async (name) => { await window.jupyterapp.commands.execute(name) }", name)
 
@@ -255,7 +254,7 @@ ASK = """async (expression) => {
 }"""
 
 
-def ask(page: Any, expression: str) -> Any:
+def evaluate_in_kernel(page: Any, expression: str) -> Any:
     """The value of an expression in the kernel of the notebook that is open: a literal of Python."""
     told = page.evaluate(ASK, expression)
     if told["status"] != "ok":

@@ -77,7 +77,7 @@ def build(out: Path) -> Path:
 
 
 @dataclass(slots=True)
-class Site:
+class ServedSite:
     """Where it is served, the files that were sent, and what was asked of other servers."""
 
     address: str = ""
@@ -90,7 +90,7 @@ class Site:
 
 
 class _Handler(SimpleHTTPRequestHandler):
-    def __init__(self, site: Site, *given: Any, **more: Any) -> None:
+    def __init__(self, site: ServedSite, *given: Any, **more: Any) -> None:
         self._site = site
         super().__init__(*given, **more)
 
@@ -127,9 +127,9 @@ class _Server(ThreadingHTTPServer):
 
 
 @contextmanager
-def served(folder: Path, *, isolated: bool = True) -> Iterator[Site]:
+def serve_site(folder: Path, *, isolated: bool = True) -> Iterator[ServedSite]:
     """Serve the site on loopback; if `isolated`, block and record its requests to other servers."""
-    site = Site(isolated=isolated)
+    site = ServedSite(isolated=isolated)
     with _Server(("127.0.0.1", 0), functools.partial(_Handler, site, directory=str(folder))) as server:
         site.address = f"http://127.0.0.1:{server.server_port}"
         threading.Thread(target=server.serve_forever, daemon=True).start()

@@ -38,7 +38,7 @@ def pytest_configure(config: pytest.Config) -> None:
     cache = getattr(config, "cache", None)
     if cache is not None and support.SEED == 1 and not MORE:  # other draws are not asked about a second time
         with suppress(OSError, sqlite3.Error):  # where nothing can be written, nothing is remembered
-            oracle_cache.memory = oracle_cache.Memory(cache.mkdir("real-programs") / "answers.sqlite")
+            oracle_cache.memory = oracle_cache.OracleCache(cache.mkdir("real-programs") / "answers.sqlite")
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -58,13 +58,13 @@ def pytest_runtest_makereport(call: pytest.CallInfo[None]) -> None:
 @pytest.fixture
 def shared() -> Callable[..., Path]:
     """`support.shared`: a recorded file or folder, or a skip."""
-    return support.shared
+    return support.require_shared
 
 
 @pytest.fixture
 def real_program() -> Callable[[str], str]:
     """`support.real_program`: the path of a real program, or a skip."""
-    return support.real_program
+    return support.require_program
 
 
 @pytest.fixture

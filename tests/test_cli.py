@@ -12,7 +12,7 @@ import pytest
 from hasim import __version__
 from hasim.cib import Cib, Element
 from hasim.cli import main
-from hasim.course import find
+from hasim.course import get_exercise
 
 BUNDLE = Element("bundle", {"id": "web-bundle"}, (Element("docker", {"image": "web", "replicas": "90"}),))
 
@@ -130,10 +130,10 @@ def test_play_prints_an_object_for_each_input(capsys: pytest.CaptureFixture[str]
 
 
 def test_a_class_is_graded(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    task = find("failover/bring-back")
+    task = get_exercise("failover/bring-back")
     (tmp_path / "class" / "hanako").mkdir(parents=True)
     (tmp_path / "class" / "hanako" / "one.jsonl").write_text(
-        task.start.session("en", task.name).dumps(), encoding="utf-8"
+        task.setup.create_session("en", task.name).dumps(), encoding="utf-8"
     )
     (tmp_path / "class" / "taro.jsonl").write_text("nonsense")
     assert main(["grade", str(tmp_path / "class")]) == 0

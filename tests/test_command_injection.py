@@ -11,11 +11,11 @@ import pytest
 from hasim.cib import Cib, Element
 from hasim.explain.remedies import changes as change
 from hasim.i18n import LANGUAGES
-from hasim.importers.import_notes import live_findings
+from hasim.importers.import_notes import iter_live_notes
 from hasim.lab.panels.commands import KINDS
 from hasim.lab.widgets.command_list import CommandList
-from hasim.tools.equivalents import equivalents
-from tests.support import real_program
+from hasim.tools.equivalents import translate_change
+from tests.support import require_program
 from tests.support.malformed_cibs import TEXTS, document, group, primitive
 
 TOOLS = re.compile(r"crm|crm_\w+|cibadmin|pcs|stonith_admin|systemctl")
@@ -27,7 +27,7 @@ TABLES = [(kind, command) for kind, table in KINDS.items() for command in table 
 
 def harmless(lines: Iterable[str]) -> None:
     """Each is a line that a terminal only shows, and runs the tools of the cluster only."""
-    real_program("bash")
+    require_program("bash")
     lines = list(lines)
     assert lines
     assert [line for line in lines if not line.isprintable()] == []
@@ -44,7 +44,9 @@ def harmless(lines: Iterable[str]) -> None:
 @pytest.mark.parametrize("text", TEXTS)
 def test_the_verbs_of_the_board(text: str) -> None:
     words = dict.fromkeys(("target", "node", "name", "value", "lifetime", "operation"), text)
-    harmless(line for _, command in TABLES for old in ("1.1", "2.1") for line in command.lines(words, old).values())
+    harmless(
+        line for _, command in TABLES for old in ("1.1", "2.1") for line in command.format_all(words, old).values()
+    )
 
 
 @pytest.mark.differential
@@ -52,22 +54,22 @@ def test_the_verbs_of_the_board(text: str) -> None:
 def test_the_remedies(text: str) -> None:
     constraint = Element("rsc_location", {"id": text, "rsc": text, "node": text, "score": "INFINITY"})
     changes = (
-        change.drop(constraint),
-        change.prefer(text, text, "INFINITY", lambda _: False),
+        change.remove_constraint(constraint),
+        change.prefer_node(text, text, "INFINITY", lambda _: False),
         change.move(text, text, text),
         change.ban(text, text),
-        change.follow(
+        change.add_dependency(
             Cib.parse(document(primitive("a"))), text, text, ("rsc_colocation", "rsc_order"), text, lambda cib: cib
         ),
-        change.meta(text, "target-role", text),
-        change.option(text, text),
-        change.online(text),
-        change.ready(text),
+        change.set_meta_attribute(text, "target-role", text),
+        change.set_property(text, text),
+        change.end_standby(text),
+        change.end_maintenance(text),
         change.start_node(text),
-        change.cleanup(text, text, {}, ()),
-        change.attribute(text, text, text),
-        change.capacity(text, text, text),
-        change.ticket(text),
+        change.clean_up(text, text, {}, ()),
+        change.set_node_attribute(text, text, text),
+        change.set_capacity(text, text, text),
+        change.grant_ticket(text),
     )
     assert {each.key for each in changes} <= set(change.RANKS)
     harmless(line for each in changes for line in (each.crm, each.low))
@@ -98,7 +100,7 @@ def test_the_same_in_other_words(text: str) -> None:
     full = full.with_section(full.constraints.with_children(constraints))
     full = full.with_section(full.crm_config.with_child(pair("cluster_property_set")))
     for before, after in ((empty, full), (full, empty)):
-        harmless(each.line for said in equivalents(before, after).values() for each in said)
+        harmless(each.line for said in translate_change(before, after).values() for each in said)
 
 
 @pytest.mark.differential
@@ -107,9 +109,9 @@ def test_what_is_said_of_ones_own_cluster(text: str) -> None:
     rule = Element("expression", {"id": "e", "attribute": text, "operation": "defined"})
     cib = Cib.parse(document(primitive("a")))
     cib = cib.with_section(cib.constraints.with_child(Element("rsc_location", {"id": "l", "rsc": "a"}, (rule,))))
-    (found,) = [each for each in live_findings(cib) if each.key == "attribute"]
+    (found,) = [each for each in iter_live_notes(cib) if each.key == "attribute"]
     for lang in LANGUAGES:
-        harmless(["crm_attribute" + found.means(lang).partition("crm_attribute")[2]])
+        harmless(["crm_attribute" + found.describe_consequence(lang).partition("crm_attribute")[2]])
 
 
 def test_a_line_with_line_breaks_is_copied_as_one_that_does_the_same() -> None:

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support import ROOT, real_program
+from tests.support import ROOT, require_program
 
 DECIDE = """
 import sys
@@ -34,7 +34,7 @@ def decisions(package: Path) -> tuple[str, list[str]]:
 
 @pytest.mark.packaging
 def test_the_compiled_scheduler_decides_the_same(tmp_path: Path) -> None:
-    real_program("gcc")
+    require_program("gcc")
     pytest.importorskip("build")
     pytest.importorskip("uv")
     command = [sys.executable, "-m", "build", "--wheel", "--installer=uv", "--outdir", str(tmp_path), str(ROOT)]

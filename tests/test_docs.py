@@ -30,7 +30,7 @@ def test_what_is_modelled_is_up_to_date() -> None:
 
 @pytest.mark.conformance
 def test_the_page_tells_of_the_whole_suite() -> None:
-    at_hand = set(conformance.cases())
+    at_hand = set(conformance.list_cases())
     if not at_hand:
         pytest.skip("the regression suite is absent")
     if "HASIM_CTS" in os.environ:
@@ -39,7 +39,7 @@ def test_the_page_tells_of_the_whole_suite() -> None:
 
 
 def test_the_readme_tells_of_as_many_cases() -> None:
-    right = min(len(names) for names in conformance.ratchet().values())
+    right = min(len(names) for names in conformance.load_baseline().values())
     assert f"| {right} of {len(modelled.cases())} cases |" in (ROOT / "README.md").read_text(encoding="utf-8")
 
 

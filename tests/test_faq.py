@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from docs.generators.questions import QUESTIONS, TITLES, Question, page
+from docs.generators.questions import QUESTIONS, TITLES, FaqEntry, page
 from hasim.i18n import LANGUAGES
 from tests.support import ROOT
 
@@ -12,7 +12,7 @@ MOST_LINES = 5
 
 
 @pytest.mark.parametrize("question", QUESTIONS, ids=lambda each: each.en[0])
-def test_the_first_line_is_the_true_cause(question: Question) -> None:
+def test_the_first_line_is_the_true_cause(question: FaqEntry) -> None:
     assert question.code("en").count("\n") < MOST_LINES
     assert question.true in question.answer("en").splitlines()[0]
 

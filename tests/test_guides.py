@@ -20,7 +20,7 @@ from tests.support import ROOT
 GUIDES = sorted((ROOT / "tests" / "data" / "guides").glob("*.txt"))
 
 
-class Reader:
+class GuideRunner:
     """Plays a guide line by line, and says where it went differently."""
 
     def __init__(self, path: Path) -> None:
@@ -83,12 +83,12 @@ class Reader:
 
 @pytest.mark.parametrize("path", GUIDES, ids=lambda path: path.stem)
 def test_a_guide_can_be_followed(path: Path) -> None:
-    Reader(path).play()
+    GuideRunner(path).play()
 
 
 @pytest.mark.parametrize("path", [path for path in GUIDES if "nfs" in path.stem], ids=lambda path: path.stem)
 def test_kill_stops_storage_resources(path: Path) -> None:
-    reader = Reader(path)
+    reader = GuideRunner(path)
     reader.play()
     resources = read_resources(reader.session.world)
     running = [name for name, nodes in reader.session.running().items() if nodes]

@@ -10,9 +10,9 @@ from tests.support import oracle_cache
 
 
 @pytest.fixture(autouse=True)
-def memory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> oracle_cache.Memory:
+def memory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> oracle_cache.OracleCache:
     """An empty memory."""
-    made = oracle_cache.Memory(tmp_path / "answers.sqlite")
+    made = oracle_cache.OracleCache(tmp_path / "answers.sqlite")
     monkeypatch.setattr(oracle_cache, "memory", made)
     return made
 
@@ -43,7 +43,7 @@ def test_another_file_or_command_is_another_question(tmp_path: Path) -> None:
 
 
 @pytest.mark.differential
-def test_what_is_forgotten_is_asked_anew(tmp_path: Path, memory: oracle_cache.Memory) -> None:
+def test_what_is_forgotten_is_asked_anew(tmp_path: Path, memory: oracle_cache.OracleCache) -> None:
     first = ask(tmp_path / "1", "x", "date +%N")
     memory.forget()
     assert ask(tmp_path / "2", "x", "date +%N")[1] != first[1]

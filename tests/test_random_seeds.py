@@ -10,14 +10,14 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.support.cib_strategies import often
+from tests.support.cib_strategies import make_settings
 
 
 def drawn() -> list[tuple[int, str]]:
     """Some hundreds of numbers and texts."""
     found: list[tuple[int, str]] = []
 
-    @often(500)
+    @make_settings(500)
     @given(st.integers(), st.text())
     def collect(number: int, text: str) -> None:
         found.append((number, text))

@@ -17,8 +17,8 @@ from typing import Any
 
 import pytest
 
-from tests.support import DATA, shared
-from tests.support.scheduler_oracle import ours
+from tests.support import DATA, require_shared
+from tests.support.scheduler_oracle import run_simulated
 
 SESSIONS = sorted((DATA / "recorded-sessions").glob("*.session.jsonl"))
 CHECKS = {"state", "contains", "expect", "lines"}
@@ -60,7 +60,7 @@ def check_session(path: Path, folder: Path) -> None:
     inputs = folder / path.name
     stripped = [{key: value for key, value in line.items() if key not in CHECKS} for line in lines]
     inputs.write_text("".join(json.dumps(line) + "\n" for line in stripped), encoding="utf-8")
-    results = json.loads(ours(["play", "--json", str(inputs)]).stdout)
+    results = json.loads(run_simulated(["play", "--json", str(inputs)]).stdout)
     for number, (line, result) in enumerate(zip(lines[1:], results, strict=True), 2):
         where = f"{path.name}:{number}"
         for key, expected in line.get("state", {}).items():
@@ -88,4 +88,4 @@ def test_number_of_recorded_checks() -> None:
 @pytest.mark.conformance
 @pytest.mark.unpublished
 def test_screens_match_article(tmp_path: Path) -> None:
-    check_session(shared("tutorial", "tutorial.session.jsonl"), tmp_path)
+    check_session(require_shared("tutorial", "tutorial.session.jsonl"), tmp_path)

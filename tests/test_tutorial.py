@@ -2,7 +2,7 @@
 
 from hasim import Session
 from hasim.cib import Dialect
-from hasim.session.scenarios.config_files import SERVER_STATUS, TUTORIAL, corosync_conf
+from hasim.session.scenarios.config_files import SERVER_STATUS, TUTORIAL_CONFIG, format_corosync_conf
 
 ADDRESSES = {"node1": "192.168.0.201", "node2": "192.168.0.202"}
 EXCLUDE = "exclude=pacemaker* corosync* resource-agents* crmsh* cluster-glue* libqb* fence-agents* pcs*"
@@ -40,7 +40,7 @@ def test_from_bare_servers_to_unmove() -> None:
     for node in ADDRESSES:
         run(session, node, rf"sed -i -E '/^\[(base|updates)\]/a {EXCLUDE}' /etc/yum.repos.d/CentOS-Base.repo")
         run(session, node, "yum -y install pacemaker-repo-1.1.21-1.1.el7.x86_64.rpm && yum -y install pacemaker-all")
-        session.write(node, "/etc/corosync/corosync.conf", corosync_conf(Dialect.V1_1, ADDRESSES))
+        session.write(node, "/etc/corosync/corosync.conf", format_corosync_conf(Dialect.V1_1, ADDRESSES))
         session.write(node, "/etc/httpd/conf.d/server-status.conf", SERVER_STATUS)
         run(session, node, "echo PidFile /var/run/httpd/httpd.pid >> /etc/httpd/conf/httpd.conf")
         run(session, node, "systemctl restart httpd")
@@ -49,7 +49,7 @@ def test_from_bare_servers_to_unmove() -> None:
         run(session, node, "systemctl start pacemaker")
     assert "Online: [ node1 node2 ]" in run(session, "node1", "crm_mon -1")
 
-    for statement in TUTORIAL.replace("\\\n", "").splitlines():
+    for statement in TUTORIAL_CONFIG.replace("\\\n", "").splitlines():
         run(session, "node1", f"crm configure {statement}")
     assert session.running()["ping"] == ["node1", "node2"]
 

@@ -15,15 +15,15 @@ from pathlib import Path
 
 import pytest
 
-from scripts.browser import free_port
+from scripts.browser import find_free_port
 from tests.support import ROOT
 
 pytestmark = pytest.mark.packaging
 
 ASK = """
 import hasim, sys
-from hasim.cli.lab import lessons_folder
-folder = lessons_folder()
+from hasim.cli.lab import find_lessons_folder
+folder = find_lessons_folder()
 print(hasim.__file__)
 print(*sorted(path.relative_to(folder).as_posix() for path in folder.rglob("*.ipynb")), sep="\\n")
 """
@@ -86,7 +86,7 @@ def test_an_empty_environment_gets_the_lessons_and_serves_them(wheel: Path, tmp_
     binaries = tmp_path / "venv" / "bin"
     install = [pytest.importorskip("uv").find_uv_bin(), "pip", "install", "-q", "--python", binaries / "python", wheel]
     subprocess.run(install, check=True, cwd=tmp_path)
-    port, token = free_port(), "a-token-for-this-test"
+    port, token = find_free_port(), "a-token-for-this-test"
     settings = {"ip": "127.0.0.1", "port": port, "port_retries": 0, "open_browser": False}
     place = tmp_path / "settings"
     place.mkdir()

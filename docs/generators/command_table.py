@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from importlib import import_module
 
-from hasim.linux.programs.registry import names
-from hasim.tools.crm.command_tree import Command, Level
+from hasim.linux.programs.registry import list_programs
+from hasim.tools.crm.command_tree import CommandLevel, CrmCommand
 from hasim.tools.crm.root_level import ROOT
-from hasim.tools.options import Option, Takes
-from hasim.tools.pcs.command_registry import NOT_MODELLED, NOUNS, commands
-from hasim.tools.tool_registry import tools
-from hasim.tools.tool_spec import Tool
+from hasim.tools.options import Option, OptionArity
+from hasim.tools.pcs.command_registry import NOT_MODELLED, NOUNS, list_commands
+from hasim.tools.tool_registry import list_tools
+from hasim.tools.tool_spec import ToolSpec
 from scripts import ROOT as PROJECT
 
 PAGE = PROJECT / "docs" / "commands.md"
@@ -29,26 +29,26 @@ def page() -> str:
     """The whole page."""
     import_module("hasim.tools.shell_runner")  # which knows of the programs of the system
     return "\n".join(
-        [HEAD, *_overview(), *(line for each in tools() for line in _tool(each)), *_crm(), *_pcs(), *_others()]
+        [HEAD, *_overview(), *(line for each in list_tools() for line in _tool(each)), *_crm(), *_pcs(), *_others()]
     )
 
 
 def _overview() -> Iterator[str]:
     yield from ("## Tools", "", "| tool | options | of these refused | |", "|---|---:|---:|---|")
-    for each in tools():
+    for each in list_tools():
         refused = sum(not option.modelled for option in each.options)
         yield f"| [`{each.name}`](#{each.name}) | {len(each.options)} | {refused} | {each.summary} |"
     yield ""
 
 
-def _tool(each: Tool) -> Iterator[str]:
+def _tool(each: ToolSpec) -> Iterator[str]:
     yield from (f"### {each.name}", "", each.summary, "", "| option | supported | |", "|---|---|---|")
     yield from (_row(option) for option in each.options)
     yield ""
 
 
 def _row(option: Option) -> str:
-    value = {Takes.NOTHING: "", Takes.VALUE: "=VALUE", Takes.MAYBE: "[=VALUE]"}[option.takes]
+    value = {OptionArity.NOTHING: "", OptionArity.VALUE: "=VALUE", OptionArity.MAYBE: "[=VALUE]"}[option.takes]
     short = [f"-{option.short}"] if option.short else []
     spellings = ", ".join(f"`{each}`" for each in (*short, *(f"--{long}{value}" for long in option.spellings)))
     return f"| {spellings} | {_how(option)} | {option.help if option.modelled else ''} |"
@@ -64,14 +64,14 @@ def _crm() -> Iterator[str]:
     yield ""
 
 
-def _level(level: Level, path: str) -> Iterator[str]:
+def _level(level: CommandLevel, path: str) -> Iterator[str]:
     for name, each in sorted(level.commands.items()):
         yield _crm_row(each, f"{path} {name}")
     for name, below in sorted(level.levels.items()):
         yield from _level(below, f"{path} {name}")
 
 
-def _crm_row(command: Command, path: str) -> str:
+def _crm_row(command: CrmCommand, path: str) -> str:
     others = f" (also {', '.join(f'`{alias}`' for alias in command.aliases)})" if command.aliases else ""
     text = command.help.partition("\n")[0].replace("|", "\\|")
     typed = f"{path} {command.usage}".rstrip().replace("|", "\\|")
@@ -81,7 +81,7 @@ def _crm_row(command: Command, path: str) -> str:
 def _pcs() -> Iterator[str]:
     yield from ("## pcs", "", "| command | supported | |", "|---|---|---|")
     for noun in NOUNS:
-        for each in sorted(commands(noun), key=lambda each: each.path):
+        for each in sorted(list_commands(noun), key=lambda each: each.path):
             words = " ".join(word for word in each.path if word != "*")
             options = [name for name in each.options if name not in ("-f", "--wait") and name not in each.arguments]
             typed = " ".join(["pcs", words, each.arguments, *(f"[{name}]" for name in options)]).replace("|", "\\|")
@@ -93,8 +93,8 @@ def _pcs() -> Iterator[str]:
 
 
 def _others() -> Iterator[str]:
-    known = {each.name for each in tools()} | {"crm", "pcs"}
-    others = ", ".join(f"`{name}`" for name in names() if name not in known)
+    known = {each.name for each in list_tools()} | {"crm", "pcs"}
+    others = ", ".join(f"`{name}`" for name in list_programs() if name not in known)
     yield from ("## Other programs", "", others, "")
 
 

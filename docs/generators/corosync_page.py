@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.cib import Dialect
-from hasim.pacemaker.corosync.conf_keys import KEYS, Key, Part
+from hasim.pacemaker.corosync.conf_keys import KEYS, ConfKey, KeySupport
 from scripts import ROOT
 
 PAGE = ROOT / "docs" / "corosync-conf.md"
@@ -35,8 +35,8 @@ def _rows() -> Iterator[str]:
         yield f"| `{path}` | {key.part.value} | {_when(key)} |"
 
 
-def _when(key: Key) -> str:
-    if key.part is not Part.REFUSED:
+def _when(key: ConfKey) -> str:
+    if key.part is not KeySupport.REFUSED:
         return ""
     words = ["unless " + " or ".join(f"`{value}`" for value in sorted(key.idle) if value)] if key.idle else []
     if key.dialects != frozenset(Dialect):

@@ -3,7 +3,7 @@
 import re
 from pathlib import Path
 
-from hasim.course import catalogue
+from hasim.course import load_exercises
 
 DOCS = Path(__file__).resolve().parents[2] / "docs"
 GUIDES = {"en": DOCS / "teachers-guide.md", "ja": DOCS / "teachers-guide-ja.md"}
@@ -15,7 +15,7 @@ def table(lang: str) -> str:
     """A row for each misconception: the exercise, its name, the hint."""
     rows = [
         f"| `{exercise.name}` | `{slip.name}` | {slip.hint.render(lang, {})} |"
-        for exercise in catalogue().values()
+        for exercise in load_exercises().values()
         for slip in exercise.slips
     ]
     return "\n".join([HEADS[lang], "|---|---|---|", *rows, ""])

@@ -12,15 +12,15 @@ from pathlib import Path
 
 import hasim
 from hasim.i18n.own import MESSAGES
-from hasim.pacemaker.agents import registered
+from hasim.pacemaker.agents import list_agents
 from hasim.pacemaker.fencing.agents import FENCE_AGENTS
-from hasim.tools.crm.command_tree import Level
+from hasim.tools.crm.command_tree import CommandLevel
 from hasim.tools.crm.root_level import ROOT as CRM
-from hasim.tools.pcs.command_registry import NOT_MODELLED, NOUNS, commands
-from hasim.tools.tool_registry import tools
+from hasim.tools.pcs.command_registry import NOT_MODELLED, NOUNS, list_commands
+from hasim.tools.tool_registry import list_tools
 from scripts import ROOT
 from tests.pacemaker.agents.real_agents import CASES
-from tests.support.conformance import ratchet
+from tests.support.conformance import load_baseline
 
 PAGE = ROOT / "docs" / "modelled.md"
 PACKAGE = Path(hasim.__file__).parent
@@ -120,14 +120,14 @@ def page() -> str:
 
 
 def _suite() -> Iterator[str]:
-    right = ratchet()
+    right = load_baseline()
     for tier, what in TIERS.items():
         yield f"| {what} | {len(right[tier])} | {len(cases())} |\n"
 
 
 def cases() -> set[str]:
     """The cases of the suite, as far as they are right in anything."""
-    return {name for names in ratchet().values() for name in names}
+    return {name for names in load_baseline().values() for name in names}
 
 
 def _listed(lines: Iterator[str]) -> Iterator[str]:
@@ -157,7 +157,7 @@ def _agents() -> Iterator[str]:
     import_module("hasim.pacemaker.agents.all")
     told: dict[str, list[str]] = {}
     compared = Counter(f"ocf:heartbeat:{case.agent}" for case in CASES)
-    own = {name: one for name, one in registered().items() if type(one).__module__.startswith("hasim.")}
+    own = {name: one for name, one in list_agents().items() if type(one).__module__.startswith("hasim.")}
     for name, agent in sorted(own.items()):
         if ":" in name and not name.startswith("stonith:"):
             told.setdefault(_said(type(agent)), []).append(name)
@@ -182,14 +182,14 @@ def _intake() -> Iterator[str]:
 
 
 def _commands() -> Iterator[str]:
-    for each in tools():
+    for each in list_tools():
         yield _counted(each.name, [option.modelled for option in each.options], "options")
     yield _counted("crm", list(_modelled(CRM)), "commands")
-    pcs = [each.modelled for noun in NOUNS for each in commands(noun)]
+    pcs = [each.modelled for noun in NOUNS for each in list_commands(noun)]
     yield _counted("pcs", [*pcs, *(False for _ in NOT_MODELLED)], "commands")
 
 
-def _modelled(level: Level) -> Iterator[bool]:
+def _modelled(level: CommandLevel) -> Iterator[bool]:
     yield from (each.modelled for each in level.commands.values())
     for below in level.levels.values():
         yield from _modelled(below)

@@ -14,16 +14,16 @@ from pathlib import Path
 import hasim.linux.programs
 import hasim.tools.pcs
 from hasim.tools.crm.program import OPTIONS as CRM_OPTIONS
-from hasim.tools.options import Option, Takes
-from hasim.tools.pcs.command_registry import NOUNS, commands
-from hasim.tools.tool_registry import tools
+from hasim.tools.options import Option, OptionArity
+from hasim.tools.pcs.command_registry import NOUNS, list_commands
+from hasim.tools.tool_registry import list_tools
 from scripts import ROOT
 
-__all__ = ["PAGE", "PCS_IDLE", "Spec", "page", "specs", "unread_by_pcs"]
+__all__ = ["PAGE", "PCS_IDLE", "OptionSummary", "page", "specs", "unread_by_pcs"]
 
 
 @dataclass(frozen=True)
-class Spec:
+class OptionSummary:
     """One program's options: those that do something, those without effect, those refused. ``=`` marks a value."""
 
     program: str
@@ -33,21 +33,21 @@ class Spec:
 
 
 @cache
-def specs() -> tuple[Spec, ...]:
+def specs() -> tuple[OptionSummary, ...]:
     """Every program's, by name."""
     found = [*_tools(), _spec("crm", CRM_OPTIONS), *_base_system()]
     return tuple(sorted(found, key=lambda each: each.program))
 
 
-def _tools() -> Iterator[Spec]:
+def _tools() -> Iterator[OptionSummary]:
     """The cluster's tools, from their definitions."""
-    for each in tools():
+    for each in list_tools():
         yield _spec(each.name, each.options)
 
 
-def _spec(program: str, options: Iterable[Option]) -> Spec:
+def _spec(program: str, options: Iterable[Option]) -> OptionSummary:
     typed = [(option, _typed(option)) for option in options]
-    return Spec(
+    return OptionSummary(
         program,
         tuple(text for option, text in typed if option.modelled and not option.idle),
         tuple(text for option, text in typed if option.idle),
@@ -56,17 +56,17 @@ def _spec(program: str, options: Iterable[Option]) -> Spec:
 
 
 def _typed(option: Option) -> str:
-    return (option.short or option.long) + ("=" if option.takes is Takes.VALUE else "")
+    return (option.short or option.long) + ("=" if option.takes is OptionArity.VALUE else "")
 
 
-def _base_system() -> Iterator[Spec]:
+def _base_system() -> Iterator[OptionSummary]:
     """The programs of the base system, whose options stand in calls of ``getopt``."""
     folder = Path(hasim.linux.programs.__file__).parent
     for path in sorted(folder.rglob("*.py")):
         yield from _in_module(ast.parse(path.read_text(encoding="utf-8")))
 
 
-def _in_module(tree: ast.Module) -> Iterator[Spec]:
+def _in_module(tree: ast.Module) -> Iterator[OptionSummary]:
     constants = {
         node.targets[0].id: node.value
         for node in tree.body
@@ -99,7 +99,7 @@ def _in_module(tree: ast.Module) -> Iterator[Spec]:
                 for at, letter in enumerate(letters)
                 if letter != ":"
             ]
-            yield Spec(
+            yield OptionSummary(
                 str(value(call.args[0])),
                 (*short, *(each.rstrip("?") for each in long)),
                 *(tuple(str(named.get(kind, "")).split()) for kind in ("idle", "refused")),
@@ -131,7 +131,7 @@ def unread_by_pcs() -> set[str]:
                 defined |= {id(each) for each in ast.walk(node)}
         constants = (each for each in ast.walk(tree) if isinstance(each, ast.Constant) and id(each) not in defined)
         read |= {each.value for each in constants if isinstance(each.value, str)}
-    taken = {option for noun in NOUNS for each in commands(noun) if each.modelled for option in each.options}
+    taken = {option for noun in NOUNS for each in list_commands(noun) if each.modelled for option in each.options}
     return taken - read
 
 
@@ -148,7 +148,7 @@ def page() -> str:
     return "\n".join([before + _BEGIN, "", "| program | options |", "|---|---|", *rows, "", _END + after])
 
 
-def _with_idle() -> list[Spec]:
+def _with_idle() -> list[OptionSummary]:
     return [each for each in specs() if each.idle]
 
 

@@ -22,7 +22,7 @@ BOARDS = (
 
 
 @dataclass(frozen=True, slots=True)
-class Question:
+class FaqEntry:
     """One question. `configure` are crm statements, `steps` lines of Python, `about` what is asked about.
 
     `true` must stand in the first line of the answer: how that is known is said in `source`. `en` and `ja` are the
@@ -67,7 +67,7 @@ def typed(line: str, node: str = "node1") -> str:
 
 
 QUESTIONS = (
-    Question(
+    FaqEntry(
         (
             "Why does nothing start?",
             (
@@ -89,7 +89,7 @@ QUESTIONS = (
         'Pacemaker Explained, cluster option "stonith-enabled"',
         (SETTLE,),
     ),
-    Question(
+    FaqEntry(
         (
             "A node is lost. Why does nobody take over?",
             (
@@ -110,7 +110,7 @@ QUESTIONS = (
         "Pacemaker Explained, fencing; the fencer looks a target up in pcmk_host_list and pcmk_host_map",
         (SETTLE, 'session.fault("power-off", node=session.running()["app"][0]); session.settle()'),
     ),
-    Question(
+    FaqEntry(
         (
             "One of two nodes came back alone. Why does it start nothing?",
             "With two_node each node has quorum alone, but only after both have been up together once since the start.",
@@ -128,7 +128,7 @@ QUESTIONS = (
             'session.fault("power-on", node="node1"); session.wait(120); session.settle()',
         ),
     ),
-    Question(
+    FaqEntry(
         (
             "Why is a healthy service restarted again and again?",
             (
@@ -146,7 +146,7 @@ QUESTIONS = (
         "Pacemaker Explained, operation property timeout",
         ("session.wait(60)",),
     ),
-    Question(
+    FaqEntry(
         (
             "A stop failed. Why does the cluster do nothing any more?",
             (
@@ -164,7 +164,7 @@ QUESTIONS = (
         'Pacemaker Explained, operation property on-fail: "block" for a stop without fencing',
         (typed("crm resource stop app"),),
     ),
-    Question(
+    FaqEntry(
         (
             "Why was my node fenced?",
             "With fencing, a resource that cannot be stopped costs its node: only so it can be started elsewhere.",
@@ -186,7 +186,7 @@ QUESTIONS = (
         'Pacemaker Explained, operation property on-fail: "fence" for a stop with fencing',
         (typed("crm resource stop app"),),
     ),
-    Question(
+    FaqEntry(
         (
             "The nodes do not see each other. What happened?",
             "Both run and each holds the other for lost. Without fencing, both run the resource: a split brain.",
@@ -204,7 +204,7 @@ QUESTIONS = (
         "corosync_overview(8); Pacemaker Explained, fencing",
         ('session.settle(); session.fault("cut", between=["node1", "node2"]); session.settle()',),
     ),
-    Question(
+    FaqEntry(
         (
             "Both nodes want to fence each other. Who wins?",
             "After a split each side asks for the other to be fenced. A delay on one device decides who is faster.",
@@ -223,7 +223,7 @@ QUESTIONS = (
         "pacemaker-fenced(7), pcmk_delay_base",
         ('session.settle(); session.fault("cut", between=["node1", "node2"]); session.wait(10)',),
     ),
-    Question(
+    FaqEntry(
         (
             "I moved it once. Why does it not come back, or run nowhere?",
             "A move is a constraint that stays until it is cleared.",
@@ -238,7 +238,7 @@ QUESTIONS = (
         "crm_resource(8), --ban and --clear",
         (typed("crm resource ban app node1"), typed("crm node standby node2")),
     ),
-    Question(
+    FaqEntry(
         (
             "Why does it move back by itself?",
             "A preference that is stronger than the stickiness takes it back as soon as the node is there again.",
@@ -253,7 +253,7 @@ QUESTIONS = (
         "Pacemaker Explained, resource-stickiness and location constraints",
         (typed("crm node standby node1"), typed("crm node online node1")),
     ),
-    Question(
+    FaqEntry(
         (
             "Why did the preferred node not get it back?",
             "It stays where it runs as long as its stickiness is worth more than the preference.",
@@ -268,7 +268,7 @@ QUESTIONS = (
         "Pacemaker Explained, resource-stickiness",
         (typed("crm node standby node1"), typed("crm node online node1")),
     ),
-    Question(
+    FaqEntry(
         (
             "It is repaired. Why does it still not start?",
             "Failures are remembered until somebody cleans them up, or failure-timeout is over.",
@@ -283,7 +283,7 @@ QUESTIONS = (
         "Pacemaker Explained, migration-threshold and failure-timeout",
         (typed("crm_resource -F -r app -N node1"), typed("crm_resource -F -r app -N node2")),
     ),
-    Question(
+    FaqEntry(
         (
             "Nothing is promoted. Why?",
             "An instance is promoted only where nothing forbids it; target-role may ask for none at all.",
@@ -301,7 +301,7 @@ QUESTIONS = (
         "Pacemaker Explained, target-role",
         (SETTLE,),
     ),
-    Question(
+    FaqEntry(
         (
             "After a split, DRBD promotes nobody. Why?",
             (
@@ -325,7 +325,7 @@ QUESTIONS = (
         "DRBD User's Guide, resource-level fencing; crm_simulate on such a configuration",
         ('session.settle(); session.fault("power-off", node="node1"); session.settle()',),
     ),
-    Question(
+    FaqEntry(
         (
             "The gateway does not answer. Why does everything stop?",
             "A rule forbids nodes that cannot reach it. Where none can, the resource has no place left.",
@@ -349,7 +349,7 @@ QUESTIONS = (
             "session.wait(30); session.settle()",
         ),
     ),
-    Question(
+    FaqEntry(
         (
             "The network of the clients is gone. Why does nothing fail over?",
             "Nothing in the configuration looks at that network: for the cluster, both nodes are as good.",
@@ -364,7 +364,7 @@ QUESTIONS = (
         "Pacemaker Explained, moving resources due to connectivity changes",
         ('session.settle(); session.fault("unreachable", node="node1", host="192.168.0.1"); session.settle()',),
     ),
-    Question(
+    FaqEntry(
         (
             "An agent is missing on one node. What does the cluster make of it?",
             "What cannot even be looked for there counts as failed on that node, and is told with the missing file.",
@@ -382,7 +382,7 @@ QUESTIONS = (
             'session.run("node1", "crm node standby node1"); session.settle()',
         ),
     ),
-    Question(
+    FaqEntry(
         (
             "I ordered them. Why do they run on different nodes?",
             "An order says what starts first. That they run together is said by a colocation.",
@@ -397,7 +397,7 @@ QUESTIONS = (
         "Pacemaker Explained, ordering and colocation constraints",
         (SETTLE,),
     ),
-    Question(
+    FaqEntry(
         (
             "One node comes back. Why do all clones restart?",
             (
@@ -415,7 +415,7 @@ QUESTIONS = (
         "Pacemaker Explained, clone option interleave",
         (typed("crm node standby node2"), typed("crm node online node2")),
     ),
-    Question(
+    FaqEntry(
         (
             "I changed one resource. Why did another restart?",
             "What is ordered after a resource is stopped before it and started after it.",
@@ -430,7 +430,7 @@ QUESTIONS = (
         "Pacemaker Explained, ordering constraints",
         (typed("crm resource param db set state /tmp/b"),),
     ),
-    Question(
+    FaqEntry(
         (
             "Why does it not start? Nothing is wrong with it.",
             "What it waits for is disabled. Followed through the orders, there is one cause.",
@@ -452,7 +452,7 @@ QUESTIONS = (
         "Pacemaker Explained, target-role; crm_simulate tells of an unrunnable start",
         (SETTLE,),
     ),
-    Question(
+    FaqEntry(
         (
             "Only one node is left. Why does one of them not run?",
             "They were told to keep apart, and there is no second node to keep apart on.",
@@ -467,7 +467,7 @@ QUESTIONS = (
         "Pacemaker Explained, colocation constraints with a score of -INFINITY",
         (typed("crm node standby node2"),),
     ),
-    Question(
+    FaqEntry(
         (
             "Why does the cluster not react at all?",
             "It is in maintenance: resources stay as they are, whatever happens.",
@@ -482,7 +482,7 @@ QUESTIONS = (
         "Pacemaker Explained, cluster option maintenance-mode",
         (typed("crm configure property maintenance-mode=true"),),
     ),
-    Question(
+    FaqEntry(
         (
             "The cluster is empty and healthy. Why does it start nothing?",
             "With symmetric-cluster=false a resource runs only where a constraint allows it.",
@@ -497,7 +497,7 @@ QUESTIONS = (
         "Pacemaker Explained, asymmetrical opt-in clusters",
         (SETTLE,),
     ),
-    Question(
+    FaqEntry(
         (
             "There is a free node. Why does it not start there?",
             "Nodes have only so much of what resources are said to use.",

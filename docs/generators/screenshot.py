@@ -35,8 +35,8 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         shutil.copytree(ROOT / "notebooks", folder / "work")
-        seen = browser.page(folder / "chromium", 1280, 800)
-        with browser.lab(folder / "work", folder / "settings") as server, seen as page:
+        seen = browser.open_page(folder / "chromium", 1280, 800)
+        with browser.serve_lab(folder / "work", folder / "settings") as server, seen as page:
             browser.open_notebook(page, server, f"{lang}/01-failover.ipynb")
             photograph(page, target)
 

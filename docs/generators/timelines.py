@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from textwrap import wrap
 from typing import Any
 
-from hasim.linux.world import Record
+from hasim.linux.world import EventRecord
 from hasim.session import Session
 
 Data = dict[str, Any]
@@ -37,7 +37,7 @@ they first join and never changed: the DC's came last in most of the starts that
 
 
 @dataclass(frozen=True, slots=True)
-class Sight:
+class TimelineEvent:
     """A visible event: what it is, and when it was recorded, in seconds since the trigger.
 
     `least` and `most` bound the seconds from the event `since` (an earlier one of the same course, by its words) or
@@ -52,14 +52,14 @@ class Sight:
 
 
 @dataclass(frozen=True, slots=True)
-class Course:
+class IncidentTimeline:
     """A recorded incident: how it comes about, what triggers it, and what was seen, in order."""
 
     step: str
     title: str
     begin: Sequence[Data]
     trigger: Data
-    sights: Sequence[Sight]
+    sights: Sequence[TimelineEvent]
     strict: bool = True
     """Whether the order of all events counts; else only each node's own."""
 
@@ -93,120 +93,120 @@ LOST_1 = "node2 sees node1 lost"
 LEAD_2 = "node2 is elected DC"
 
 COURSES = (
-    Course(
+    IncidentTimeline(
         "13",
         "the third kill of the web server on node1: failover",
         [KILL_HTTPD, SETTLE, KILL_HTTPD, SETTLE],
         KILL_HTTPD,
         [
-            Sight(FAILS, 5.06, 0, 10.2),
-            Sight("fail count of httpd on node1: 3", 5.07, 0, 0.2, FAILS),
-            Sight("stop of httpd on node1 begins", 5.11, 0, 0.3, FAILS),
-            Sight("stop of httpd on node1: ok", 8.27, 3.0, 3.7, "stop of httpd on node1 begins"),
-            Sight("stop of vip on node1: ok", 8.38, 0, 0.5, "stop of httpd on node1: ok"),
-            Sight("start of vip on node2: ok", 8.58, 0.1, 0.6, "stop of vip on node1: ok"),
-            Sight("start of httpd on node2: ok", 8.87, 0.2, 1.6, "start of vip on node2: ok"),
+            TimelineEvent(FAILS, 5.06, 0, 10.2),
+            TimelineEvent("fail count of httpd on node1: 3", 5.07, 0, 0.2, FAILS),
+            TimelineEvent("stop of httpd on node1 begins", 5.11, 0, 0.3, FAILS),
+            TimelineEvent("stop of httpd on node1: ok", 8.27, 3.0, 3.7, "stop of httpd on node1 begins"),
+            TimelineEvent("stop of vip on node1: ok", 8.38, 0, 0.5, "stop of httpd on node1: ok"),
+            TimelineEvent("start of vip on node2: ok", 8.58, 0.1, 0.6, "stop of vip on node1: ok"),
+            TimelineEvent("start of httpd on node2: ok", 8.87, 0.2, 1.6, "start of vip on node2: ok"),
         ],
     ),
-    Course(
+    IncidentTimeline(
         "a1",
         "corosync is killed on node2, where the web group runs",
         web_on_node2(),
         {"at": "node2", "run": "kill -9 $(pidof corosync)"},
         [
-            Sight(LOST_2, 2.09, 1.9, 2.4),
-            Sight("start of vip on node1 begins", 3.14, 0, 1.4, LOST_2),
-            Sight("start of vip on node1: ok", 3.30, 0.1, 0.6, "start of vip on node1 begins"),
-            Sight("start of httpd on node1: ok", 3.61, 0.2, 1.6, "start of vip on node1: ok"),
+            TimelineEvent(LOST_2, 2.09, 1.9, 2.4),
+            TimelineEvent("start of vip on node1 begins", 3.14, 0, 1.4, LOST_2),
+            TimelineEvent("start of vip on node1: ok", 3.30, 0.1, 0.6, "start of vip on node1 begins"),
+            TimelineEvent("start of httpd on node1: ok", 3.61, 0.2, 1.6, "start of vip on node1: ok"),
         ],
     ),
-    Course(
+    IncidentTimeline(
         "a3",
         "the power of node1 goes, the DC and where the web group runs",
         [],
         {"fault": "power-off", "node": "node1"},
         [
-            Sight(LOST_1, 2.15, 1.9, 2.4),
-            Sight(LEAD_2, 2.16, 0, 0.3, LOST_1),
-            Sight("start of vip on node2 begins", 3.34, 0, 1.4, LOST_1),
-            Sight("start of vip on node2: ok", 3.48, 0.1, 0.6, "start of vip on node2 begins"),
-            Sight("start of httpd on node2: ok", 4.67, 0.2, 1.6, "start of vip on node2: ok"),
+            TimelineEvent(LOST_1, 2.15, 1.9, 2.4),
+            TimelineEvent(LEAD_2, 2.16, 0, 0.3, LOST_1),
+            TimelineEvent("start of vip on node2 begins", 3.34, 0, 1.4, LOST_1),
+            TimelineEvent("start of vip on node2: ok", 3.48, 0.1, 0.6, "start of vip on node2 begins"),
+            TimelineEvent("start of httpd on node2: ok", 4.67, 0.2, 1.6, "start of vip on node2: ok"),
         ],
     ),
-    Course(
+    IncidentTimeline(
         "c1",
         "node1 no longer reaches the gateway",
         [],
         {"fault": "unreachable", "node": "node1", "host": "192.168.0.1"},
         [
-            Sight("default_ping_set of node1: 0", 21.94, 15, 25),
-            Sight("stop of httpd on node1 begins", 21.96, 0, 0.3, "default_ping_set of node1: 0"),
-            Sight("stop of httpd on node1: ok", 24.12, 2.0, 2.5, "stop of httpd on node1 begins"),
-            Sight("stop of vip on node1: ok", 24.25, 0, 0.5, "stop of httpd on node1: ok"),
-            Sight("start of vip on node2: ok", 24.48, 0.1, 0.6, "stop of vip on node1: ok"),
-            Sight("start of httpd on node2: ok", 24.96, 0.2, 1.6, "start of vip on node2: ok"),
+            TimelineEvent("default_ping_set of node1: 0", 21.94, 15, 25),
+            TimelineEvent("stop of httpd on node1 begins", 21.96, 0, 0.3, "default_ping_set of node1: 0"),
+            TimelineEvent("stop of httpd on node1: ok", 24.12, 2.0, 2.5, "stop of httpd on node1 begins"),
+            TimelineEvent("stop of vip on node1: ok", 24.25, 0, 0.5, "stop of httpd on node1: ok"),
+            TimelineEvent("start of vip on node2: ok", 24.48, 0.1, 0.6, "stop of vip on node1: ok"),
+            TimelineEvent("start of httpd on node2: ok", 24.96, 0.2, 1.6, "start of vip on node2: ok"),
         ],
     ),
-    Course(
+    IncidentTimeline(
         "f1",
         "a broken configuration file, and then a kill of the web server on node1",
         [{"at": "node1", "run": "echo BrokenDirective on >> /etc/httpd/conf/httpd.conf"}],
         KILL_HTTPD,
         [
-            Sight(FAILS, 9.82, 0, 10.2),
-            Sight("stop of httpd on node1 begins", 9.89, 0, 0.3, FAILS),
-            Sight("stop of httpd on node1: ok", 13.43, 3.0, 3.7, "stop of httpd on node1 begins"),
-            Sight("start of httpd on node1 begins", 13.43, 0, 0.2, "stop of httpd on node1: ok"),
-            Sight("start of httpd on node1 fails", 33.48, 20, 20.2, "start of httpd on node1 begins"),
-            Sight("fail count of httpd on node1: INFINITY", 33.51, 0, 0.2, "start of httpd on node1 fails"),
-            Sight("stop of vip on node1: ok", 33.96, 0, 1.0, "start of httpd on node1 fails"),
-            Sight("start of vip on node2: ok", 34.49, 0.1, 0.8, "stop of vip on node1: ok"),
-            Sight("start of httpd on node2: ok", 35.15, 0.2, 1.6, "start of vip on node2: ok"),
+            TimelineEvent(FAILS, 9.82, 0, 10.2),
+            TimelineEvent("stop of httpd on node1 begins", 9.89, 0, 0.3, FAILS),
+            TimelineEvent("stop of httpd on node1: ok", 13.43, 3.0, 3.7, "stop of httpd on node1 begins"),
+            TimelineEvent("start of httpd on node1 begins", 13.43, 0, 0.2, "stop of httpd on node1: ok"),
+            TimelineEvent("start of httpd on node1 fails", 33.48, 20, 20.2, "start of httpd on node1 begins"),
+            TimelineEvent("fail count of httpd on node1: INFINITY", 33.51, 0, 0.2, "start of httpd on node1 fails"),
+            TimelineEvent("stop of vip on node1: ok", 33.96, 0, 1.0, "start of httpd on node1 fails"),
+            TimelineEvent("start of vip on node2: ok", 34.49, 0.1, 0.8, "stop of vip on node1: ok"),
+            TimelineEvent("start of httpd on node2: ok", 35.15, 0.2, 1.6, "start of vip on node2: ok"),
         ],
     ),
-    Course(
+    IncidentTimeline(
         "j1",
         "the controller of node1 is killed, the DC and where the web group runs",
         [],
         {"at": "node1", "run": "kill -9 $(pidof pacemaker-controld)"},
         [
-            Sight(LEAD_2, 0.01, 0, 0.3),
-            Sight("node1 joins", 1.19, 0.9, 3, LEAD_2),
-            Sight("stop of httpd on node1 begins", 1.60, 0.2, 2.6, "node1 joins"),
-            Sight("stop of httpd on node1: ok", 3.72, 2.0, 2.5, "stop of httpd on node1 begins"),
-            Sight("stop of vip on node1: ok", 3.90, 0, 0.5, "stop of httpd on node1: ok"),
-            Sight("start of vip on node2: ok", 4.19, 0.1, 0.6, "stop of vip on node1: ok"),
-            Sight("start of httpd on node2: ok", 4.45, 0.2, 1.6, "start of vip on node2: ok"),
+            TimelineEvent(LEAD_2, 0.01, 0, 0.3),
+            TimelineEvent("node1 joins", 1.19, 0.9, 3, LEAD_2),
+            TimelineEvent("stop of httpd on node1 begins", 1.60, 0.2, 2.6, "node1 joins"),
+            TimelineEvent("stop of httpd on node1: ok", 3.72, 2.0, 2.5, "stop of httpd on node1 begins"),
+            TimelineEvent("stop of vip on node1: ok", 3.90, 0, 0.5, "stop of httpd on node1: ok"),
+            TimelineEvent("start of vip on node2: ok", 4.19, 0.1, 0.6, "stop of vip on node1: ok"),
+            TimelineEvent("start of httpd on node2: ok", 4.45, 0.2, 1.6, "start of vip on node2: ok"),
         ],
     ),
-    Course(
+    IncidentTimeline(
         "j8",
         "the controller of node2 is killed where PCMK_fail_fast=yes and the web group runs",
         [FAIL_FAST, SETTLE, *web_on_node2()],
         {"at": "node2", "run": "kill -9 $(pidof pacemaker-controld)"},
         [
-            Sight("node2 resets itself", 0.03, 0, 0.3),
-            Sight("start of vip on node1 begins", 0.09, 0, 1.4),
-            Sight("start of vip on node1: ok", 0.25, 0.1, 0.6, "start of vip on node1 begins"),
-            Sight(LOST_2, 2.24, 1.9, 2.5),
-            Sight("start of httpd on node1: ok", 2.61, 0.2, 1.6, LOST_2),
+            TimelineEvent("node2 resets itself", 0.03, 0, 0.3),
+            TimelineEvent("start of vip on node1 begins", 0.09, 0, 1.4),
+            TimelineEvent("start of vip on node1: ok", 0.25, 0.1, 0.6, "start of vip on node1 begins"),
+            TimelineEvent(LOST_2, 2.24, 1.9, 2.5),
+            TimelineEvent("start of httpd on node1: ok", 2.61, 0.2, 1.6, LOST_2),
         ],
     ),
-    Course(
+    IncidentTimeline(
         "k1",
         "the nodes are cut apart: two_node, no-quorum-policy=ignore, no fencing",
         [],
         CUT,
         [
-            Sight(LOST_2, 2.10, 1.9, 2.4),
-            Sight(LOST_1, 2.10, 1.9, 2.4),
-            Sight(LEAD_2, 2.10, 0, 0.3, LOST_1),
-            Sight("start of vip on node2 begins", 2.21, 0, 1.4, LOST_1),
-            Sight("start of vip on node2: ok", 2.41, 0.1, 0.6, "start of vip on node2 begins"),
-            Sight("start of httpd on node2: ok", 3.65, 0.2, 1.6, "start of vip on node2: ok"),
+            TimelineEvent(LOST_2, 2.10, 1.9, 2.4),
+            TimelineEvent(LOST_1, 2.10, 1.9, 2.4),
+            TimelineEvent(LEAD_2, 2.10, 0, 0.3, LOST_1),
+            TimelineEvent("start of vip on node2 begins", 2.21, 0, 1.4, LOST_1),
+            TimelineEvent("start of vip on node2: ok", 2.41, 0.1, 0.6, "start of vip on node2 begins"),
+            TimelineEvent("start of httpd on node2: ok", 3.65, 0.2, 1.6, "start of vip on node2: ok"),
         ],
     ),
-    Course(
+    IncidentTimeline(
         "k3",
         "and joined again, after a change on either side, two of them on node2",
         [
@@ -218,30 +218,30 @@ COURSES = (
         ],
         HEAL,
         [
-            Sight("node1 sees node2 join", 0.10, 0, 0.6),
-            Sight("stop of httpd on node1 begins", 0.38, 0.1, 1.5, "node1 sees node2 join"),
-            Sight("stop of httpd on node1: ok", 2.52, 2.0, 2.5, "stop of httpd on node1 begins"),
-            Sight("stop of httpd on node2: ok", 4.72, 0, 2.5, "stop of httpd on node1: ok"),
-            Sight("stop of vip on node1: ok", 4.86, 0, 0.5, "stop of httpd on node2: ok"),
-            Sight("stop of vip on node2: ok", 5.06, 0, 0.5, "stop of vip on node1: ok"),
-            Sight("start of vip: ok", 5.24, 0.1, 0.6, "stop of vip on node2: ok"),
-            Sight("start of httpd: ok", 6.63, 0.2, 1.6, "start of vip: ok"),
+            TimelineEvent("node1 sees node2 join", 0.10, 0, 0.6),
+            TimelineEvent("stop of httpd on node1 begins", 0.38, 0.1, 1.5, "node1 sees node2 join"),
+            TimelineEvent("stop of httpd on node1: ok", 2.52, 2.0, 2.5, "stop of httpd on node1 begins"),
+            TimelineEvent("stop of httpd on node2: ok", 4.72, 0, 2.5, "stop of httpd on node1: ok"),
+            TimelineEvent("stop of vip on node1: ok", 4.86, 0, 0.5, "stop of httpd on node2: ok"),
+            TimelineEvent("stop of vip on node2: ok", 5.06, 0, 0.5, "stop of vip on node1: ok"),
+            TimelineEvent("start of vip: ok", 5.24, 0.1, 0.6, "stop of vip on node2: ok"),
+            TimelineEvent("start of httpd: ok", 6.63, 0.2, 1.6, "start of vip: ok"),
         ],
     ),
-    Course(
+    IncidentTimeline(
         "l1",
         "the nodes are cut apart: two_node: 0, no-quorum-policy=stop",
         without_two_node(),
         CUT,
         [
-            Sight(LOST_2, 2.04, 1.9, 2.4),
-            Sight(LOST_1, 2.05, 1.9, 2.4),
-            Sight(LEAD_2, 2.05, 0, 0.3, LOST_1),
-            Sight("stop of httpd on node1 begins", 2.09, 0, 1.4, LOST_2),
-            Sight("stop of ping on node2: ok", 2.17, 0, 1.6, LOST_1),
-            Sight("stop of httpd on node1: ok", 4.19, 2.0, 2.5, "stop of httpd on node1 begins"),
-            Sight("stop of vip on node1: ok", 4.25, 0, 0.5, "stop of httpd on node1: ok"),
-            Sight("stop of ping on node1: ok", 4.29, 0, 2.5, "stop of httpd on node1 begins"),
+            TimelineEvent(LOST_2, 2.04, 1.9, 2.4),
+            TimelineEvent(LOST_1, 2.05, 1.9, 2.4),
+            TimelineEvent(LEAD_2, 2.05, 0, 0.3, LOST_1),
+            TimelineEvent("stop of httpd on node1 begins", 2.09, 0, 1.4, LOST_2),
+            TimelineEvent("stop of ping on node2: ok", 2.17, 0, 1.6, LOST_1),
+            TimelineEvent("stop of httpd on node1: ok", 4.19, 2.0, 2.5, "stop of httpd on node1 begins"),
+            TimelineEvent("stop of vip on node1: ok", 4.25, 0, 0.5, "stop of httpd on node1: ok"),
+            TimelineEvent("stop of ping on node1: ok", 4.29, 0, 2.5, "stop of httpd on node1 begins"),
         ],
         strict=False,
     ),
@@ -249,7 +249,7 @@ COURSES = (
 """Ranges are those of many runs of the real cluster, with a margin for a machine without load."""
 
 
-def words(record: Record) -> list[str]:
+def words(record: EventRecord) -> list[str]:
     """How the table calls what a record tells."""
     details, node = record.details, record.node
     match record.kind:
@@ -278,13 +278,13 @@ def words(record: Record) -> list[str]:
     return []
 
 
-def play(course: Course) -> dict[str, float]:
+def play(course: IncidentTimeline) -> dict[str, float]:
     """The simulated seconds since the trigger of everything visible, in order of time; the first of each kind."""
     session = Session("tutorial")
     for data in course.begin:
-        session.input(data)
+        session.apply(data)
     begun = session.world.time
-    steps = [session.input(course.trigger), session.input(SETTLE)]
+    steps = [session.apply(course.trigger), session.apply(SETTLE)]
     found: dict[str, float] = {}
     for record in (record for step in steps for record in step.records):
         for what in words(record):

@@ -10,14 +10,14 @@ search    the shortest series of events that end in an outage
 worlds    the worlds that series of events lead to, played here or in other processes
 same      which worlds need be met only once; `twins`: which machines need be tried only once
 causes    why it came to that, and what would have prevented it
-checking  all of this for one cluster: `Check`
+checking  all of this for one cluster: `OutageSearch`
 ranking   the findings, the most frightening first
 decided   the same question for a configuration that only the scheduler can answer
 words     a check as text for a terminal, as JSON, and for a CI's list of tests
 ========= ======================================================================================================
 """
 
-from hasim.analysis.failover_table import Row
-from hasim.analysis.outage_search import Check, Finding
+from hasim.analysis.failover_table import FailoverRow
+from hasim.analysis.outage_search import OutageFinding, OutageSearch
 
-__all__ = ["Check", "Finding", "Row"]
+__all__ = ["FailoverRow", "OutageFinding", "OutageSearch"]

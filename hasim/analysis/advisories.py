@@ -10,46 +10,50 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from hasim.analysis.fault_injection import SETTLE, Outcome, Trial, Verdict, attempt
-from hasim.analysis.faults import Event, deeds, steps
-from hasim.analysis.mitigations import typed_into
-from hasim.analysis.state_space import Worlds
-from hasim.analysis.trace_search import Way
+from hasim.analysis.fault_injection import SETTLE, InjectionResult, ServiceOutcome, ServiceVerdict, inject_disturbance
+from hasim.analysis.faults import Disturbance, build_inputs, iter_admin_actions
+from hasim.analysis.mitigations import run_commands
+from hasim.analysis.state_space import StateSpace
+from hasim.analysis.trace_search import FaultTrace
 from hasim.cib import Cib, Element
-from hasim.cib.cache import by_identity
+from hasim.cib.cache import cache_by_identity
 from hasim.cib.score import parse_score
 from hasim.cib.values import is_true
-from hasim.i18n import join, say
-from hasim.pacemaker.cluster_status import configuration
-from hasim.pacemaker.services import ADDRESSES, Service, Watcher
-from hasim.pacemaker.world import Stage, World
-from hasim.session.inputs import Input, read_input
-from hasim.session.steps import play
-from hasim.tools.quoting import typed
+from hasim.i18n import format_list, translate
+from hasim.pacemaker.cluster_status import get_current_cib
+from hasim.pacemaker.services import ADDRESSES, Service, ServiceMonitor
+from hasim.pacemaker.world import MutableCluster, World
+from hasim.session.inputs import SessionInput, parse_input
+from hasim.session.steps import run_step
+from hasim.tools.quoting import quote_command
 
-STICKY: Final = "crm configure rsc_defaults resource-stickiness=100"
+SET_STICKINESS: Final = "crm configure rsc_defaults resource-stickiness=100"
 """More than 0 is enough where nothing pulls; most preferences are no stronger than that."""
 
 
 @dataclass(frozen=True, slots=True)
-class Bite:
+class ConfigAdvisory:
     """What a setting costs: `way` plays it, and `line` is the command that spares it."""
 
     kind: str
     service: str
     nodes: tuple[str, ...]
     seconds: float
-    line: str
-    way: Way
+    command: str
+    trace: FaultTrace
 
-    def text(self, lang: str) -> str:
+    def describe(self, lang: str) -> str:
         """What happens, and what it costs."""
-        words = {"service": self.service, "nodes": join(list(self.nodes), lang), "seconds": max(1, round(self.seconds))}
-        events = say("check.then", lang).join(each.text(lang) for each in self.way.events)
-        events = events or say("check.bite.at-rest", lang)
-        last = self.way.outcomes[-1]
-        words |= {"last": last.service, "there": join(list(last.nodes), lang)}
-        return say(f"check.bite.{self.kind}", lang, events=events, **words)
+        words = {
+            "service": self.service,
+            "nodes": format_list(list(self.nodes), lang),
+            "seconds": max(1, round(self.seconds)),
+        }
+        events = translate("check.then", lang).join(each.describe(lang) for each in self.trace.events)
+        events = events or translate("check.bite.at-rest", lang)
+        last = self.trace.outcomes[-1]
+        words |= {"last": last.service, "there": format_list(list(last.nodes), lang)}
+        return translate(f"check.bite.{self.kind}", lang, events=events, **words)
 
     @property
     def key(self) -> str:
@@ -57,132 +61,142 @@ class Bite:
         return f"{self.kind} {self.service}"
 
 
-def bites(known: Worlds, node: str) -> list[Bite]:
+def find_advisories(known: StateSpace, node: str) -> list[ConfigAdvisory]:
     """What is found when something happens to a machine; with "" for a machine, what is found of clones and addresses.
 
-    It is a task for a :class:`~hasim.analysis.state_space.Player`.
+    It is a task for a :class:`~hasim.analysis.state_space.InjectionRunner`.
     """
     if node:
-        return list(_moves_back(known.start, node, known.services))
-    return [*_restarts(known.start, known.services), *_astray(known.start, known.services)]
+        return list(_find_failbacks(known.start, node, known.services))
+    return [*_find_clone_restarts(known.start, known.services), *_find_misplaced_addresses(known.start, known.services)]
 
 
 # -- a move that nobody needed ----------------------------------------------------------------------------------------
 
 
-def came_back(start: World, node: str, services: Sequence[Service]) -> tuple[Trial, Trial] | None:
+def cycle_standby(
+    start: World, node: str, services: Sequence[Service]
+) -> tuple[InjectionResult, InjectionResult] | None:
     """A machine leaves, and is there again: both trials; None where that cannot be played.
 
     It is put into standby for that, since a machine that loses its power may be fenced, and is back in the same moment.
     """
-    if Event("standby", node) not in steps(start, ()):
+    if Disturbance("standby", node) not in iter_admin_actions(start, ()):
         return None
-    off = attempt(start, Event("standby", node), services)
-    back = attempt(off.world, Event("online", node), services) if off is not None else None
+    off = inject_disturbance(start, Disturbance("standby", node), services)
+    back = inject_disturbance(off.world, Disturbance("online", node), services) if off is not None else None
     return (off, back) if off is not None and back is not None else None
 
 
-def _moves_back(start: World, node: str, services: Sequence[Service]) -> Iterator[Bite]:
+def _find_failbacks(start: World, node: str, services: Sequence[Service]) -> Iterator[ConfigAdvisory]:
     """Services that leave the machine that serves them because this one is there again."""
-    found = came_back(start, node, services)
-    needless = _moved(found[1]) if found is not None else {}
-    other = _with_stickiness(start) if needless else None
-    again = came_back(other, node, services) if other is not None else None
+    found = cycle_standby(start, node, services)
+    needless = _select_moved(found[1]) if found is not None else {}
+    other = _add_stickiness(start) if needless else None
+    again = cycle_standby(other, node, services) if other is not None else None
     if found is None or again is None:
         return
     off, back = found
     for name, outcome in needless.items():
-        if name not in _moved(again[1]):
-            way = Way((off.event, back.event), (outcome,), (off.inputs, back.inputs))
-            yield Bite("moves-back", name, outcome.nodes, outcome.waited or 0, STICKY, way)
+        if name not in _select_moved(again[1]):
+            way = FaultTrace((off.event, back.event), (outcome,), (off.inputs, back.inputs))
+            yield ConfigAdvisory("moves-back", name, outcome.nodes, outcome.downtime or 0, SET_STICKINESS, way)
 
 
-@by_identity(1)
-def _with_stickiness(start: World) -> World | None:
+@cache_by_identity(1)
+def _add_stickiness(start: World) -> World | None:
     """The same cluster with the other setting, which is tried for one machine after the other."""
-    return typed_into(start, [("", STICKY)])
+    return run_commands(start, [("", SET_STICKINESS)])
 
 
-def _moved(trial: Trial) -> Mapping[str, Outcome]:
+def _select_moved(trial: InjectionResult) -> Mapping[str, ServiceOutcome]:
     """The services that were interrupted and are served by another machine afterwards."""
-    return {each.service: each for each in trial.outcomes if each.verdict is Verdict.MOVES and each.waited}
+    return {each.service: each for each in trial.outcomes if each.verdict is ServiceVerdict.MOVES and each.downtime}
 
 
 # -- a restart of everything -------------------------------------------------------------------------------------------
 
 
-def _restarts(start: World, services: Sequence[Service]) -> Iterator[Bite]:
+def _find_clone_restarts(start: World, services: Sequence[Service]) -> Iterator[ConfigAdvisory]:
     """Clones whose instances are restarted on all machines for what happens on one of them."""
-    known = configuration(start)
+    known = get_current_cib(start)
     clones = [one for one in known.resources.children if one.tag in ("clone", "master")] if known is not None else []
     served = [one for one in services if one.clone]
     for clone in clones:
-        if _interleaves(clone) or clone.id not in {one.name for one in served}:
+        if _is_interleaved(clone) or clone.id not in {one.name for one in served}:
             continue
-        line = typed("crm", "resource", "meta", clone.id, "set", "interleave", "true")
+        line = quote_command("crm", "resource", "meta", clone.id, "set", "interleave", "true")
         node = start.nodes[-1]
-        events = Event("standby", node), Event("online", node)
-        hit, way = _interrupted(start, events, served, clone.id)
-        other = typed_into(start, [("", line)]) if hit else None
-        if way is not None and other is not None and not _interrupted(other, events, served, clone.id)[0]:
-            yield Bite("restarts-everywhere", clone.id, hit, 0, line, way)
+        events = Disturbance("standby", node), Disturbance("online", node)
+        hit, way = _find_interrupted_nodes(start, events, served, clone.id)
+        other = run_commands(start, [("", line)]) if hit else None
+        if way is not None and other is not None and not _find_interrupted_nodes(other, events, served, clone.id)[0]:
+            yield ConfigAdvisory("restarts-everywhere", clone.id, hit, 0, line, way)
 
 
-def _interleaves(clone: Element) -> bool:
+def _is_interleaved(clone: Element) -> bool:
     pairs = (pair for block in clone.all("meta_attributes") for pair in block.all("nvpair"))
     return any(pair.get("name") == "interleave" and is_true(pair.get("value")) for pair in pairs)
 
 
-def _interrupted(
-    start: World, events: Sequence[Event], services: Sequence[Service], name: str
-) -> tuple[tuple[str, ...], Way | None]:
+def _find_interrupted_nodes(
+    start: World, events: Sequence[Disturbance], services: Sequence[Service], name: str
+) -> tuple[tuple[str, ...], FaultTrace | None]:
     """The machines on which a clone's instance stopped for events on another one; and the way there."""
     world = start
-    inputs: list[tuple[Input, ...]] = []
+    inputs: list[tuple[SessionInput, ...]] = []
     lost: dict[str, None] = {}
     index = next(number for number, one in enumerate(services) if one.name == name)
-    watcher = Watcher(services)
-    had = set(watcher.look(start.machines, start.network)[index].by) - {each.node for each in events}
+    watcher = ServiceMonitor(services)
+    had = set(watcher.assess(start.machines, start.network)[index].by) - {each.node for each in events}
 
-    def look(stage: Stage) -> bool:
-        by = watcher.look(stage.machines, stage.network)[index].by
+    def look(stage: MutableCluster) -> bool:
+        by = watcher.assess(stage.machines, stage.network)[index].by
         lost.update(dict.fromkeys(each for each in had if each not in by))
         return False
 
     for event in events:
-        given = deeds(world, event)
+        given = build_inputs(world, event)
         if not given:
             return (), None
-        played: list[Input] = []
+        played: list[SessionInput] = []
         for data in (*given, SETTLE):
-            step = play(world, read_input(dict(data), world.nodes), look)
+            step = run_step(world, parse_input(dict(data), world.nodes), look)
             world = step.world
             played.append(step.input)
         inputs.append(tuple(played))
-    outcome = Outcome(name, Verdict.BACK, tuple(sorted(lost)))
-    return tuple(sorted(lost)), Way(tuple(events), (outcome,), tuple(inputs))
+    outcome = ServiceOutcome(name, ServiceVerdict.RECOVERS, tuple(sorted(lost)))
+    return tuple(sorted(lost)), FaultTrace(tuple(events), (outcome,), tuple(inputs))
 
 
 # -- an address without the promoted instance --------------------------------------------------------------------------
 
 
-def _astray(start: World, services: Sequence[Service]) -> Iterator[Bite]:
+def _find_misplaced_addresses(start: World, services: Sequence[Service]) -> Iterator[ConfigAdvisory]:
     """Addresses that a constraint keeps with a promotable clone in any role, and that end where it is not promoted."""
-    known = configuration(start)
+    known = get_current_cib(start)
     led = {one.name for one in services if one.promoted}
-    for rule, address, clone in _roleless(known, led) if known is not None else ():
+    for rule, address, clone in _iter_roleless_colocations(known, led) if known is not None else ():
         role = "Master" if start.dialect.has_master_role_names else "Promoted"
         name = f"{rule.get('rsc')}-with-promoted"
-        line = typed("crm", "configure", "colocation", name, "inf:", rule.get("rsc") or "", f"{clone}:{role}")
-        other = typed_into(start, [("", line)])
-        for event in (None, Event("move", other=address), *(Event("power-off", node) for node in start.nodes)):
-            way = _apart(start, event, services, address, clone)
-            if way is not None and other is not None and _apart(other, event, services, address, clone) is None:
-                yield Bite("astray", address, way.outcomes[0].nodes, 0, line, way)
+        line = quote_command("crm", "configure", "colocation", name, "inf:", rule.get("rsc") or "", f"{clone}:{role}")
+        other = run_commands(start, [("", line)])
+        for event in (
+            None,
+            Disturbance("move", other=address),
+            *(Disturbance("power-off", node) for node in start.nodes),
+        ):
+            way = _trace_separation(start, event, services, address, clone)
+            if (
+                way is not None
+                and other is not None
+                and _trace_separation(other, event, services, address, clone) is None
+            ):
+                yield ConfigAdvisory("astray", address, way.outcomes[0].nodes, 0, line, way)
                 break
 
 
-def _roleless(known: Cib, led: Collection[str]) -> Iterator[tuple[Element, str, str]]:
+def _iter_roleless_colocations(known: Cib, led: Collection[str]) -> Iterator[tuple[Element, str, str]]:
     """Each such constraint with the services that it ties: the address, and the clone.
 
     Where another address is kept with the promoted instance, that is the one for writing: this one may be anywhere.
@@ -199,15 +213,17 @@ def _roleless(known: Cib, led: Collection[str]) -> Iterator[tuple[Element, str, 
     return (each for each in tied if each[2] not in written and each[0].get("with-rsc-role") in (None, "Started"))
 
 
-def _apart(start: World, event: Event | None, services: Sequence[Service], address: str, clone: str) -> Way | None:
+def _trace_separation(
+    start: World, event: Disturbance | None, services: Sequence[Service], address: str, clone: str
+) -> FaultTrace | None:
     """The way to where the address is served by another machine than the promoted one; None if it is not."""
-    trial = attempt(start, event, services) if event is not None else None
+    trial = inject_disturbance(start, event, services) if event is not None else None
     if trial is None and event is not None:
         return None
     world = trial.world if trial is not None else start
-    served = Watcher(services).look(world.machines, world.network)
+    served = ServiceMonitor(services).assess(world.machines, world.network)
     by = {service.name: one.by for service, one in zip(services, served, strict=True)}
     if not by.get(address) or not by.get(clone) or set(by[address]) <= set(by[clone]):
         return None
-    outcomes = tuple(Outcome(name, Verdict.STAYS, by[name]) for name in (address, clone))
-    return Way((trial.event,), outcomes, (trial.inputs,)) if trial is not None else Way((), outcomes)
+    outcomes = tuple(ServiceOutcome(name, ServiceVerdict.STAYS, by[name]) for name in (address, clone))
+    return FaultTrace((trial.event,), outcomes, (trial.inputs,)) if trial is not None else FaultTrace((), outcomes)

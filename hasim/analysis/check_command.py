@@ -9,12 +9,12 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import Final
 
-from hasim.analysis.formatters.outages_json_junit import as_json, as_junit
-from hasim.analysis.formatters.outages_text import text
-from hasim.analysis.outage_report import Result, result_of, result_of_file
-from hasim.analysis.outage_search import LONGEST, Check
-from hasim.i18n import LANGUAGES, say
-from hasim.importers import Mode, Taken
+from hasim.analysis.formatters.outages_json_junit import format_json, format_junit
+from hasim.analysis.formatters.outages_text import format_text
+from hasim.analysis.outage_report import OutageReport, build_report, build_static_report
+from hasim.analysis.outage_search import MAX_DEPTH, OutageSearch
+from hasim.i18n import LANGUAGES, translate
+from hasim.importers import ImportedConfig, ImportMode
 
 FORMATS: Final = ("text", "json", "junit")
 LONG: Final = ["seconds=", "lang=", "format=", "baseline=", "save="]
@@ -25,16 +25,16 @@ USAGE_TEXT: Final = (
 )
 FOR_ONE: Final = frozenset({"--seconds", "--baseline"})
 """Options that say nothing of two files: only single faults are compared, and the old file is the baseline."""
-SECONDS: Final = 15
-EXPLAINING: Final = 60
+DEFAULT_SEARCH_SECONDS: Final = 15
+DIAGNOSIS_SECONDS: Final = 60
 """Seconds for causes, and for what settings cost, unless more are asked for. Small clusters need a few."""
 
 
 @dataclass(frozen=True, slots=True)
-class Options:
+class CheckOptions:
     """What is asked for. `seconds` are for series of events; single faults are always tried."""
 
-    seconds: float = SECONDS
+    seconds: float = DEFAULT_SEARCH_SECONDS
     lang: str = "en"
     format: str = "text"
     baseline: str = ""
@@ -42,80 +42,84 @@ class Options:
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class CheckOutput:
     """What is printed, the files that were asked for, and what the check fails for."""
 
     text: str
     files: Mapping[str, str] = field(default_factory=dict)
-    refused: tuple[str, ...] = ()
+    failures: tuple[str, ...] = ()
 
 
-def options(given: Mapping[str, str]) -> Options:
+def parse_options(given: Mapping[str, str]) -> CheckOptions:
     """The options as typed. ValueError for one that makes no sense."""
     words = {name.removeprefix("--"): value for name, value in given.items()}
-    found = Options(float(words.pop("seconds", SECONDS)), **words)
+    found = CheckOptions(float(words.pop("seconds", DEFAULT_SEARCH_SECONDS)), **words)
     if found.lang not in LANGUAGES or found.format not in FORMATS or not found.seconds >= 0:
         raise ValueError
     return found
 
 
-def checked(
-    taken: Taken,
-    chosen: Options,
+def run_check(
+    taken: ImportedConfig,
+    chosen: CheckOptions,
     known: frozenset[str] | None,
     limit: Callable[[float], Callable[[], bool]],
     status: Callable[[str], None],
     executor: Executor | None = None,
-) -> Answer:
+) -> CheckOutput:
     """Check a configuration. KeyboardInterrupt ends the search, a second one the explanations; what was found is told.
 
     `limit` makes a question "is there time left?" of seconds, `status` is told what is being done. `known` are the
     keys that a baseline accepts.
     """
-    result = _live(taken, chosen, limit, status, executor) if taken.mode is Mode.LIVE else result_of_file(taken)
+    result = (
+        _search_outages(taken, chosen, limit, status, executor)
+        if taken.mode is ImportMode.LIVE
+        else build_static_report(taken)
+    )
     files = {}
     if chosen.save:
         told = []
-        for number, each in enumerate(result.told, 1):
-            name = f"{chosen.save}/{number:02}-{file_name(each.finding.key)}.jsonl"
+        for number, each in enumerate(result.findings, 1):
+            name = f"{chosen.save}/{number:02}-{slugify_key(each.finding.key)}.jsonl"
             files[name] = each.session
             told.append(replace(each, file=name))
-        result = replace(result, told=tuple(told))
+        result = replace(result, findings=tuple(told))
     lang = chosen.lang
-    result = replace(result, remarks=tuple(taken.remarks(lang)))
+    result = replace(result, warnings=tuple(taken.list_warnings(lang)))
     made = {
-        "text": lambda: text(result, lang, result.refused(known) if known is not None else ()),
-        "json": lambda: as_json(result, lang),
-        "junit": lambda: as_junit(result, lang, known),
+        "text": lambda: format_text(result, lang, result.list_failures(known) if known is not None else ()),
+        "json": lambda: format_json(result, lang),
+        "junit": lambda: format_junit(result, lang, known),
     }
-    return Answer(made[chosen.format](), files, result.refused(known))
+    return CheckOutput(made[chosen.format](), files, result.list_failures(known))
 
 
-def _live(
-    taken: Taken,
-    chosen: Options,
+def _search_outages(
+    taken: ImportedConfig,
+    chosen: CheckOptions,
     limit: Callable[[float], Callable[[], bool]],
     status: Callable[[str], None],
     executor: Executor | None,
-) -> Result:
+) -> OutageReport:
     lang = chosen.lang
-    status(say("check.doing.start", lang))
-    check = Check(taken.session(lang), executor)
-    search = check.search
+    status(translate("check.doing.start", lang))
+    check = OutageSearch(taken.create_session(lang), executor)
+    search = check.trace_search
 
     def tell() -> None:
-        if search.tried:
-            status(say("check.doing.series", lang, tried=search.tried, length=search.length))
+        if search.injection_count:
+            status(translate("check.doing.series", lang, tried=search.injection_count, length=search.depth))
         else:
-            status(say("check.doing.faults", lang, done=len(check.table), count=check.faults))
+            status(translate("check.doing.faults", lang, done=len(check.failover_table), count=check.fault_count))
 
-    search.player.waiting = tell
+    search.runner.on_wait = tell
     with suppress(KeyboardInterrupt):
-        for _ in check.run(limit(chosen.seconds), LONGEST if chosen.seconds else 1):
+        for _ in check.run(limit(chosen.seconds), MAX_DEPTH if chosen.seconds else 1):
             tell()
-    return result_of(check, lang, limit(max(EXPLAINING, chosen.seconds)), status)
+    return build_report(check, lang, limit(max(DIAGNOSIS_SECONDS, chosen.seconds)), status)
 
 
-def file_name(key: str) -> str:
+def slugify_key(key: str) -> str:
     """A finding's key as part of a file's name."""
     return re.sub(r"[^A-Za-z0-9]+", "-", key.partition(" ")[0]).strip("-")

@@ -1,38 +1,56 @@
 """What can happen to a cluster: single faults, and what people ordinarily do with it.
 
-An `Event` is a plain value; what it is as inputs of a session follows from the world in which it happens.
+An `Disturbance` is a plain value; what it is as inputs of a session follows from the world in which it happens.
 """
 
 from __future__ import annotations
 
+import re
+from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import combinations, product
 from typing import Any, Final
 
-from hasim.analysis.sites import sites
 from hasim.cib import INFINITY, Cib
 from hasim.cib.values import is_true
-from hasim.i18n import join, say
-from hasim.linux.machine import Power
-from hasim.pacemaker.cluster_status import configuration, unpacked, view
-from hasim.pacemaker.fault_targets import break_line, signal_line
-from hasim.pacemaker.primitives import primitives
-from hasim.pacemaker.sbd.state import storages
+from hasim.i18n import format_list, translate
+from hasim.linux.machine import PowerState
+from hasim.pacemaker.cluster_status import get_current_cib, read_status, unpack_cached
+from hasim.pacemaker.fault_targets import build_break_command, build_signal_command
+from hasim.pacemaker.primitives import list_primitives
+from hasim.pacemaker.sbd.state import list_sbd_storage
 from hasim.pacemaker.world import World
-from hasim.session.scenarios.host_requirements import Needs
-from hasim.tools.quoting import typed
+from hasim.session.scenarios.host_requirements import HostRequirements
+from hasim.tools.quoting import quote_command
 
-MOST_FAILURES: Final = 10
+_SITE_ATTRIBUTE: Final = re.compile(
+    r"(?:^|[-_.])(?:site|data-?cent(?:er|re)|dc|zone|az|region|location|building|room|rack)$", re.I
+)
+"""Names of node attributes that say where a machine stands. Others, such as a role, say nothing of that."""
+
+
+def find_sites(known: Cib | None, machines: Collection[str]) -> Mapping[str, tuple[str, ...]]:
+    """The machines of each place, by ``attribute=value``: where several of them stand, but not all."""
+    found: dict[str, list[str]] = defaultdict(list)
+    for node in known.nodes.all("node") if known is not None else ():
+        pairs = (pair for block in node.all("instance_attributes") for pair in block.all("nvpair"))
+        for pair in pairs:
+            if _SITE_ATTRIBUTE.search(pair.get("name") or "") and node.get("uname") in machines:
+                found[f"{pair.get('name')}={pair.get('value')}"].append(node.get("uname") or "")
+    return {place: tuple(names) for place, names in found.items() if 1 < len(names) < len(machines)}
+
+
+MAX_FAILURES: Final = 10
 """A resource is not made to fail more often than that in one go."""
-EVERYWHERE: Final = "*"
+ALL_NODES: Final = "*"
 
-_HOLDS: Final = frozenset({"power-off", "site-off", "broken", "unplug", "unreachable", "standby"})
-_FREES: Final = frozenset({"power-on", "plug", "reachable", "online"})
+_EXCLUDING_KINDS: Final = frozenset({"power-off", "site-off", "broken", "unplug", "unreachable", "standby"})
+_RESTORING_KINDS: Final = frozenset({"power-on", "plug", "reachable", "online"})
 
 
 @dataclass(frozen=True, slots=True, order=True)
-class Event:
+class Disturbance:
     """One thing that happens. `node` is where, `other` the other end, host, process or resource; `times` how often.
 
     What happens to a whole site has its name in `other`, and its machines `among`.
@@ -42,13 +60,13 @@ class Event:
     node: str = ""
     other: str = ""
     times: int = 1
-    among: tuple[str, ...] = ()
+    site_nodes: tuple[str, ...] = ()
 
-    def text(self, lang: str) -> str:
+    def describe(self, lang: str) -> str:
         """What happens, as a sentence without its end."""
         kind = "fails-often" if self.kind == "fails" and self.times > 1 else self.kind
-        among = join(list(self.among), lang)
-        return say(f"check.event.{kind}", lang, node=self.node, other=self.other, times=self.times, among=among)
+        among = format_list(list(self.site_nodes), lang)
+        return translate(f"check.event.{kind}", lang, node=self.node, other=self.other, times=self.times, among=among)
 
     @property
     def key(self) -> str:
@@ -59,36 +77,36 @@ class Event:
     @property
     def names(self) -> frozenset[str]:
         """The machines that it names; hosts, processes and resources may be among them."""
-        return frozenset({self.node, self.other, *self.among})
+        return frozenset({self.node, self.other, *self.site_nodes})
 
     @property
-    def fault(self) -> bool:
+    def is_fault(self) -> bool:
         """Whether it happens by itself; the others are what people do."""
-        return self.kind not in _COMMANDS and self.kind not in _FREES | {"heal", "host-up", "reboot"}
+        return self.kind not in _COMMANDS and self.kind not in _RESTORING_KINDS | {"heal", "host-up", "reboot"}
 
-    def held(self, before: frozenset[str]) -> frozenset[str]:
+    def update_excluded(self, before: frozenset[str]) -> frozenset[str]:
         """The machines that nobody expects to serve: people or faults keep them from it. `before`: those until now."""
         if self.kind == "maintenance-on":
-            return before | {EVERYWHERE}
+            return before | {ALL_NODES}
         if self.kind == "maintenance-off":
-            return before - {EVERYWHERE}
-        if self.kind in _HOLDS:
-            return before | {self.node, *self.among} - {""}
-        return before - {self.node} if self.kind in _FREES else before
+            return before - {ALL_NODES}
+        if self.kind in _EXCLUDING_KINDS:
+            return before | {self.node, *self.site_nodes} - {""}
+        return before - {self.node} if self.kind in _RESTORING_KINDS else before
 
 
-def deeds(world: World, event: Event) -> Sequence[Mapping[str, Any]]:
+def build_inputs(world: World, event: Disturbance) -> Sequence[Mapping[str, Any]]:
     """The event as inputs of a session, all at the same moment; none where it makes no sense in this world."""
     if event.kind == "site-off":
-        return [{"fault": "power-off", "node": name} for name in event.among]
+        return [{"fault": "power-off", "node": name} for name in event.site_nodes]
     if event.kind == "site-cut":
-        rest = [name for name in world.nodes if name not in event.among]
-        return [{"fault": "cut", "between": [one, other]} for one in event.among for other in rest]
-    found = _deed(world, event)
+        rest = [name for name in world.nodes if name not in event.site_nodes]
+        return [{"fault": "cut", "between": [one, other]} for one in event.site_nodes for other in rest]
+    found = _build_input(world, event)
     return [found] if found is not None else []
 
 
-def _deed(world: World, event: Event) -> Mapping[str, Any] | None:
+def _build_input(world: World, event: Disturbance) -> Mapping[str, Any] | None:
     """The same for what happens in one place."""
     kind, node, other = event.kind, event.node, event.other
     match kind:
@@ -104,15 +122,17 @@ def _deed(world: World, event: Event) -> Mapping[str, Any] | None:
             return {"at": node, "run": "systemctl reboot"} if world.machines[node].on else None
         case "killed":
             machine = world.machines[node]
-            process = next(iter(machine.processes.named(other)), None)
-            return {"at": node, "run": signal_line(process, machine, "9")} if process is not None else None
+            process = next(iter(machine.processes.find_by_name(other)), None)
+            return {"at": node, "run": build_signal_command(process, machine, "9")} if process is not None else None
         case "fails":
-            known = configuration(world)
-            found = next((one for one in primitives(known) if one.id == other), None) if known is not None else None
-            line = break_line(found, node, world) if found is not None else None
+            known = get_current_cib(world)
+            found = (
+                next((one for one in list_primitives(known) if one.id == other), None) if known is not None else None
+            )
+            line = build_break_command(found, node, world) if found is not None else None
             return {"at": node, "run": line} if line else None
-    at = _member(world, node)
-    return {"at": at, "run": typed(*_COMMANDS[kind], *_object(event))} if at else None
+    at = _choose_admin_node(world, node)
+    return {"at": at, "run": quote_command(*_COMMANDS[kind], *_list_arguments(event))} if at else None
 
 
 _COMMANDS: Final = {
@@ -126,90 +146,90 @@ _COMMANDS: Final = {
 }
 
 
-def _object(event: Event) -> tuple[str, ...]:
+def _list_arguments(event: Disturbance) -> tuple[str, ...]:
     if event.kind in ("standby", "online"):
         return (event.node,)
     return (event.other,) if event.other else ()
 
 
-def _member(world: World, wanted: str) -> str:
+def _choose_admin_node(world: World, wanted: str) -> str:
     """The node where an administrator would type: the one that it is about, else the first that answers."""
-    known = [name for name in world.nodes if view(world, name) is not None]
+    known = [name for name in world.nodes if read_status(world, name) is not None]
     return wanted if wanted in known else next(iter(known), "")
 
 
 # -- single faults ---------------------------------------------------------------------------------------------------
 
 
-def faults(world: World) -> Iterator[Event]:
+def iter_major_faults(world: World) -> Iterator[Disturbance]:
     """Every fault of a machine, of the network, and of a resource as often as its threshold allows."""
-    up = [name for name in world.nodes if world.machines[name].power is not Power.OFF]
+    up = [name for name in world.nodes if world.machines[name].power is not PowerState.OFF]
     network = world.network
     for name in up:
-        yield Event("power-off", name)
-    if fences(world):  # which could start it again; otherwise it does not matter why a machine is off
+        yield Disturbance("power-off", name)
+    if has_fencing(world):  # which could start it again; otherwise it does not matter why a machine is off
         for name in up:
-            yield Event("broken", name)
+            yield Disturbance("broken", name)
     for name in up:
         if name not in network.unplugged:
-            yield Event("unplug", name)
+            yield Disturbance("unplug", name)
     for one, other in combinations(up, 2):
-        if network.joined(one, other):
-            yield Event("cut", one, other)
-    for host in hosts(world):
-        yield Event("host-down", other=host)
-    for host in hosts(world):
+        if network.is_connected(one, other):
+            yield Disturbance("cut", one, other)
+    for host in list_required_hosts(world):
+        yield Disturbance("host-down", other=host)
+    for host in list_required_hosts(world):
         for name in up:
-            if network.host_answers(name, host):
-                yield Event("unreachable", name, host)
-    yield from _site_faults(world, up)
-    for resource, name, threshold in _running(world):
-        yield Event("fails", name, resource, threshold)
+            if network.is_host_reachable(name, host):
+                yield Disturbance("unreachable", name, host)
+    yield from _iter_site_faults(world, up)
+    for resource, name, threshold in _iter_running_resources(world):
+        yield Disturbance("fails", name, resource, threshold)
 
 
-def _site_faults(world: World, up: Sequence[str]) -> Iterator[Event]:
+def _iter_site_faults(world: World, up: Sequence[str]) -> Iterator[Disturbance]:
     """A site loses power, or the others."""
     cuts = set()
-    for place, members in sites(configuration(world), world.nodes).items():
+    for place, members in find_sites(get_current_cib(world), world.nodes).items():
         on = tuple(name for name in members if name in up)
         if len(on) < 2:
             continue
-        yield Event("site-off", other=place, among=on)
+        yield Disturbance("site-off", other=place, site_nodes=on)
         parts = frozenset({frozenset(on), frozenset(up).difference(on)})
-        if parts not in cuts and all(world.network.joined(*pair) for pair in product(*parts)):
+        if parts not in cuts and all(world.network.is_connected(*pair) for pair in product(*parts)):
             cuts.add(parts)
-            yield Event("site-cut", other=place, among=on)
+            yield Disturbance("site-cut", other=place, site_nodes=on)
 
 
-def fences(world: World) -> bool:
+def has_fencing(world: World) -> bool:
     """Whether a failed machine is switched off here: there is a device, and it may be used."""
-    known = configuration(world)
-    if known is None or not any(one.get("class") == "stonith" for one in primitives(known)):
+    known = get_current_cib(world)
+    if known is None or not any(one.get("class") == "stonith" for one in list_primitives(known)):
         return False
-    return unpacked(known, int(world.now), world.timezone).options.fencing_enabled
+    return unpack_cached(known, int(world.now), world.timezone).options.fencing_enabled
 
 
-def small_faults(world: World) -> Iterator[Event]:
+def iter_minor_faults(world: World) -> Iterator[Disturbance]:
     """What a cluster is there to mend: a resource that fails once, a daemon that dies, a machine that boots."""
-    for resource, name, threshold in _running(world):
+    for resource, name, threshold in _iter_running_resources(world):
         if threshold > 1:
-            yield Event("fails", name, resource)
+            yield Disturbance("fails", name, resource)
     for name in world.nodes:
         if world.machines[name].on:
-            yield Event("reboot", name)
+            yield Disturbance("reboot", name)
     for name in world.nodes:
-        for process in daemons(world, name):
-            yield Event("killed", name, process)
+        for process in list_daemons(world, name):
+            yield Disturbance("killed", name, process)
 
 
-def hosts(world: World) -> list[str]:
+def list_required_hosts(world: World) -> list[str]:
     """The other hosts that the cluster needs and that answer: who is pinged, fence devices, and storages of SBD."""
-    known = configuration(world)
-    asked = {*(Needs(known).hosts if known is not None else ()), *storages(world).values()}
+    known = get_current_cib(world)
+    asked = {*(HostRequirements(known).hosts if known is not None else ()), *list_sbd_storage(world).values()}
     return sorted(host for host in asked if host in world.network.hosts and host not in world.network.down)
 
 
-def daemons(world: World, node: str) -> list[str]:
+def list_daemons(world: World, node: str) -> list[str]:
     """The names of the node's cluster daemons that run."""
     stack, machine = world.stacks[node], world.machines[node]
     if not machine.on:
@@ -217,62 +237,62 @@ def daemons(world: World, node: str) -> list[str]:
     numbers = [one.pid for one in (stack.sbd, stack.corosync) if one is not None]
     numbers += [stack.launcher.pid, *stack.launcher.children.values()] if stack.launcher is not None else []
     numbers += [stack.remoted.pid] if stack.remoted is not None else []
-    found = (machine.process(number) for number in numbers)
+    found = (machine.find_process(number) for number in numbers)
     return list(dict.fromkeys(process.name for process in found if process is not None))
 
 
-def _running(world: World) -> Iterator[tuple[str, str, int]]:
+def _iter_running_resources(world: World) -> Iterator[tuple[str, str, int]]:
     """Each (primitive, machine where it truly runs, failures until it has to leave); 1 where there is no such limit."""
-    known = configuration(world)
+    known = get_current_cib(world)
     if known is None:
         return
-    limits = _thresholds(known, int(world.now), world.timezone)
-    for one in primitives(known):
+    limits = _read_thresholds(known, int(world.now), world.timezone)
+    for one in list_primitives(known):
         for name in world.machines:
-            if world.machines[name].on and break_line(one, name, world) is not None:
+            if world.machines[name].on and build_break_command(one, name, world) is not None:
                 yield one.id, name, limits.get(one.id, 1)
 
 
-def _thresholds(known: Cib, now: int, timezone: str) -> dict[str, int]:
-    leaves = unpacked(known, now, timezone).leaves()
+def _read_thresholds(known: Cib, now: int, timezone: str) -> dict[str, int]:
+    leaves = unpack_cached(known, now, timezone).leaves()
     found = {leaf.configured_id: leaf.migration_threshold for leaf in leaves}
-    return {name: min(count, MOST_FAILURES) for name, count in found.items() if 0 < count < INFINITY}
+    return {name: min(count, MAX_FAILURES) for name, count in found.items() if 0 < count < INFINITY}
 
 
 # -- what people do --------------------------------------------------------------------------------------------------
 
 
-def steps(world: World, services: Collection[str]) -> Iterator[Event]:
+def iter_admin_actions(world: World, services: Collection[str]) -> Iterator[Disturbance]:
     """What people ordinarily do: take a machine out and back in, move a service, clean up, mend what is broken."""
-    yield from _mending(world)
-    node = _member(world, "")
-    seen = view(world, node) if node else None
-    known = configuration(world)
+    yield from _iter_repairs(world)
+    node = _choose_admin_node(world, "")
+    seen = read_status(world, node) if node else None
+    known = get_current_cib(world)
     if seen is None or known is None:
         return
     for name, state in seen.nodes.items():
         if name in world.nodes and state in ("online", "standby"):
-            yield Event("online" if state == "standby" else "standby", name)
+            yield Disturbance("online" if state == "standby" else "standby", name)
     moved = {one.get("rsc") for one in known.constraints.children if one.id.startswith("cli-")}
     for service in services:
-        yield Event("clear" if service in moved else "move", other=service)
+        yield Disturbance("clear" if service in moved else "move", other=service)
     for resource in seen.failcounts:
-        yield Event("cleanup", other=resource)
+        yield Disturbance("cleanup", other=resource)
     options = (pair for block in known.crm_config.children for pair in block.children)
     waits = any(pair.get("name") == "maintenance-mode" and is_true(pair.get("value")) for pair in options)
-    yield Event("maintenance-off" if waits else "maintenance-on")
+    yield Disturbance("maintenance-off" if waits else "maintenance-on")
 
 
-def _mending(world: World) -> Iterator[Event]:
+def _iter_repairs(world: World) -> Iterator[Disturbance]:
     network = world.network
     for name in world.nodes:
-        if world.machines[name].power is Power.OFF:
-            yield Event("power-on", name)
+        if world.machines[name].power is PowerState.OFF:
+            yield Disturbance("power-on", name)
         if name in network.unplugged:
-            yield Event("plug", name)
+            yield Disturbance("plug", name)
     for one, other in sorted(sorted(each) for each in network.cuts):
-        yield Event("heal", one, other)
+        yield Disturbance("heal", one, other)
     for host in sorted(network.down):
-        yield Event("host-up", other=host)
+        yield Disturbance("host-up", other=host)
     for name, host in sorted(network.unreachable):
-        yield Event("reachable", name, host)
+        yield Disturbance("reachable", name, host)

@@ -11,38 +11,38 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterator
 from typing import Final
 
-from hasim.analysis.state_key import essence
-from hasim.pacemaker.world import Stage
+from hasim.analysis.state_key import compute_state_key
+from hasim.pacemaker.world import MutableCluster
 
-PATIENCE: Final = 5
+WARMUP_TRANSITIONS: Final = 5
 """Transitions that belong to any recovery; only later ones are looked at."""
 
 
-class Circle:
+class LivelockDetector:
     """Watches a stage from one event to the next."""
 
     def __init__(self) -> None:
-        self.since: int | None = None
+        self.start_ms: int | None = None
         """When the circle began (ms since the start); None where there is none."""
-        self._read = 0
-        self._decided = 0
-        self._met: dict[Hashable, tuple[int, frozenset[int]]] = {}
+        self._record_count = 0
+        self._transition_count = 0
+        self._visited: dict[Hashable, tuple[int, frozenset[int]]] = {}
 
-    def closed(self, stage: Stage) -> bool:
+    def detect(self, stage: MutableCluster) -> bool:
         """Whether the cluster has come back to where it was."""
-        new = stage.records[self._read :]
-        self._read = len(stage.records)
+        new = stage.records[self._record_count :]
+        self._record_count = len(stage.records)
         decided = sum(one.kind == "transition" for one in new)
-        self._decided += decided
-        if decided and self._decided > PATIENCE:
-            awaited, key = stage.awaited(), (essence(stage), tuple(_counts(stage)))
-            time, before = self._met.setdefault(key, (stage.time, awaited))
+        self._transition_count += decided
+        if decided and self._transition_count > WARMUP_TRANSITIONS:
+            awaited, key = stage.get_pending_ids(), (compute_state_key(stage), tuple(_iter_retry_counters(stage)))
+            time, before = self._visited.setdefault(key, (stage.time, awaited))
             if time < stage.time and not before & awaited:
-                self.since = time
-        return self.since is not None
+                self.start_ms = time
+        return self.start_ms is not None
 
 
-def _counts(stage: Stage) -> Iterator[Hashable]:
+def _iter_retry_counters(stage: MutableCluster) -> Iterator[Hashable]:
     """What daemons count before they give up: failed fencings, and children that were started again."""
     for stack in stage.stacks.values():
         if stack.controller is not None:

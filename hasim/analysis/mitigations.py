@@ -6,16 +6,16 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Final
 
 from hasim.analysis.fault_injection import SETTLE
-from hasim.pacemaker.cluster_status import views
+from hasim.pacemaker.cluster_status import read_statuses
 from hasim.pacemaker.corosync.conf import PATH
 from hasim.pacemaker.fencing.hardware import POWER_SWITCH
 from hasim.pacemaker.world import World
-from hasim.session.inputs import read_input
-from hasim.session.scenarios.options import ARBITER
-from hasim.session.steps import play
+from hasim.session.inputs import parse_input
+from hasim.session.scenarios.options import QNETD_ADDRESS
+from hasim.session.steps import run_step
 
-DEVICE: Final = "check-fencing"
-QUORUM: Final = "crm configure property no-quorum-policy=stop"
+FENCE_DEVICE_ID: Final = "check-fencing"
+STOP_WITHOUT_QUORUM: Final = "crm configure property no-quorum-policy=stop"
 QUORUM_DEVICE: Final = f"""\
 quorum {{
         provider: corosync_votequorum
@@ -23,7 +23,7 @@ quorum {{
                 model: net
                 votes: 1
                 net {{
-                        host: {ARBITER}
+                        host: {QNETD_ADDRESS}
                         algorithm: ffsplit
                 }}
         }}
@@ -31,9 +31,9 @@ quorum {{
 """
 
 
-def typed_into(world: World, lines: Sequence[tuple[str, str]]) -> World | None:
+def run_commands(world: World, lines: Sequence[tuple[str, str]]) -> World | None:
     """The world after these command lines; None where one of them is refused."""
-    first = next(iter(views(world)), "")
+    first = next(iter(read_statuses(world)), "")
     for at, line in lines:
         if not (at or first):
             return None
@@ -47,28 +47,28 @@ def typed_into(world: World, lines: Sequence[tuple[str, str]]) -> World | None:
 def _given(world: World, inputs: Iterable[Mapping[str, Any]]) -> World | None:
     """The world at rest after these inputs; None where a command line is refused."""
     for data in (*inputs, SETTLE):
-        step = play(world, read_input(dict(data), world.nodes))
+        step = run_step(world, parse_input(dict(data), world.nodes))
         if "run" in data and step.result.exit:
             return None
         world = step.world
     return world
 
 
-def with_fencing(world: World) -> World | None:
+def add_fencing(world: World) -> World | None:
     """With a device that can switch off every machine, and that is used."""
-    device = f"crm configure primitive {DEVICE} stonith:fence_apc params ip={POWER_SWITCH} username=check"
-    return typed_into(world, [("", device), ("", "crm configure property stonith-enabled=true")])
+    device = f"crm configure primitive {FENCE_DEVICE_ID} stonith:fence_apc params ip={POWER_SWITCH} username=check"
+    return run_commands(world, [("", device), ("", "crm configure property stonith-enabled=true")])
 
 
-def with_fencing_and_quorum(world: World) -> World | None:
+def add_fencing_and_quorum_policy(world: World) -> World | None:
     """The same, where a machine that has just booted alone does not fence the others."""
-    fenced = with_fencing(world)
-    return typed_into(fenced, [("", QUORUM)]) if fenced is not None else None
+    fenced = add_fencing(world)
+    return run_commands(fenced, [("", STOP_WITHOUT_QUORUM)]) if fenced is not None else None
 
 
-def with_quorum_device(world: World) -> World | None:
+def add_quorum_device(world: World) -> World | None:
     """With one more vote, from a host outside the cluster, for the half that it still hears; None if not all run."""
-    if len(views(world)) < len(world.nodes):
+    if len(read_statuses(world)) < len(world.nodes):
         return None
     files = {name: world.machines[name].files.read(PATH).partition("quorum {")[0] for name in world.nodes}
     return _given(

@@ -10,111 +10,113 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from itertools import combinations
 
-from hasim.analysis.fault_injection import Outcome, Trial, Verdict
-from hasim.analysis.faults import EVERYWHERE, Event
-from hasim.analysis.state_space import Path, Player, Reached
-from hasim.session.inputs import Input
+from hasim.analysis.fault_injection import InjectionResult, ServiceOutcome, ServiceVerdict
+from hasim.analysis.faults import ALL_NODES, Disturbance
+from hasim.analysis.state_space import EventPath, InjectionRunner, InjectionSummary
+from hasim.session.inputs import SessionInput
 
 
 @dataclass(frozen=True, slots=True)
-class Way:
+class FaultTrace:
     """A way to an outage: what happens, what it does to which services, and the inputs that play it."""
 
-    events: Path = ()
-    outcomes: tuple[Outcome, ...] = ()
-    inputs: tuple[tuple[Input, ...], ...] = ()
+    events: EventPath = ()
+    outcomes: tuple[ServiceOutcome, ...] = ()
+    inputs: tuple[tuple[SessionInput, ...], ...] = ()
 
     @property
-    def path(self) -> Path:
+    def path(self) -> EventPath:
         """The events."""
         return self.events
 
 
 @dataclass(frozen=True, slots=True)
-class _Place:
+class _SearchNode:
     """A world that was reached, how, and which machines nobody expects to serve in it."""
 
-    steps: tuple[Reached, ...] = ()
-    held: frozenset[str] = frozenset()
-    lost: frozenset[str] = frozenset()
+    steps: tuple[InjectionSummary, ...] = ()
+    excluded: frozenset[str] = frozenset()
+    lost_services: frozenset[str] = frozenset()
 
     @property
-    def path(self) -> Path:
+    def path(self) -> EventPath:
         return tuple(each.event for each in self.steps)
 
 
 @dataclass
-class Search:
+class TraceSearch:
     """A search that can be stopped at any moment; what it has found until then stays.
 
     `length` is that of the series that are tried now, `left` how many worlds have not been gone on from, `tried` how
     many events have been played.
     """
 
-    player: Player
-    ways: list[Way] = field(default_factory=list)
-    length: int = 1
-    left: int = 0
-    _known: dict[Path, frozenset[str]] = field(default_factory=dict)
-    _begun: int | None = None
+    runner: InjectionRunner
+    traces: list[FaultTrace] = field(default_factory=list)
+    depth: int = 1
+    unexpanded: int = 0
+    _lost_by_path: dict[EventPath, frozenset[str]] = field(default_factory=dict)
+    _initial_count: int | None = None
 
     @property
-    def tried(self) -> int:
+    def injection_count(self) -> int:
         """How many events have been played since the search began."""
-        return self.player.played - self._begun if self._begun is not None else 0
+        return self.runner.injection_count - self._initial_count if self._initial_count is not None else 0
 
-    def run(self, longest: int, more: Callable[[], bool]) -> Iterator[Way]:
+    def run(self, longest: int, more: Callable[[], bool]) -> Iterator[FaultTrace]:
         """Try all series up to a length, as long as `more` says so. Gives each way to an outage as it is found."""
-        return (each for each in self.trials(longest, more) if isinstance(each, Way))
+        return (each for each in self.iter_steps(longest, more) if isinstance(each, FaultTrace))
 
-    def trials(self, longest: int, more: Callable[[], bool]) -> Iterator[Reached | Way]:
+    def iter_steps(self, longest: int, more: Callable[[], bool]) -> Iterator[InjectionSummary | FaultTrace]:
         """The same, with what each event did, so that whoever asks can do something else in between."""
-        self._begun = self.player.played
-        seen = {(self.player.worlds.essence(), frozenset[str](), frozenset[tuple[str, object]]())}
-        places = [_Place()]
-        for self.length in range(1, longest + 1):
-            following: list[_Place] = []
-            for place, event, reached in self._level(places, more):
+        self._initial_count = self.runner.injection_count
+        seen = {(self.runner.state_space.compute_initial_key(), frozenset[str](), frozenset[tuple[str, object]]())}
+        places = [_SearchNode()]
+        for self.depth in range(1, longest + 1):
+            following: list[_SearchNode] = []
+            for place, event, reached in self._expand_level(places, more):
                 if reached is None:
                     continue
                 yield reached
-                held = event.held(place.held)
-                lost = self.lost(reached, held)
-                self._known[*place.path, event] = frozenset(each.service for each in lost)
-                new = [each for each in lost if each.service not in place.lost]
+                held = event.update_excluded(place.excluded)
+                lost = self.find_outages(reached, held)
+                self._lost_by_path[*place.path, event] = frozenset(each.service for each in lost)
+                new = [each for each in lost if each.service not in place.lost_services]
                 # Data that was torn shows in no world that follows, so what was lost belongs to it.
-                key = reached.essence, held, frozenset((each.service, each.kind) for each in lost)
+                key = reached.state_key, held, frozenset((each.service, each.conflict) for each in lost)
                 if key in seen:
                     continue
                 seen.add(key)
-                here = _Place((*place.steps, reached), held, place.lost | {each.service for each in lost})
-                new = [each for each in new if self._needs_all(here.path, each.service)]
+                here = _SearchNode((*place.steps, reached), held, place.lost_services | {each.service for each in lost})
+                new = [each for each in new if self._is_minimal(here.path, each.service)]
                 if new:
-                    self.ways.append(Way(here.path, tuple(new), tuple(each.inputs for each in here.steps)))
-                    yield self.ways[-1]
-                if len(here.lost) < len(self.player.worlds.services):
+                    self.traces.append(FaultTrace(here.path, tuple(new), tuple(each.inputs for each in here.steps)))
+                    yield self.traces[-1]
+                if len(here.lost_services) < len(self.runner.state_space.services):
                     following.append(here)
-            if self.left:
+            if self.unexpanded:
                 return
             places = following
 
-    def _level(
-        self, places: Sequence[_Place], more: Callable[[], bool]
-    ) -> Iterator[tuple[_Place, Event, Reached | None]]:
+    def _expand_level(
+        self, places: Sequence[_SearchNode], more: Callable[[], bool]
+    ) -> Iterator[tuple[_SearchNode, Disturbance, InjectionSummary | None]]:
         """Every event that is possible at each place, and what it does; `left` stays above 0 if `more` ends it."""
-        possible = zip(places, self.player.possible(places), strict=True)
-        found = self.player.tried((place, event) for place, events in possible for event in events)
-        self.left, here = len(places), places[0] if places else None
+        possible = zip(places, self.runner.iter_next_events(places), strict=True)
+        found = self.runner.inject_all((place, event) for place, events in possible for event in events)
+        self.unexpanded, here = len(places), places[0] if places else None
         while more():
             one = next(found, None)
             if one is None:
-                self.left = 0
+                self.unexpanded = 0
                 return
             if one[0] is not here:
-                self.left, here = self.left - 1, one[0]
+                self.unexpanded, here = self.unexpanded - 1, one[0]
             yield one
 
-    def lost(self, reached: Reached | Trial, held: frozenset[str]) -> tuple[Outcome, ...]:
+    def find_outages(
+        self, reached: InjectionSummary | InjectionResult, held: frozenset[str]
+    ) -> tuple[ServiceOutcome, ...]:
         """What counts as an outage: nobody serves although a machine is left that could, or something is worse.
 
         Where a resource keeps failing at this moment, or what it is just being moved away from, is none that could.
@@ -125,23 +127,23 @@ class Search:
             if event.kind == "fails":
                 now |= {event.node}
             elif event.kind == "move" and event.other == each.service:
-                now |= set(reached.before[index])
-            all_held = EVERYWHERE in now or now.issuperset(self.player.worlds.start.nodes)
-            if each.verdict.lost and (each.verdict is not Verdict.DOWN or not all_held):
+                now |= set(reached.providers_before[index])
+            all_held = ALL_NODES in now or now.issuperset(self.runner.state_space.start.nodes)
+            if each.verdict.is_outage and (each.verdict is not ServiceVerdict.DOWN or not all_held):
                 found.append(each)
         return tuple(found)
 
-    def _needs_all(self, path: Path, service: str) -> bool:
+    def _is_minimal(self, path: EventPath, service: str) -> bool:
         """Whether the service would be there still if any of the events had not happened."""
         shorter = (each for length in range(1, len(path)) for each in combinations(path, length))
-        return not any(service in self._ends(each) for each in shorter)
+        return not any(service in self._find_lost_services(each) for each in shorter)
 
-    def _ends(self, path: Path) -> frozenset[str]:
+    def _find_lost_services(self, path: EventPath) -> frozenset[str]:
         """The services that a series takes down at its end; played only if it was not yet."""
-        if path not in self._known:
-            reached, held = self.player.reached(path[:-1], path[-1]), frozenset[str]()
+        if path not in self._lost_by_path:
+            reached, held = self.runner.inject(path[:-1], path[-1]), frozenset[str]()
             for event in path:
-                held = event.held(held)
-            lost = self.lost(reached, held) if reached is not None else ()
-            self._known[path] = frozenset(each.service for each in lost)
-        return self._known[path]
+                held = event.update_excluded(held)
+            lost = self.find_outages(reached, held) if reached is not None else ()
+            self._lost_by_path[path] = frozenset(each.service for each in lost)
+        return self._lost_by_path[path]

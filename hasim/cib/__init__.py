@@ -27,8 +27,8 @@ from hasim.cib.dialect import Dialect
 from hasim.cib.document import Cib
 from hasim.cib.element import Element
 from hasim.cib.errors import CibError, Unsupported
-from hasim.cib.status import NodeState, Operation
-from hasim.cib.xml import CDATA, one_line, parse_xml, write_xml
+from hasim.cib.status import HistoryEntry, NodeState
+from hasim.cib.xml import CDATA, parse_xml, write_xml, write_xml_line
 
 INFINITY = 1_000_000
 """A score of this much or more is infinite."""
@@ -40,10 +40,10 @@ __all__ = [
     "CibError",
     "Dialect",
     "Element",
+    "HistoryEntry",
     "NodeState",
-    "Operation",
     "Unsupported",
-    "one_line",
     "parse_xml",
     "write_xml",
+    "write_xml_line",
 ]

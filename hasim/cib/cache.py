@@ -12,7 +12,7 @@ Value = TypeVar("Value")
 _CACHES: list[dict[int, Any]] = []
 
 
-def by_identity(maxsize: int) -> Callable[[Callable[[Argument], Value]], Callable[[Argument], Value]]:
+def cache_by_identity(maxsize: int) -> Callable[[Callable[[Argument], Value]], Callable[[Argument], Value]]:
     """Memoize a pure function of one argument by `id`; the cache is emptied when it reaches `maxsize` entries.
 
     Callers must not mutate the results. The cache keeps each argument alive so that its `id` cannot be reused, so

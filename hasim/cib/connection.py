@@ -11,7 +11,7 @@ from typing import Protocol
 from hasim.cib.document import Cib
 
 
-class NotConnected(Exception):
+class NotConnectedError(Exception):
     """No answer from a daemon that the program needs.
 
     `service` is the daemon's role: "pacemakerd", "cib", "attrd", "controld" or "corosync". `reason` is the system's
@@ -26,7 +26,7 @@ class NotConnected(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Member:
+class ClusterMember:
     """A node as the membership layer of the local node knows it. `state` is "member" or "lost"."""
 
     node_id: int
@@ -35,7 +35,7 @@ class Member:
 
 
 @dataclass(frozen=True, slots=True)
-class Launcher:
+class PacemakerdStatus:
     """What pacemakerd answers to a ping.
 
     `state` is in words, e.g. "Pacemaker is running"; `checked` is the time of its last check, epoch seconds.
@@ -45,7 +45,7 @@ class Launcher:
     checked: float
 
 
-class ClusterAccess(Protocol):
+class ClusterConnection(Protocol):
     """What a program on one node can ask of the cluster's daemons. Every method may raise NotConnected.
 
     On a CIB file, which is not a live cluster, only `query` and `replace` work.
@@ -104,7 +104,7 @@ class ClusterAccess(Protocol):
     def remove_node(self, name: str) -> None:
         """Remove a node that has left the cluster permanently."""
 
-    def launcher(self) -> Launcher | None:
+    def launcher(self) -> PacemakerdStatus | None:
         """The state that the local pacemakerd reports; None on a Pacemaker Remote node, which has none."""
 
     def designated_controller(self) -> str:
@@ -113,7 +113,7 @@ class ClusterAccess(Protocol):
     def controller_state(self, node: str) -> str:
         """The state of a node's controller, e.g. "S_IDLE", "S_NOT_DC"."""
 
-    def members(self) -> list[Member]:
+    def members(self) -> list[ClusterMember]:
         """All nodes that the local node's membership layer has ever seen, by id."""
 
     def quorate(self) -> bool:

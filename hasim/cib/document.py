@@ -124,7 +124,7 @@ class Cib:
         """
         if new is None and old is self.root:
             raise KeyError("the root cannot be removed")
-        root = _swap(self.root, old, new)
+        root = _replace_descendant(self.root, old, new)
         if root is None:
             raise KeyError(f"no such element in this document: <{old.tag} id={old.id!r}>")
         return Cib(root)
@@ -148,7 +148,7 @@ def _put(parent: Element, child: Element) -> Element:
     return parent.with_child(child)
 
 
-def _swap(here: Element, old: Element, new: Element | None) -> Element | None:
+def _replace_descendant(here: Element, old: Element, new: Element | None) -> Element | None:
     """`here` with `old` replaced somewhere in it, or None if it is not in it."""
     if here is old:
         return new
@@ -156,7 +156,7 @@ def _swap(here: Element, old: Element, new: Element | None) -> Element | None:
         if child is old:
             middle = () if new is None else (new,)
         else:
-            changed = _swap(child, old, new)
+            changed = _replace_descendant(child, old, new)
             if changed is None:
                 continue
             middle = (changed,)

@@ -30,12 +30,12 @@ def is_id(text: str) -> bool:
     return _NAME.fullmatch(text) is not None
 
 
-def wrong_ids(root: Element) -> Iterator[Element]:
+def find_invalid_ids(root: Element) -> Iterator[Element]:
     """The elements in a configuration with an id that every schema refuses."""
     return (one for one in root.walk() if one.tag not in FREE and not is_id(one.get("id", "_") or ""))
 
 
-def made_id(text: str) -> str:
+def sanitize_id(text: str) -> str:
     """`text` with a dot for every character that an id cannot contain, as by Pacemaker's `pcmk__xml_sanitize_id`.
 
     >>> made_id("nodes-1-#health-azure")

@@ -8,16 +8,16 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from hasim.cib.cache import by_identity
+from hasim.cib.cache import cache_by_identity
 from hasim.cib.element import Element
-from hasim.cib.rule import RuleContext, passes
+from hasim.cib.rule import RuleContext, evaluate_rule
 from hasim.cib.score import parse_score
 
 BOOTSTRAP = "cib-bootstrap-options"
 """The id of the set of cluster options that takes precedence over all others."""
 
 
-def name_values(
+def unpack_nvpairs(
     parent: Element, tag: str, context: RuleContext, *, into: dict[str, str] | None = None, first: str = ""
 ) -> dict[str, str]:
     """The values that the sets called `tag` in `parent` give, by name.
@@ -32,7 +32,7 @@ def name_values(
     for block in _by_precedence(blocks, context, first):
         rule = block.first("rule")
         if rule is None or _rule_passes(rule, context):
-            _take(block, context, values)
+            _add_pairs(block, context, values)
     return values
 
 
@@ -46,10 +46,10 @@ def _by_precedence(blocks: Iterable[Element], context: RuleContext, first: str) 
 
 def _rule_passes(rule: Element, context: RuleContext) -> bool:
     target = context.references.resolve(rule)
-    return target is not None and passes(target, context)
+    return target is not None and evaluate_rule(target, context)
 
 
-def _take(block: Element, context: RuleContext, values: dict[str, str]) -> None:
+def _add_pairs(block: Element, context: RuleContext, values: dict[str, str]) -> None:
     pairs = _plain_pairs(block)
     if pairs is not None:
         for known, plain in pairs:
@@ -69,7 +69,7 @@ def _take(block: Element, context: RuleContext, values: dict[str, str]) -> None:
             values.setdefault(name, value)
 
 
-@by_identity(2000)
+@cache_by_identity(2000)
 def _plain_pairs(block: Element) -> tuple[tuple[str, str], ...] | None:
     """The pairs of a set in which nothing refers to another pair or removes a name; None for another."""
     found = []

@@ -17,9 +17,9 @@ from hasim.cib.errors import CibError
 from hasim.cib.references import References
 from hasim.cib.values import parse_integer
 
-__all__ = ["RuleContext", "expand_groups", "passes"]
+__all__ = ["RuleContext", "evaluate_rule", "expand_groups"]
 
-_DEEPEST = 200
+_MAX_DEPTH = 200
 """The nesting depth of rules beyond which their references form a loop: no document is nested that deeply."""
 _NUMBER = re.compile(r"\s*[+-]?(?:[0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:[eE][+-]?[0-9]+)?")
 _VERSION = re.compile(r"[0-9]+(?:\.[0-9]+)*")
@@ -56,11 +56,11 @@ class RuleContext:
     needs_node: bool = False
     """Without node attributes, no condition on them holds, not even ``not_defined`` (as in Pacemaker 2.1.5)."""
 
-    def on(self, attributes: Mapping[str, str]) -> RuleContext:
+    def for_node(self, attributes: Mapping[str, str]) -> RuleContext:
         """The same context with these node attributes."""
-        return self.about(self.agent, self.operation, attributes)
+        return self.for_agent(self.agent, self.operation, attributes)
 
-    def about(
+    def for_agent(
         self,
         agent: tuple[str, str, str] | None,
         operation: tuple[str, int] | None = None,
@@ -82,25 +82,25 @@ class RuleContext:
         )
 
 
-def passes(rule: Element, context: RuleContext, depth: int = 0) -> bool:
+def evaluate_rule(rule: Element, context: RuleContext, depth: int = 0) -> bool:
     """Whether `rule` (a ``rule`` element, nested in `depth` others) holds; one without conditions does.
 
     Raises CibError for a rule that refers to itself.
     """
-    if depth > _DEEPEST:
+    if depth > _MAX_DEPTH:
         raise CibError(f"rule {rule.id} refers to itself")
     conditions = [child for child in rule.children if child.tag == "rule" or child.tag in _CHECKS]
     if not conditions:
         return True
-    results = (_holds(condition, context, depth) for condition in conditions)
+    results = (_evaluate_condition(condition, context, depth) for condition in conditions)
     return any(results) if (rule.get("boolean-op") or "and").lower() == "or" else all(results)
 
 
-def _holds(condition: Element, context: RuleContext, depth: int) -> bool:
+def _evaluate_condition(condition: Element, context: RuleContext, depth: int) -> bool:
     found = context.references.resolve(condition)
     if found is None:
         return False
-    return passes(found, context, depth + 1) if found.tag == "rule" else _CHECKS[found.tag](found, context)
+    return evaluate_rule(found, context, depth + 1) if found.tag == "rule" else _CHECKS[found.tag](found, context)
 
 
 def expand_groups(text: str, groups: tuple[str, ...]) -> str:
@@ -130,7 +130,7 @@ def _expression(condition: Element, context: RuleContext) -> bool:
     if compare is None or value is None:
         return False
     wanted = _reference_value(condition.get("value-source") or "literal", value, context)
-    order = _order(actual, wanted, _type_of(condition.get("type"), operation, actual, wanted))
+    order = _compare(actual, wanted, _type_of(condition.get("type"), operation, actual, wanted))
     if order is None:
         return operation == "ne"
     return compare(order)
@@ -160,7 +160,7 @@ def _type_of(given: str | None, operation: str, actual: str | None, wanted: str 
     return "number" if "." in (actual or "") + (wanted or "") else "integer"
 
 
-def _order(actual: str | None, wanted: str | None, type_: str) -> int | None:
+def _compare(actual: str | None, wanted: str | None, type_: str) -> int | None:
     """Less than, equal to or greater than 0 as `actual` compares to `wanted`; None if just one is missing."""
     if actual is None or wanted is None:
         return 0 if actual is wanted else None
@@ -170,7 +170,7 @@ def _order(actual: str | None, wanted: str | None, type_: str) -> int | None:
         if left is not None and right is not None:
             return (left > right) - (left < right)
     elif type_ == "version":
-        return _version_order(actual, wanted)
+        return _compare_versions(actual, wanted)
     first, second = actual.lower(), wanted.lower()
     return (first > second) - (first < second)
 
@@ -183,7 +183,7 @@ def _float(text: str) -> float | None:
 _PARSERS: dict[str, Callable[[str], float | None]] = {"integer": parse_integer, "number": _float}
 
 
-def _version_order(left: str, right: str) -> int:
+def _compare_versions(left: str, right: str) -> int:
     first, second = _version(left), _version(right)
     length = max(len(first), len(second))
     first += [0] * (length - len(first))

@@ -46,7 +46,7 @@ def parse_score(text: str | None, default: int = 0) -> int:
     return default if number is None else clip(number)
 
 
-def score_text(score: int) -> str:
+def format_score(score: int) -> str:
     """The way tools print a score.
 
     >>> score_text(INFINITY), score_text(-INFINITY), score_text(-3)

@@ -63,7 +63,7 @@ def is_secret(name: str) -> bool:
     return _NAMED.search(plain) is not None and _ABOUT.search(plain) is None
 
 
-def without_secrets(text: str) -> str:
+def mask_text(text: str) -> str:
     """`text` with its secrets masked: the values of secret names in it, and whatever has the form of a secret.
 
     >>> without_secrets("username=b,password=c,ro"), without_secrets("https://me:mine@host/x")
@@ -73,7 +73,7 @@ def without_secrets(text: str) -> str:
     for found in _ASSIGNED.finditer(text):
         worth = _WORTH.match(text, found.end())
         name = found[1] or found[2]
-        if found.start() >= at and worth is not None and is_secret(name) and not _harmless(name, worth[0]):
+        if found.start() >= at and worth is not None and is_secret(name) and not _is_harmless(name, worth[0]):
             parts += [text[at : found.end()], MASK]
             at = worth.end()
     shown = "".join(parts) + text[at:]
@@ -82,22 +82,22 @@ def without_secrets(text: str) -> str:
     return shown
 
 
-def _harmless(name: str, value: str) -> bool:
+def _is_harmless(name: str, value: str) -> bool:
     return value == MASK or (name == "key" and _NUMBER.fullmatch(value) is not None)
 
 
-def _shown(name: str, value: str) -> str:
+def _mask_value(name: str, value: str) -> str:
     """The value of a parameter with its secrets masked."""
-    if _FUNCTIONAL.match(f"{name}={value}") or _harmless(name, value):
+    if _FUNCTIONAL.match(f"{name}={value}") or _is_harmless(name, value):
         return value
     if is_secret(name) or _DRAWN.fullmatch(value):
         return MASK
     if name.endswith("_script") and re.search(r"\s", value):  # a whole command, which may print the password itself
         return MASK
-    return without_secrets(value)
+    return mask_text(value)
 
 
-def masked(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
+def mask_cib(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
     """The CIB with secrets masked and comments removed, and the ids of the elements that held secrets.
 
     What decides where resources run is kept: scores, capacities, and attributes that a constraint refers to.
@@ -121,10 +121,10 @@ def masked(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
     def show(element: Element, attribute: str, value: str) -> str:
         name = element.get("name") or ""
         if attribute == "description":
-            return MASK if any(map(is_secret, re.findall(r"[\w-]+", value))) else without_secrets(value)
+            return MASK if any(map(is_secret, re.findall(r"[\w-]+", value))) else mask_text(value)
         if attribute == "value" and element.tag == "nvpair":
-            return value if name in judged else _shown(name, value)
-        return without_secrets(value) if attribute in _TEXTS else value
+            return value if name in judged else _mask_value(name, value)
+        return mask_text(value) if attribute in _TEXTS else value
 
     return Cib(hide(cib.root, "")), tuple(found)
 

@@ -9,7 +9,7 @@ from hasim.cib.element import Element
 
 
 @dataclass(frozen=True, slots=True)
-class Operation:
+class HistoryEntry:
     """One entry of a resource's history on a node (``lrm_rsc_op``).
 
     Times are in epoch seconds, those called ``..._ms`` in milliseconds; -1 stands for an absent number. `other` holds
@@ -33,7 +33,7 @@ class Operation:
     other: Mapping[str, str] = field(default_factory=dict)
 
     @classmethod
-    def from_element(cls, element: Element) -> Operation:
+    def from_element(cls, element: Element) -> HistoryEntry:
         """The entry that an ``lrm_rsc_op`` element holds; unreadable numbers become -1."""
         given = element.attributes
         get = given.get

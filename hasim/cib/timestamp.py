@@ -11,7 +11,7 @@ DEFAULT_NOW: Final = 1_777_798_800
 """2026-05-03T09:00:00Z: the start of sessions for which no time is given."""
 
 
-def moment_of(cib: Cib) -> int:
+def read_timestamp(cib: Cib) -> int:
     """The time at which a CIB was taken, in epoch seconds.
 
     This is its ``execution-date`` or else the time of the last recorded operation, so that failures are as old as they

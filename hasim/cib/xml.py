@@ -20,7 +20,7 @@ CDATA = "#cdata"
 """The tag of a child whose text is written as a CDATA section; it is the only child of its element."""
 
 
-class _Builder:
+class _TreeBuilder:
     """Builds elements from the events of the parser; each `Element` is made when its end tag is read."""
 
     def __init__(self) -> None:
@@ -62,7 +62,7 @@ def parse_xml(text: str | bytes) -> Element:
     data = text.encode() if isinstance(text, str) else text
     if len(data) > MAX_BYTES:
         raise CibError(f"XML is larger than {MAX_BYTES // 2**20} MiB")
-    builder = _Builder()
+    builder = _TreeBuilder()
     parser = expat.ParserCreate("utf-8" if isinstance(text, str) else None)
     parser.buffer_text = True
     parser.StartElementHandler = builder.start
@@ -93,19 +93,19 @@ def write_xml(element: Element, indent: int = 2, *, own_writer: bool = False) ->
     """The XML text of an element and its descendants, one element per line, with a final newline.
 
     Attributes keep their order. An `indent` of 0 still breaks lines, without leading blanks. `own_writer` escapes
-    attributes as Pacemaker 2.1.5 does where it does not use the XML library (see `pacemaker_value`).
+    attributes as Pacemaker 2.1.5 does where it does not use the XML library (see `escape_like_pacemaker`).
     """
     lines: list[str] = []
     _write(element, 0, indent, lines, _pacemaker_attribute if own_writer else _attribute)
     return "\n".join(lines) + "\n"
 
 
-def one_line(element: Element) -> str:
+def write_xml_line(element: Element) -> str:
     """The XML text of an element and its descendants on one line, as it is typed as an argument."""
     return "".join(line.strip() for line in write_xml(element, 0).split("\n"))
 
 
-def ascii_only(text: str) -> str:
+def escape_non_ascii(text: str) -> str:
     """XML text with non-ASCII characters as references, as the XML library writes a document without an encoding."""
     return "".join(letter if letter.isascii() else f"&#x{ord(letter):X};" for letter in text)
 
@@ -114,7 +114,7 @@ _MARKUP = {"&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;", "'": "&apos;"}
 _CONTROL = {"\t": "    ", "\n": "\\n", "\r": "\\r"}
 
 
-def pacemaker_value(value: str) -> str:
+def escape_like_pacemaker(value: str) -> str:
     """An attribute's value as the XML writer of Pacemaker 2.1.5 escapes it.
 
     A tab becomes four blanks, a line end a backslash and a letter, another control character its octal number. Nothing
@@ -124,8 +124,8 @@ def pacemaker_value(value: str) -> str:
     return "".join(_MARKUP.get(letter) or _visible(letter) for letter in start) + rest
 
 
-def told_value(value: str) -> str:
-    """The value that an XML parser reads from the output of `pacemaker_value`, provided that this is valid XML."""
+def round_trip_value(value: str) -> str:
+    """The value that an XML parser reads from the output of `escape_like_pacemaker`, provided that this is valid XML."""
     start, rest = _ascii_start(value)
     return "".join(map(_visible, start)) + "".join(" " if letter in _CONTROL else letter for letter in rest)
 
@@ -140,7 +140,7 @@ def _visible(letter: str) -> str:
 
 
 def _pacemaker_attribute(value: str) -> str:
-    return f'"{pacemaker_value(value)}"'
+    return f'"{escape_like_pacemaker(value)}"'
 
 
 def _write(element: Element, depth: int, indent: int, lines: list[str], attribute: Callable[[str], str]) -> None:

@@ -13,7 +13,7 @@ from importlib import import_module
 
 import hasim
 from hasim.cib import CibError, Unsupported
-from hasim.cli.console import CONFIG, FAULT, INTERRUPTED, NO_INPUT, OK, UNIMPLEMENTED, fail
+from hasim.cli.console import CONFIG, INTERNAL_ERROR, INTERRUPTED, NO_INPUT, OK, UNIMPLEMENTED, fail
 
 COMMANDS = {
     "lab": ("hasim.cli.lab", "main"),
@@ -76,7 +76,7 @@ def main(argv: list[str] | None = None) -> int:
     except Exception as error:
         if os.environ.get("HASIM_DEBUG"):
             traceback.print_exc()
-        return fail(f"internal fault: {type(error).__name__}: {error} (this is a bug in hasim)", FAULT)
+        return fail(f"internal fault: {type(error).__name__}: {error} (this is a bug in hasim)", INTERNAL_ERROR)
 
 
 def _run(arguments: list[str]) -> int:

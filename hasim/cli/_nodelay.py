@@ -14,7 +14,7 @@ OPTION = f"--ServerApp.kernel_websocket_connection_class={__name__}.PromptConnec
 """What has a Jupyter server use it."""
 
 
-class PromptConnection(ZMQChannelsWebsocketConnection):
+class NoDelayConnection(ZMQChannelsWebsocketConnection):
     """Jupyter's connection without TCP's delay of small messages."""
 
     def connect(self) -> asyncio.Future[None] | None:

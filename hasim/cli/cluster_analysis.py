@@ -1,4 +1,4 @@
-"""`hasim why`, `check` and `incident`: questions about a cluster of one's own."""
+"""`hasim why`, `check` and `read_incident`: questions about a cluster of one's own."""
 
 from __future__ import annotations
 
@@ -15,23 +15,23 @@ from hasim.cli.console import (
     NO_INPUT,
     OK,
     USAGE,
-    Progress,
-    Seconds,
-    Status,
+    Deadline,
+    ProgressBar,
+    StatusLine,
+    escape_control_characters,
     fail,
-    taken_in,
-    visible,
-    zone,
+    get_local_timezone,
+    load_config,
 )
-from hasim.cli.process_pool import processes
+from hasim.cli.process_pool import open_process_pool
 from hasim.host_files import read_bytes, read_text, write_text
 
 
 def why(arguments: list[str]) -> int:
     """Print why a resource or node in a CIB file is in its state; without a name, one line for each problem."""
-    from hasim.i18n import LANGUAGES, say
-    from hasim.importers import IntakeError
-    from hasim.tools.quoting import typed
+    from hasim.i18n import LANGUAGES, translate
+    from hasim.importers import ConfigImportError
+    from hasim.tools.quoting import quote_command
 
     lang = "en"
     if arguments[-2:-1] == ["--lang"]:
@@ -40,12 +40,16 @@ def why(arguments: list[str]) -> int:
         return fail("usage: hasim why FILE [RESOURCE|NODE] [--lang en|ja]", USAGE)
     path, name = arguments[0], arguments[1] if len(arguments) == 2 else ""
     if os.path.isdir(path):
-        return fail(f"{path}: {say('incident.folder', lang, folder=typed(path))}", USAGE)
+        return fail(f"{path}: {translate('incident.folder', lang, folder=quote_command(path))}", USAGE)
     try:
-        print("\n".join(taken_in(path, lang, runs=False).asked(lang, zone()).lines(name)))
+        print(
+            "\n".join(
+                load_config(path, lang, runs=False).create_explainer(lang, get_local_timezone()).format_lines(name)
+            )
+        )
     except OSError as error:
         return fail(f"{path}: {error.strerror or error}", NO_INPUT)
-    except IntakeError as error:
+    except ConfigImportError as error:
         return fail(f"{path}: {error}", DATA)
     except KeyError as error:
         return fail(f"{path}: {error.args[0]}", USAGE)
@@ -57,35 +61,35 @@ def check(arguments: list[str]) -> int:
 
     With two files: what the second does worse and better than the first; exit status 1 for anything worse.
     """
-    from hasim.analysis.check_command import FOR_ONE, LONG, USAGE_TEXT, checked, options
-    from hasim.analysis.config_diff.report import answered
-    from hasim.analysis.formatters.outages_json_junit import accepted
-    from hasim.importers import IntakeError
+    from hasim.analysis.check_command import FOR_ONE, LONG, USAGE_TEXT, parse_options, run_check
+    from hasim.analysis.config_diff.report import run_comparison
+    from hasim.analysis.formatters.outages_json_junit import parse_baseline
+    from hasim.importers import ConfigImportError
 
     try:
         given, files = gnu_getopt(arguments, "", LONG)
-        chosen = options(dict(given))
+        chosen = parse_options(dict(given))
     except (GetoptError, ValueError):
         return fail(USAGE_TEXT, USAGE)
     if len(files) not in (1, 2) or (len(files) == 2 and FOR_ONE & dict(given).keys()):
         return fail(USAGE_TEXT, USAGE)
     taken, path = [], chosen.baseline or files[0]
     try:
-        known = accepted(read_text(chosen.baseline)) if chosen.baseline else None
+        known = parse_baseline(read_text(chosen.baseline)) if chosen.baseline else None
         for path in files:
-            taken.append(taken_in(path, chosen.lang))
-        with processes() as executor:
+            taken.append(load_config(path, chosen.lang))
+        with open_process_pool() as executor:
             if len(taken) == 2:
-                done = answered(taken[0], taken[1], chosen, Progress("compares"))
+                done = run_comparison(taken[0], taken[1], chosen, ProgressBar("compares"))
             else:
-                status = Status()
+                status = StatusLine()
                 try:
-                    done = checked(taken[0], chosen, known, Seconds, status, executor)
+                    done = run_check(taken[0], chosen, known, Deadline, status, executor)
                 finally:
                     status.end()
     except OSError as error:
         return fail(f"{error.filename or path}: {error.strerror or error}", NO_INPUT)
-    except (IntakeError, ValueError) as error:
+    except (ConfigImportError, ValueError) as error:
         return fail(f"{path}: {error}", DATA)
     try:
         if done.files:
@@ -94,15 +98,15 @@ def check(arguments: list[str]) -> int:
             write_text(name, text, like=path)
     except OSError as error:
         return fail(f"{error.filename or chosen.save}: {error.strerror or error}", CANNOT_WRITE)
-    print(visible(done.text), end="")
-    return ERROR if done.refused else OK
+    print(escape_control_characters(done.text), end="")
+    return ERROR if done.failures else OK
 
 
 def incident(arguments: list[str]) -> int:
     """The film of what a real cluster decided, as one HTML page."""
-    from hasim.export.incident_page import page
-    from hasim.i18n import LANGUAGES, say
-    from hasim.importers.pe_inputs import incident, is_input
+    from hasim.export.incident_page import render_incident_page
+    from hasim.i18n import LANGUAGES, translate
+    from hasim.importers.pe_inputs import is_pe_input, read_incident
 
     try:
         given, folders = gnu_getopt(arguments, "o:", ["lang="])
@@ -114,16 +118,16 @@ def incident(arguments: list[str]) -> int:
         return fail("usage: hasim incident FOLDER... [-o FILE] [--lang en|ja]", USAGE)
     for folder in map(Path, folders):
         os.stat(folder)  # the reason, if it cannot be read
-    paths = [path for folder in folders for path in sorted(Path(folder).rglob("*")) if is_input(path.name)]
+    paths = [path for folder in folders for path in sorted(Path(folder).rglob("*")) if is_pe_input(path.name)]
     paths += [path for path in map(Path, folders) if path.is_file()]
-    found = incident([(str(path), partial(read_bytes, str(path))) for path in paths], lang, Progress("reads"))
-    for name, reason in found.left_out:
-        print(visible(f"hasim: {name}: {reason}; it was left out"), file=sys.stderr)
-    if not found.decisions:
-        return fail(f"{folders[0]}: {say('incident.none', lang)}", NO_INPUT)
+    found = read_incident([(str(path), partial(read_bytes, str(path))) for path in paths], lang, ProgressBar("reads"))
+    for name, reason in found.skipped:
+        print(escape_control_characters(f"hasim: {name}: {reason}; it was left out"), file=sys.stderr)
+    if not found.transitions:
+        return fail(f"{folders[0]}: {translate('incident.none', lang)}", NO_INPUT)
     target = options.get("-o", "incident.html")
     try:
-        write_text(target, page(found, lang, zone()), like=str(paths[0]))
+        write_text(target, render_incident_page(found, lang, get_local_timezone()), like=str(paths[0]))
     except OSError as error:
         return fail(f"{target}: {error.strerror or error}", CANNOT_WRITE)
     print(target)

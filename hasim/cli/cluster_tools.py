@@ -7,14 +7,14 @@ import sys
 import time
 
 from hasim.cib import Dialect
-from hasim.cli.console import NO_INPUT, USAGE, fail, zone
+from hasim.cli.console import NO_INPUT, USAGE, fail, get_local_timezone
 from hasim.host_files import HostFiles, read_text, write_text
 
 
 def program(name: str, arguments: list[str]) -> int:
     from hasim.linux.programs import registry
-    from hasim.linux.programs.context import Context
-    from hasim.tools.cib_file import CibFile, NoCluster
+    from hasim.linux.programs.context import ProgramContext
+    from hasim.tools.cib_file import CibFile, DisconnectedAccess
 
     program = registry.lookup(name)
     if program is None:
@@ -22,12 +22,12 @@ def program(name: str, arguments: list[str]) -> int:
     path = os.environ.get("CIB_file", "")
     try:
         dialect = Dialect.parse(os.environ.get("HASIM_DIALECT", "2.1"))
-        cluster = CibFile(read_text(path)) if path else NoCluster()
+        cluster = CibFile(read_text(path)) if path else DisconnectedAccess()
     except OSError as error:
         return fail(f"{path}: {error.strerror or error}", NO_INPUT)
     except ValueError as error:
         return fail(f"HASIM_DIALECT: {error}", USAGE)
-    context = Context(
+    context = ProgramContext(
         out=lambda text: print(text, end=""),
         err=lambda text: print(text, end="", file=sys.stderr),
         files=HostFiles(),
@@ -37,7 +37,7 @@ def program(name: str, arguments: list[str]) -> int:
         stdin=_standard_input(name, arguments),
         environment=dict(os.environ),
         cwd=os.getcwd(),
-        timezone=zone(),
+        timezone=get_local_timezone(),
     )
     status = program(context, arguments)
     if cluster.changed:

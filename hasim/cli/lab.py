@@ -9,22 +9,21 @@ from pathlib import Path
 from typing import Any
 
 from hasim.course import notebooks
-from hasim.course.notebooks import home, lessons_folder
+from hasim.course.notebooks import detect_system_language, find_lessons_folder, get_learner_folder
 from hasim.host_files import read_bytes, write_bytes
-from hasim.i18n import LANGUAGES, say
-from hasim.importers import IntakeError, take
-from hasim.lab.lesson.lesson_language import system_language
+from hasim.i18n import LANGUAGES, translate
+from hasim.importers import ConfigImportError, parse_config
 from hasim.tools.equivalents.verbs import CRM, PCS
-from hasim.tools.quoting import typed
+from hasim.tools.quoting import quote_command
 
-__all__ = ["home", "lessons_folder", "main", "open_lab", "own_cluster"]
+__all__ = ["create_import_notebook", "find_lessons_folder", "get_learner_folder", "main", "open_lab"]
 
 OK, USAGE, DATA, NO_INPUT = 0, 64, 65, 66
 SETTINGS = Path(__file__).with_name("settings")
 """JupyterLab's settings for `hasim lab`: without the plugin that offers news of Jupyter and looks for updates."""
-SCRIPTS = Path(__file__).parents[1] / "labextensions"
+LABEXTENSIONS = Path(__file__).parents[1] / "labextensions"
 """What hasim adds to JupyterLab's page. An installation copies it to where Jupyter looks by itself."""
-PAGE = f"--LabServerApp.extra_labextensions_path={SCRIPTS}"
+LABEXTENSIONS_OPTION = f"--LabServerApp.extra_labextensions_path={LABEXTENSIONS}"
 """What has a Jupyter server take it from here: the copy is old in a clone that was updated after the installation."""
 
 
@@ -33,29 +32,29 @@ def main(argv: list[str] | None = None) -> int:
     options = _options(sys.argv[1:] if argv is None else argv)
     if isinstance(options, int):
         return options
-    lang = options.lang or system_language()
-    name = notebooks.find(options.lesson, lang)
+    lang = options.lang or detect_system_language()
+    name = notebooks.find_lesson(options.lesson, lang)
     if name is None:
-        known = ", ".join(notebooks.lessons(lang))
-        print(f"hasim: {say('launch.unknown', lang, lesson=options.lesson, lessons=known)}", file=sys.stderr)
+        known = ", ".join(notebooks.list_lessons(lang))
+        print(f"hasim: {translate('launch.unknown', lang, lesson=options.lesson, lessons=known)}", file=sys.stderr)
         return USAGE
-    folder = home()
-    new = notebooks.working_copy(folder)
+    folder = get_learner_folder()
+    new = notebooks.copy_lessons(folder)
     notebook = Path(lang if options.tools == CRM else f"{lang}-{options.tools}") / f"{name}.ipynb"
     given = options.cib or options.configure
     if given:
         try:
-            notebook = own_cluster(folder, Path(given), lang)
+            notebook = create_import_notebook(folder, Path(given), lang)
         except OSError as error:
             reason = getattr(error, "strerror", None) or str(error)
             if Path(given).is_dir():
-                reason = say("incident.folder", lang, folder=typed(given))
-            print(f"hasim: {say('launch.no_file', lang, file=given, reason=reason)}", file=sys.stderr)
+                reason = translate("incident.folder", lang, folder=quote_command(given))
+            print(f"hasim: {translate('launch.no_file', lang, file=given, reason=reason)}", file=sys.stderr)
             return NO_INPUT
-        except IntakeError as error:
-            print(f"hasim: {given}: {error.said(lang)}", file=sys.stderr)
+        except ConfigImportError as error:
+            print(f"hasim: {given}: {error.describe(lang)}", file=sys.stderr)
             return DATA
-    print(say("launch.made" if new else "launch.kept", lang, folder=folder))
+    print(translate("launch.made" if new else "launch.kept", lang, folder=folder))
     return open_lab(folder, notebook)
 
 
@@ -75,7 +74,7 @@ def _options(argv: list[str]) -> Any:
         return USAGE if error.code else OK
 
 
-def own_cluster(folder: Path, source: Path, lang: str) -> Path:
+def create_import_notebook(folder: Path, source: Path, lang: str) -> Path:
     """Create a notebook for one's own configuration, beside a copy of it; returns its path within `folder`.
 
     The copy has no passwords, and only those who can read the original can read it. An existing copy of that name with
@@ -83,7 +82,7 @@ def own_cluster(folder: Path, source: Path, lang: str) -> Path:
     is not a configuration, and Unsupported if not even the scheduler can work with it.
     """
     data = read_bytes(str(source))
-    kept = take(data).text()
+    kept = parse_config(data).dump_sanitized()
     own = folder / lang / "own"
     own.mkdir(parents=True, exist_ok=True)
     cleaned = data if kept is None else kept.encode()
@@ -94,12 +93,12 @@ def own_cluster(folder: Path, source: Path, lang: str) -> Path:
     write_bytes(str(copy), cleaned, like=str(source))
     notebook = own / f"{copy.stem}.ipynb"
     if not notebook.exists():
-        notebook.write_text(json.dumps(_notebook(copy.name, lang), ensure_ascii=False, indent=1) + "\n", "utf-8")
+        notebook.write_text(json.dumps(_build_notebook(copy.name, lang), ensure_ascii=False, indent=1) + "\n", "utf-8")
     return notebook.relative_to(folder)
 
 
-def _notebook(file: str, lang: str) -> dict[str, Any]:
-    code = f"from pathlib import Path\n\nfrom hasim.lab import bring\n\nbring(Path({file!r}), lang={lang!r})"
+def _build_notebook(file: str, lang: str) -> dict[str, Any]:
+    code = f"from pathlib import Path\n\nfrom hasim.lab import import_cluster\n\nbring(Path({file!r}), lang={lang!r})"
     cell: dict[str, Any] = {
         "cell_type": "code",
         "id": "board",
@@ -122,7 +121,7 @@ def open_lab(folder: Path, notebook: Path) -> int:
     os.environ["JUPYTER_CONFIG_PATH"] = os.pathsep.join(ours)
     options = [
         _nodelay.OPTION,
-        PAGE,
+        LABEXTENSIONS_OPTION,
         f"--ServerApp.root_dir={folder}",
         f"--LabApp.default_url=/lab/tree/{notebook.as_posix()}",
     ]

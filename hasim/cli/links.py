@@ -5,11 +5,11 @@ import sys
 from importlib.metadata import metadata
 from typing import Any
 
-from hasim.cli.launch_urls import PLACEHOLDER, WaysError, published, ways
+from hasim.cli.launch_urls import PLACEHOLDER, LaunchLinkError, build_launch_links, find_repository
 from hasim.course import notebooks
+from hasim.course.notebooks import detect_system_language
 from hasim.host_files import read_text
-from hasim.i18n import LANGUAGES, say
-from hasim.lab.lesson.lesson_language import system_language
+from hasim.i18n import LANGUAGES, translate
 
 OK, USAGE = 0, 64
 
@@ -19,31 +19,31 @@ def main(argv: list[str]) -> int:
     options = _options(argv)
     if isinstance(options, int):
         return options
-    lang = options.lang or system_language()
-    lesson = notebooks.find(options.lesson, lang)
+    lang = options.lang or detect_system_language()
+    lesson = notebooks.find_lesson(options.lesson, lang)
     if lesson is None:
-        known = ", ".join(notebooks.lessons(lang))
-        return _say(say("launch.unknown", lang, lesson=options.lesson, lessons=known))
-    owner, name = (options.owner or _here()[0]), (options.name or _here()[1])
+        known = ", ".join(notebooks.list_lessons(lang))
+        return _say(translate("launch.unknown", lang, lesson=options.lesson, lessons=known))
+    owner, name = (options.owner or _find_repository()[0]), (options.name or _find_repository()[1])
     notebook = f"{lang}/{lesson}.ipynb"
     try:
-        found = ways(owner, name, options.branch, notebook, hub=options.hub, site=options.site)
-    except WaysError as error:
+        found = build_launch_links(owner, name, options.branch, notebook, hub=options.hub, site=options.site)
+    except LaunchLinkError as error:
         return _say(str(error))
     for way, link in found._asdict().items():
         if link:
-            print(f"{say(f'ways.{way}', lang)}: {link}")
+            print(f"{translate(f'ways.{way}', lang)}: {link}")
     if PLACEHOLDER == (owner, name):
-        _say(say("ways.placeholder", lang))
+        _say(translate("ways.placeholder", lang))
     return OK
 
 
-def _here() -> tuple[str, str]:
+def _find_repository() -> tuple[str, str]:
     """The owner and name of the repository, as this checkout, or else the installed package, gives them."""
     try:
-        return published(read_text(str(notebooks.lessons_folder().parent / "pyproject.toml")))
+        return find_repository(read_text(str(notebooks.find_lessons_folder().parent / "pyproject.toml")))
     except OSError:
-        return published(" ".join(metadata("hasim").get_all("Project-URL", [])))
+        return find_repository(" ".join(metadata("hasim").get_all("Project-URL", [])))
 
 
 def _say(line: str) -> int:

@@ -13,12 +13,12 @@ from multiprocessing import active_children
 from typing import Final
 
 
-def processors() -> int:
+def count_cpus() -> int:
     """How many this process may use."""
     return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
 
 
-SELDOM: Final = (20_000, 10, 10)
+GC_THRESHOLDS: Final = (20_000, 10, 10)
 """How often Python looks for unused objects, see :func:`gc.set_threshold`.
 
 These commands keep many objects, which it would go through in vain for an eighth of the time.
@@ -26,24 +26,24 @@ These commands keep many objects, which it would go through in vain for an eight
 
 
 @contextmanager
-def processes() -> Iterator[Executor | None]:
+def open_process_pool() -> Iterator[Executor | None]:
     """An executor for the block; None where one process is as good, or no other can be started, as in a browser."""
     usual = gc.get_threshold()
-    gc.set_threshold(*SELDOM)
+    gc.set_threshold(*GC_THRESHOLDS)
     try:
-        with _executor() as executor:
+        with _open_executor() as executor:
             yield executor
     finally:
         gc.set_threshold(*usual)
 
 
 @contextmanager
-def _executor() -> Iterator[Executor | None]:
-    if processors() < 2 or sys.platform in ("emscripten", "wasi"):
+def _open_executor() -> Iterator[Executor | None]:
+    if count_cpus() < 2 or sys.platform in ("emscripten", "wasi"):
         yield None
         return
     try:
-        executor = ProcessPoolExecutor(processors(), initializer=_prepare)
+        executor = ProcessPoolExecutor(count_cpus(), initializer=_initialize_worker)
     except (ImportError, NotImplementedError, OSError):  # a system without semaphores
         yield None
         return
@@ -57,7 +57,7 @@ def _executor() -> Iterator[Executor | None]:
                 process.terminate()
 
 
-def _prepare() -> None:
+def _initialize_worker() -> None:
     """Ctrl-C is for the command, which still needs these processes to explain what it has found."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
-    gc.set_threshold(*SELDOM)
+    gc.set_threshold(*GC_THRESHOLDS)

@@ -1,38 +1,37 @@
 """The course: exercises that are judged from the state of the model, and grades.
 
 =================== =========================================================================
-`Task`              asks to bring a cluster into a state, which is then judged
-`Question`          asks what will happen; the model finds out and judges the answer
-`Goal`, `Slip`      a condition for the final state, and a known misconception with its hint
-`Misreading`        a wrong answer that a known misconception leads to
-`Start`             the cluster on which an exercise begins
-`find`, `catalogue` the exercises of the lessons by name
-`grade`             replays and judges a saved session
+`TaskExercise`              asks to bring a cluster into a state, which is then judged
+`QuizExercise`          asks what will happen; the model finds out and judges the answer
+`TaskGoal`, `Misconception`      a condition for the final state, and a known misconception with its hint
+`Distractor`        a wrong answer that a known misconception leads to
+`ExerciseSetup`             the cluster on which an exercise begins
+`get_exercise`, `load_exercises` the exercises of the lessons by name
+`grade_session`             replays and judges a saved session
 =================== =========================================================================
 
 This package uses no widgets. The exercises do not contain their solutions: these are in the tests, so that
 learners do not see them.
 """
 
-from hasim.course.exercise import Exercise, Goal, Slip, Task, Verdict
-from hasim.course.grading.autograde import Grade, grade
-from hasim.course.question import Misreading, Question
-from hasim.course.registry import catalogue, find
-from hasim.course.start import Start
+from hasim.course.exercise import Exercise, ExerciseResult, ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.grading.autograde import SessionGrade, grade_session
+from hasim.course.question import Distractor, QuizExercise
+from hasim.course.registry import get_exercise, load_exercises
 from hasim.i18n.message import Message
 
 __all__ = [
+    "Distractor",
     "Exercise",
-    "Goal",
-    "Grade",
+    "ExerciseResult",
+    "ExerciseSetup",
     "Message",
-    "Misreading",
-    "Question",
-    "Slip",
-    "Start",
-    "Task",
-    "Verdict",
-    "catalogue",
-    "find",
-    "grade",
+    "Misconception",
+    "QuizExercise",
+    "SessionGrade",
+    "TaskExercise",
+    "TaskGoal",
+    "get_exercise",
+    "grade_session",
+    "load_exercises",
 ]

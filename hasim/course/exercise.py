@@ -2,24 +2,60 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import Protocol
+from typing import Any, Protocol
 
-from hasim.course.start import Start
-from hasim.i18n import say
+from hasim.i18n import translate
 from hasim.i18n.message import Message
-from hasim.pacemaker.cluster_status import configuration
-from hasim.pacemaker.primitives import primitives
+from hasim.pacemaker.cluster_status import get_current_cib
+from hasim.pacemaker.primitives import list_primitives
 from hasim.pacemaker.world import World
 from hasim.session import Session, SessionError
+from hasim.session.inputs import FORMAT_VERSION
+from hasim.session.setup_steps import SETUP_KEY
 
-Fact = Callable[[Session], bool]
+Inputs = tuple[Mapping[str, Any], ...]
+"""Inputs as the lines of a session file: ``{"at": "node1", "run": "..."}``, ``{"settle": True}``, ..."""
+
+
+@dataclass(frozen=True, slots=True)
+class ExerciseSetup:
+    """A scenario, the settings for :class:`~hasim.session.Session`, and inputs that are done before it begins.
+
+    These inputs are part of the session's starting point: no Undo takes them back, and no list of what was done shows
+    them.
+    `remarks` are added to the head of the session beside the exercise's name, such as the number of an exam.
+    """
+
+    scenario: str = "tutorial"
+    inputs: Inputs = ()
+    settings: Mapping[str, Any] = field(default_factory=dict)
+    metadata: Mapping[str, Any] = field(default_factory=dict)
+
+    def create_session(self, lang: str = "en", name: str = "") -> Session:
+        """A new session at the start; `name` is that of the exercise, and is saved with the session."""
+        head = {"hasim": FORMAT_VERSION, "scenario": self.scenario, "lang": lang, **self.settings}
+        session = Session.from_header(head | ({SETUP_KEY: [dict(each) for each in self.inputs]} if self.inputs else {}))
+        if name:
+            session.header.update(self.metadata, exercise=name)
+        return session
+
+    def is_origin_of(self, session: Session) -> bool:
+        """Whether the session began at this start.
+
+        The worlds themselves are compared, because the head of a session file can contain anything, even a
+        configuration.
+        """
+        return session.initial_world == self.create_session().initial_world
+
+
+SessionPredicate = Callable[[Session], bool]
 """A condition on a session: on its state and its history, never on the text that was typed."""
 
 
 @dataclass(frozen=True, slots=True)
-class Verdict:
+class ExerciseResult:
     """The result of judging an exercise.
 
     `done` is None if there is nothing to judge yet. `marks` are the goals in words, each with whether it is met. `slip`
@@ -27,18 +63,18 @@ class Verdict:
     """
 
     done: bool | None
-    marks: tuple[tuple[str, bool], ...] = ()
-    slip: str = ""
+    goals: tuple[tuple[str, bool], ...] = ()
+    misconception: str = ""
     hint: str = ""
 
     @property
-    def met(self) -> int:
+    def goals_met(self) -> int:
         """The number of goals that are met."""
-        return sum(met for _, met in self.marks)
+        return sum(met for _, met in self.goals)
 
 
 class Exercise(Protocol):
-    """A :class:`Task` or a :class:`~hasim.course.question.Question`."""
+    """A :class:`TaskExercise` or a :class:`~hasim.course.question.QuizExercise`."""
 
     @property
     def name(self) -> str:
@@ -53,77 +89,83 @@ class Exercise(Protocol):
         """What is asked, as Markdown."""
 
     @property
-    def start(self) -> Start:
+    def setup(self) -> ExerciseSetup:
         """The cluster on which it begins."""
 
-    def judge(self, session: Session, answer: str = "", lang: str = "en") -> Verdict:
+    def evaluate(self, session: Session, answer: str = "", lang: str = "en") -> ExerciseResult:
         """Judge the present state of the session or, for a question, the answer."""
 
 
 @dataclass(frozen=True, slots=True)
-class Goal:
+class TaskGoal:
     """A condition for the final state, and its description, which does not say how to reach it."""
 
     text: Message
-    met: Fact
+    predicate: SessionPredicate
 
 
 @dataclass(frozen=True, slots=True)
-class Slip:
+class Misconception:
     """A known misconception: the condition by which it is recognised, and its hint."""
 
     name: str
-    seen: Fact
+    predicate: SessionPredicate
     hint: Message
 
 
 @dataclass(frozen=True, slots=True)
-class Task:
+class TaskExercise:
     """Asks to bring the cluster into a state. While a goal is not met, the first slip that is seen gives the hint."""
 
     name: str
     title: Message
     text: Message
-    goals: tuple[Goal, ...]
-    slips: tuple[Slip, ...]
-    start: Start = field(default_factory=Start)
+    goals: tuple[TaskGoal, ...]
+    misconceptions: tuple[Misconception, ...]
+    setup: ExerciseSetup = field(default_factory=ExerciseSetup)
 
-    def judge(self, session: Session, answer: str = "", lang: str = "en") -> Verdict:
+    def evaluate(self, session: Session, answer: str = "", lang: str = "en") -> ExerciseResult:
         """Judge whether all goals are met, with the resources that were there at the start."""
-        marks = tuple((goal.text.render(lang, {}), holds(goal.met, session)) for goal in self.goals)
-        if names := replaced(session):
-            marks += ((say("exercise.replaced", lang, names=", ".join(names)), False),)
+        marks = tuple((goal.text.render(lang, {}), _evaluate(goal.predicate, session)) for goal in self.goals)
+        if names := _find_replaced_resources(session):
+            marks += ((translate("exercise.replaced", lang, names=", ".join(names)), False),)
         done = all(met for _, met in marks)
-        slip = None if done else next((each for each in self.slips if holds(each.seen, session)), None)
+        slip = (
+            None if done else next((each for each in self.misconceptions if _evaluate(each.predicate, session)), None)
+        )
         hint = slip.hint.render(lang, {}) if slip is not None else ""
-        return Verdict(done, marks, slip.name if slip is not None else "", hint)
+        return ExerciseResult(done, marks, slip.name if slip is not None else "", hint)
 
 
-def holds(fact: Fact, session: Session) -> bool:
+def _evaluate(fact: SessionPredicate, session: Session) -> bool:
     """Whether a fact is true. It counts as false if it cannot be determined: unknown names, no view of the cluster."""
     try:
         return bool(fact(session))
-    except (KeyError, IndexError, NoCluster, SessionError):
+    except (KeyError, IndexError, NoClusterError, SessionError):
         return False
 
 
-def replaced(session: Session) -> list[str]:
+def _find_replaced_resources(session: Session) -> list[str]:
     """The resources that were removed, or given another agent, since the session began.
 
     An agent that does nothing starts anywhere and never fails, so it would reach most goals. Fence devices may be
     replaced, because the goals try out what they do.
     """
-    now = _agents(session.world)
-    return [name for name, agent in _agents(session.origin).items() if agent[0] != "stonith" and now.get(name) != agent]
+    now = _list_agents(session.world)
+    return [
+        name
+        for name, agent in _list_agents(session.initial_world).items()
+        if agent[0] != "stonith" and now.get(name) != agent
+    ]
 
 
-def _agents(world: World) -> dict[str, tuple[str, str, str]]:
-    found = configuration(world)
+def _list_agents(world: World) -> dict[str, tuple[str, str, str]]:
+    found = get_current_cib(world)
     return {
         each.id: (each.get("class") or "", each.get("provider") or "", each.get("type") or "")
-        for each in (primitives(found) if found is not None else ())
+        for each in (list_primitives(found) if found is not None else ())
     }
 
 
-class NoCluster(LookupError):
+class NoClusterError(LookupError):
     """Raised when no node has a view of the cluster or a CIB."""

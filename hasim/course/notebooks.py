@@ -1,13 +1,16 @@
 """The lessons: where their notebooks are, and the learner's copy of them."""
 
+import locale
 import os
 import shutil
 from pathlib import Path
 
 import hasim
+from hasim.i18n import LANGUAGES
+from hasim.tools.equivalents.verbs import CRM, PCS
 
 
-def lessons_folder() -> Path:
+def find_lessons_folder() -> Path:
     """The folder of the lessons, in an installed hasim or a checkout. Raises FileNotFoundError if it is missing."""
     package = Path(hasim.__file__).resolve().parent
     for folder in (package / "_notebooks", package.parent / "notebooks"):
@@ -16,14 +19,14 @@ def lessons_folder() -> Path:
     raise FileNotFoundError(f"the lessons are missing beside {package}")
 
 
-def lessons(lang: str) -> list[str]:
+def list_lessons(lang: str) -> list[str]:
     """The names of the lessons in a language, in order."""
-    return sorted(path.stem for path in (lessons_folder() / lang).glob("*.ipynb"))
+    return sorted(path.stem for path in (find_lessons_folder() / lang).glob("*.ipynb"))
 
 
-def find(name: str, lang: str) -> str | None:
+def find_lesson(name: str, lang: str) -> str | None:
     """The lesson with that name or number ("1", "01", "failover"), the first one for ""; None for an unknown one."""
-    known = lessons(lang)
+    known = list_lessons(lang)
     if not name:
         return next(iter(known), None)
     wanted = Path(name).stem
@@ -36,19 +39,50 @@ def find(name: str, lang: str) -> str | None:
     return None
 
 
-def home() -> Path:
+def get_learner_folder() -> Path:
     """The learner's copy of the lessons: the folder named by HASIM_LESSONS, or hasim-lessons in the home directory."""
     return Path(os.environ.get("HASIM_LESSONS") or Path.home() / "hasim-lessons").expanduser().resolve()
 
 
-def working_copy(folder: Path) -> bool:
+def copy_lessons(folder: Path) -> bool:
     """Copy the lessons to `folder` without replacing files; returns True if the folder is new."""
     new = not folder.exists()
-    for source in sorted(lessons_folder().rglob("*.ipynb")):
+    for source in sorted(find_lessons_folder().rglob("*.ipynb")):
         if ".ipynb_checkpoints" in source.parts:
             continue
-        target = folder / source.relative_to(lessons_folder())
+        target = folder / source.relative_to(find_lessons_folder())
         if not target.exists():
             target.parent.mkdir(parents=True, exist_ok=True)
             shutil.copyfile(source, target)
     return new
+
+
+def language() -> str:
+    """The language of the notebook: that of the folder it lies in (`en`, `ja-pcs`), else HASIM_LANG, else the system's.
+
+    This way, the code cells of a lesson are the same in every language.
+    """
+    for name in (*_get_folder_names(), os.environ.get("HASIM_LANG", "")):
+        if name.partition("-")[0] in LANGUAGES:
+            return name.partition("-")[0]
+    return detect_system_language()
+
+
+def detect_command_language() -> str:
+    """What the class types, "crm" or "pcs": as the notebook's folder says (`en-pcs`), else HASIM_TOOLS, else crm."""
+    for name in _get_folder_names():
+        if name.partition("-")[0] in LANGUAGES:
+            return PCS if name.endswith(f"-{PCS}") else CRM
+    return PCS if os.environ.get("HASIM_TOOLS", "") == PCS else CRM
+
+
+def _get_folder_names() -> tuple[str, str]:
+    """The names of the folder in which the notebook lies, and of the one in which its kernel works."""
+    return Path(os.environ.get("JPY_SESSION_NAME", "") or ".").parent.name, Path.cwd().name
+
+
+def detect_system_language() -> str:
+    """The language of the user's system, or "en" if hasim does not support it."""
+    named = next((os.environ[name] for name in ("LC_ALL", "LC_MESSAGES", "LANG") if os.environ.get(name)), "")
+    found = (named or locale.getlocale()[0] or "")[:2].lower()
+    return {"ja": "ja", "jp": "ja"}.get(found, "en")

@@ -8,30 +8,30 @@ from __future__ import annotations
 
 from typing import Final
 
-from hasim.course.predicates import place
-from hasim.course.question import NOWHERE, Misreading, Question, where
-from hasim.course.start import Inputs, Start
-from hasim.course.tutorial import killed
+from hasim.course.exercise import ExerciseSetup, Inputs
+from hasim.course.predicates import get_location
+from hasim.course.question import NOWHERE, Distractor, QuizExercise, where
+from hasim.course.tutorial import kill_httpd
 from hasim.i18n.message import Message
 
 BEFORE, AFTER = "before", "after"
-MOMENTS: Final = (BEFORE, AFTER)
+PHASES: Final = (BEFORE, AFTER)
 LESSONS: Final = (1, 7, 5, 6, 7, 9, 13, 10)
 """The lesson that is about the idea of each question."""
 SETTLE: Final = {"settle": True}
-PLAIN: Final = """\
+BASE_CONFIG: Final = """\
 property stonith-enabled=false
 rsc_defaults resource-stickiness={}
 primitive db ocf:pacemaker:Dummy op monitor interval=10s
 primitive app ocf:pacemaker:Dummy op monitor interval=10s
 """
-SWITCH: Final = (
+ADD_FENCE_DEVICE: Final = (
     "crm configure primitive switch stonith:fence_apc params ip=192.168.0.250 username=apc password=apc "
     'pcmk_host_map="node1:1;node2:2" op monitor interval=60s'
 )
 
 
-def short_test(moment: str) -> tuple[Question, ...]:
+def build_test(moment: str) -> tuple[QuizExercise, ...]:
     """The questions of the test `before` or `after` the course."""
     later = moment == AFTER
     made = (_limit, _memory, _scores, _follower, _start, _split, _ban, _fencing)
@@ -43,35 +43,37 @@ def _typed(*lines: str) -> Inputs:
     return tuple(each for line in lines for each in ({"at": "node1", "run": line}, SETTLE))
 
 
-def _question(
-    name: str, title: Message, text: Message, about: str, start: Start, then: Inputs, *wrong: Misreading
-) -> Question:
+def _build_quiz(
+    name: str, title: Message, text: Message, about: str, start: ExerciseSetup, then: Inputs, *wrong: Distractor
+) -> QuizExercise:
     """Ask where the resource `about` will run."""
-    return Question(
+    return QuizExercise(
         name=name,
         title=title,
         text=text,
-        start=start,
-        then=(*then, SETTLE),
+        setup=start,
+        inputs=(*then, SETTLE),
         options=where if about != "vip" else lambda session: (*session.nodes, ",".join(session.nodes), NOWHERE),
-        truth=lambda before, after: place(after, about),
+        truth=lambda before, after: get_location(after, about),
         about=about,
-        slips=wrong,
+        distractors=wrong,
     )
 
 
-def _answer(name: str, answer: str, en: str, ja: str) -> Misreading:
-    return Misreading(name, lambda before, after: answer, Message(en=en, ja=ja))
+def _build_distractor(name: str, answer: str, en: str, ja: str) -> Distractor:
+    return Distractor(name, lambda before, after: answer, Message(en=en, ja=ja))
 
 
-def _unpowered(answer: str) -> Misreading:
-    return _answer("runs-without-power", answer, "That node has no power.", "そのノードには電源が入っていません。")
+def _build_power_distractor(answer: str) -> Distractor:
+    return _build_distractor(
+        "runs-without-power", answer, "That node has no power.", "そのノードには電源が入っていません。"
+    )
 
 
-def _limit(name: str, later: bool) -> Question:
+def _limit(name: str, later: bool) -> QuizExercise:
     limit, deaths = (5, 3) if later else (3, 2)
     change = _typed("crm resource meta web set migration-threshold 5") if later else ()
-    return _question(
+    return _build_quiz(
         name,
         Message(en="How often may it fail?", ja="何回まで落ちてよいか"),
         Message(
@@ -81,15 +83,15 @@ def _limit(name: str, later: bool) -> Question:
             "もう 1 回落ちます。httpd はどこで動くでしょう。",
         ),
         "httpd",
-        Start(inputs=(*change, *killed("node1", deaths))),
-        killed("node1"),
-        _answer(
+        ExerciseSetup(inputs=(*change, *kill_httpd("node1", deaths))),
+        kill_httpd("node1"),
+        _build_distractor(
             "any-failure-moves" if later else "always-repaired-in-place",
             "node2" if later else "node1",
             "Count the failures on node1, and compare them with the limit.",
             "node1 での故障の回数を数えて、上限と比べてください。",
         ),
-        _answer(
+        _build_distractor(
             "given-up-everywhere",
             NOWHERE,
             "Failures are counted for each node. Has anything failed on the other one?",
@@ -98,9 +100,9 @@ def _limit(name: str, later: bool) -> Question:
     )
 
 
-def _memory(name: str, later: bool) -> Question:
+def _memory(name: str, later: bool) -> QuizExercise:
     change = _typed("crm resource meta httpd set failure-timeout 60s") if later else ()
-    return _question(
+    return _build_quiz(
         name,
         Message(en="Weeks later", ja="何週間もたって"),
         Message(
@@ -112,21 +114,21 @@ def _memory(name: str, later: bool) -> Question:
             "ここで node2 の電源が落ちます。httpd はどこで動くでしょう。",
         ),
         "httpd",
-        Start(inputs=(*change, *killed("node1", 3), {"wait": 1800})),
+        ExerciseSetup(inputs=(*change, *kill_httpd("node1", 3), {"wait": 1800})),
         ({"fault": "power-off", "node": "node2"},),
-        _answer(
+        _build_distractor(
             "counted-forever" if later else "time-heals",
             NOWHERE if later else "node1",
             "How long does a failure count? Look for failure-timeout.",
             "故障はいつまで数えられますか。failure-timeout を確かめてください。",
         ),
-        _unpowered("node2"),
+        _build_power_distractor("node2"),
     )
 
 
-def _scores(name: str, later: bool) -> Question:
+def _scores(name: str, later: bool) -> QuizExercise:
     stickiness = 50 if later else 200
-    return _question(
+    return _build_quiz(
         name,
         Message(en="A wish", ja="希望"),
         Message(
@@ -136,15 +138,15 @@ def _scores(name: str, later: bool) -> Question:
             "100 が加わります。db はどこで動くでしょう。",
         ),
         "db",
-        Start("two-servers", (SETTLE,), {"configure": PLAIN.format(stickiness)}),
+        ExerciseSetup("two-servers", (SETTLE,), {"configure": BASE_CONFIG.format(stickiness)}),
         _typed("crm configure location wish db 100: node2"),
-        _answer(
+        _build_distractor(
             "what-runs-stays" if later else "a-wish-is-an-order",
             "node1" if later else "node2",
             "Add up the scores of each node.",
             "ノードごとに、スコアを足してください。",
         ),
-        _answer(
+        _build_distractor(
             "a-draw-stops-all",
             NOWHERE,
             "Every score here is above zero. Does any of them forbid a node?",
@@ -153,9 +155,9 @@ def _scores(name: str, later: bool) -> Question:
     )
 
 
-def _follower(name: str, later: bool) -> Question:
+def _follower(name: str, later: bool) -> QuizExercise:
     stopped, asked = ("db", "app") if later else ("app", "db")
-    return _question(
+    return _build_quiz(
         name,
         Message(en="Who needs whom?", ja="どちらがどちらを必要とするか"),
         Message(
@@ -163,15 +165,15 @@ def _follower(name: str, later: bool) -> Question:
             ja=f"コロケーションにより、`app` は `db` のいる所に行きます。誰かが `{stopped}` を止めました。{asked} はどこで動くでしょう。",
         ),
         asked,
-        Start("two-servers", (SETTLE,), {"configure": f"{PLAIN.format(0)}colocation both inf: app db\n"}),
+        ExerciseSetup("two-servers", (SETTLE,), {"configure": f"{BASE_CONFIG.format(0)}colocation both inf: app db\n"}),
         _typed(f"crm resource stop {stopped}"),
-        _answer(
+        _build_distractor(
             "needs-nobody" if later else "together-or-not-at-all",
             "node1" if later else NOWHERE,
             "Read the colocation as a sentence: which of the two follows the other?",
             "コロケーションを文として読んでください。どちらが、どちらのいる所に行くのですか。",
         ),
-        _answer(
+        _build_distractor(
             "moves-away",
             "node2",
             "Is the other resource on that node?",
@@ -180,9 +182,9 @@ def _follower(name: str, later: bool) -> Question:
     )
 
 
-def _start(name: str, later: bool) -> Question:
+def _start(name: str, later: bool) -> QuizExercise:
     broken: Inputs = () if later else ({"at": "node1", "run": "echo Listenn 80 >> /etc/httpd/conf/httpd.conf"},)
-    return _question(
+    return _build_quiz(
         name,
         Message(en="One crash", ja="1 回だけ"),
         Message(
@@ -202,15 +204,15 @@ def _start(name: str, later: bool) -> Question:
             + "Web サーバが 1 回落ちます。httpd はどこで動くでしょう。",
         ),
         "httpd",
-        Start(inputs=broken),
-        killed("node1"),
-        _answer(
+        ExerciseSetup(inputs=broken),
+        kill_httpd("node1"),
+        _build_distractor(
             "a-crash-moves" if later else "a-crash-is-restarted",
             "node2" if later else "node1",
             "What has to succeed for a restart in place, and what does it count if that fails?",
             "その場で再起動するには、何が成功しなければなりませんか。それが失敗したら、何回と数えられますか。",
         ),
-        _answer(
+        _build_distractor(
             "broken-everywhere",
             NOWHERE,
             "What would happen if it were started on the other node?",
@@ -219,8 +221,8 @@ def _start(name: str, later: bool) -> Question:
     )
 
 
-def _split(name: str, later: bool) -> Question:
-    return _question(
+def _split(name: str, later: bool) -> QuizExercise:
+    return _build_quiz(
         name,
         Message(en="A cut cable", ja="切れたケーブル"),
         Message(
@@ -232,15 +234,15 @@ def _split(name: str, later: bool) -> Question:
             + "ノードのあいだの通信だけが切れました。どちらのノードも、利用者とは通信できます。アドレス vip はどのノードにあるでしょう。",
         ),
         "vip",
-        Start(inputs=_fenced() if later else ()),
+        ExerciseSetup(inputs=_enable_fencing() if later else ()),
         ({"fault": "cut", "between": ["node1", "node2"]}, SETTLE),
-        _answer(
+        _build_distractor(
             "nobody-may" if later else "they-agree",
             NOWHERE if later else "node1",
             "What does each node know of the other, and what does it do before it starts anything?",
             "それぞれのノードは相手について何を知っていますか。何かを起動する前に、何をしますか。",
         ),
-        _answer(
+        _build_distractor(
             "both-go-on" if later else "a-cut-stops-all",
             "node1,node2" if later else NOWHERE,
             "With two nodes, each may go on alone. What does it do to the other one first?",
@@ -249,13 +251,13 @@ def _split(name: str, later: bool) -> Question:
     )
 
 
-def _fenced() -> Inputs:
-    return _typed(SWITCH, "crm configure property stonith-enabled=true no-quorum-policy=stop")
+def _enable_fencing() -> Inputs:
+    return _typed(ADD_FENCE_DEVICE, "crm configure property stonith-enabled=true no-quorum-policy=stop")
 
 
-def _ban(name: str, later: bool) -> Question:
+def _ban(name: str, later: bool) -> QuizExercise:
     lines = ["crm resource ban web node1", *(["crm resource clear web"] if later else [])]
-    return _question(
+    return _build_quiz(
         name,
         Message(en="After a ban", ja="禁止のあと"),
         Message(
@@ -267,21 +269,21 @@ def _ban(name: str, later: bool) -> Question:
             + "それからは順調です。ここで node2 の電源が落ちます。httpd はどこで動くでしょう。",
         ),
         "httpd",
-        Start(inputs=_typed(*lines)),
+        ExerciseSetup(inputs=_typed(*lines)),
         ({"fault": "power-off", "node": "node2"},),
-        _answer(
+        _build_distractor(
             "a-ban-is-for-ever" if later else "a-ban-is-over",
             NOWHERE if later else "node1",
             "What does a ban write into the configuration, and what takes it out again?",
             "禁止は設定に何を書きますか。それを取り除くのは何ですか。",
         ),
-        _unpowered("node2"),
+        _build_power_distractor("node2"),
     )
 
 
-def _fencing(name: str, later: bool) -> Question:
+def _fencing(name: str, later: bool) -> QuizExercise:
     dead: Inputs = () if later else ({"fault": "host-down", "host": "192.168.0.250"},)
-    return _question(
+    return _build_quiz(
         name,
         Message(en="A silent node", ja="返事のないノード"),
         Message(
@@ -293,13 +295,13 @@ def _fencing(name: str, later: bool) -> Question:
             + "サイトの動いている node1 の電源が落ちます。httpd はどこで動くでしょう。",
         ),
         "httpd",
-        Start(inputs=(*_fenced(), *dead)),
+        ExerciseSetup(inputs=(*_enable_fencing(), *dead)),
         ({"fault": "power-off", "node": "node1"},),
-        _answer(
+        _build_distractor(
             "waits-for-ever" if later else "lost-is-dead",
             NOWHERE if later else "node2",
             "What must node2 be sure of before it starts the site, and who can tell it?",
             "node2 はサイトを起動する前に、何を確かめなければなりませんか。誰がそれを教えられますか。",
         ),
-        _unpowered("node1"),
+        _build_power_distractor("node1"),
     )

@@ -54,7 +54,7 @@ class Prediction:
 
 
 @dataclass(frozen=True, slots=True)
-class Judged:
+class GradedPrediction:
     """A prediction and the right answer; `time` is when it was revealed."""
 
     prediction: Prediction
@@ -67,65 +67,65 @@ class Judged:
         answer = self.prediction.answer
         return answer == self.truth or (answer == SEVERAL and "," in self.truth)
 
-    def row(self) -> tuple[Any, ...]:
+    def to_row(self) -> tuple[Any, ...]:
         """The row for `COLUMNS`."""
         said = self.prediction
         return said.time, self.time, said.kind, said.resource, said.node, said.answer, self.truth, self.hit
 
 
 @dataclass(slots=True)
-class Ledger:
+class PredictionLog:
     """The open predictions, and all that were revealed, oldest first."""
 
-    changed: Callable[[], None] = field(default=lambda: None)
+    on_change: Callable[[], None] = field(default=lambda: None)
     """Called after every change, so that the predictions can be saved."""
-    _open: dict[tuple[str, str, str], Prediction] = field(default_factory=dict)
-    judged: list[Judged] = field(default_factory=list)
+    _pending: dict[tuple[str, str, str], Prediction] = field(default_factory=dict)
+    graded: list[GradedPrediction] = field(default_factory=list)
 
     @property
-    def waiting(self) -> tuple[Prediction, ...]:
+    def pending(self) -> tuple[Prediction, ...]:
         """The predictions that are not revealed yet."""
-        return tuple(self._open.values())
+        return tuple(self._pending.values())
 
-    def note(self, prediction: Prediction) -> None:
+    def add(self, prediction: Prediction) -> None:
         """Record a prediction; it replaces an earlier one about the same thing."""
-        self._open[prediction.kind, prediction.resource, prediction.node] = prediction
-        self.changed()
+        self._pending[prediction.kind, prediction.resource, prediction.node] = prediction
+        self.on_change()
 
-    def forget(self, kind: str, resource: str, node: str = "") -> None:
+    def remove(self, kind: str, resource: str, node: str = "") -> None:
         """Remove a prediction."""
-        self._open.pop((kind, resource, node), None)
-        self.changed()
+        self._pending.pop((kind, resource, node), None)
+        self.on_change()
 
     def clear(self) -> None:
         """Remove all open predictions."""
-        self._open.clear()
-        self.changed()
+        self._pending.clear()
+        self.on_change()
 
-    def begin_anew(self) -> None:
+    def reset(self) -> None:
         """Remove all predictions, because another session begins."""
-        self._open.clear()
-        self.judged.clear()
+        self._pending.clear()
+        self.graded.clear()
 
-    def answer(self, kind: str, resource: str, node: str = "") -> str:
+    def get_answer(self, kind: str, resource: str, node: str = "") -> str:
         """The predicted answer; "" if there is none."""
-        found = self._open.get((kind, resource, node))
+        found = self._pending.get((kind, resource, node))
         return found.answer if found is not None else ""
 
-    def reveal(self, session: Session) -> list[Judged]:
+    def reveal(self, session: Session) -> list[GradedPrediction]:
         """Judge all open predictions."""
-        found = [Judged(each, each.truth(session), session.time) for each in self._open.values()]
-        self.judged += found
-        self._open.clear()
-        self.changed()
+        found = [GradedPrediction(each, each.truth(session), session.time) for each in self._pending.values()]
+        self.graded += found
+        self._pending.clear()
+        self.on_change()
         return found
 
     def to_json(self) -> list[list[Any]]:
         """All predictions, oldest first: those that were revealed with the truth and its time, the others without."""
-        known = [[*_said(each.prediction), each.truth, each.time] for each in self.judged]
-        return [*known, *(list(_said(each)) for each in self.waiting)]
+        known = [[*_to_fields(each.prediction), each.truth, each.time] for each in self.graded]
+        return [*known, *(list(_to_fields(each)) for each in self.pending)]
 
-    def recall(self, rows: Any) -> None:
+    def load_json(self, rows: Any) -> None:
         """Restore saved predictions; invalid rows are ignored."""
         for row in rows if isinstance(rows, list) else []:
             match row:
@@ -133,14 +133,14 @@ class Ledger:
                     prediction = Prediction(kind, resource, node, answer, time)
                     match rest:
                         case [str(truth), int() | float() as revealed]:
-                            self.judged.append(Judged(prediction, truth, revealed))
+                            self.graded.append(GradedPrediction(prediction, truth, revealed))
                         case []:
-                            self._open[kind, resource, node] = prediction
+                            self._pending[kind, resource, node] = prediction
 
-    def table(self) -> "pd.DataFrame":
+    def to_frame(self) -> "pd.DataFrame":
         """All revealed predictions, one row each; times in simulated seconds since the start."""
-        return build_frame([each.row() for each in self.judged], COLUMNS)
+        return build_frame([each.to_row() for each in self.graded], COLUMNS)
 
 
-def _said(one: Prediction) -> tuple[str, str, str, str, float]:
+def _to_fields(one: Prediction) -> tuple[str, str, str, str, float]:
     return one.kind, one.resource, one.node, one.answer, one.time

@@ -5,10 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 
-from hasim.course.exercise import Verdict
-from hasim.course.predicates import as_good
-from hasim.course.start import Inputs, Start
-from hasim.i18n import say
+from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
+from hasim.course.predicates import find_tied_nodes
+from hasim.i18n import translate
 from hasim.i18n.message import Message
 from hasim.session import Session
 
@@ -21,7 +20,7 @@ def where(session: Session) -> Sequence[str]:
 
 
 @dataclass(frozen=True, slots=True)
-class Misreading:
+class Distractor:
     """A misconception, the answer that it leads to on this cluster, and its hint."""
 
     name: str
@@ -30,7 +29,7 @@ class Misreading:
 
 
 @dataclass(frozen=True, slots=True)
-class Question:
+class QuizExercise:
     """Asks what will be true after the inputs `then`.
 
     `options` gives the answers to choose from, `truth` finds the right one. Like a misreading, `truth` is given the
@@ -42,32 +41,34 @@ class Question:
     name: str
     title: Message
     text: Message
-    then: Inputs
+    inputs: Inputs
     options: Callable[[Session], Sequence[str]]
     truth: Callable[[Session, Session], str]
-    slips: tuple[Misreading, ...]
-    start: Start = field(default_factory=Start)
+    distractors: tuple[Distractor, ...]
+    setup: ExerciseSetup = field(default_factory=ExerciseSetup)
     about: str = ""
-    words: Callable[[str, str], str] = lambda answer, lang: say("check.nowhere", lang) if answer == NOWHERE else answer
+    words: Callable[[str, str], str] = lambda answer, lang: (
+        translate("check.nowhere", lang) if answer == NOWHERE else answer
+    )
 
-    def after(self, before: Session) -> Session:
+    def apply_inputs(self, before: Session) -> Session:
         """The session after the inputs, on a branch; `before` is not changed."""
         branch = before.fork(self.name)
-        for each in self.then:
-            branch.input(each)
+        for each in self.inputs:
+            branch.apply(each)
         return branch
 
-    def judge(self, session: Session, answer: str = "", lang: str = "en") -> Verdict:
+    def evaluate(self, session: Session, answer: str = "", lang: str = "en") -> ExerciseResult:
         """Judge the answer. The question is about the cluster at its start, whatever was tried since."""
         if not answer:
-            return Verdict(None)
-        before = self.start.session(lang)
-        after = self.after(before)
+            return ExerciseResult(None)
+        before = self.setup.create_session(lang)
+        after = self.apply_inputs(before)
         truth = self.truth(before, after)
         done = answer == truth
-        said = say("exercise.said", lang, answer=self.words(answer, lang))
-        slip = None if done else next((each for each in self.slips if each.answer(before, after) == answer), None)
-        if not done and slip is None and self.about and answer in as_good(after, self.about, before.time):
-            done, said = True, say("exercise.as_good", lang, answer=answer, node=truth)
+        said = translate("exercise.said", lang, answer=self.words(answer, lang))
+        slip = None if done else next((each for each in self.distractors if each.answer(before, after) == answer), None)
+        if not done and slip is None and self.about and answer in find_tied_nodes(after, self.about, before.time):
+            done, said = True, translate("exercise.as_good", lang, answer=answer, node=truth)
         hint = slip.hint.render(lang, {}) if slip is not None else ""
-        return Verdict(done, ((said, done),), slip.name if slip is not None else "", hint)
+        return ExerciseResult(done, ((said, done),), slip.name if slip is not None else "", hint)

@@ -14,6 +14,6 @@ whatif   the smallest changes that bring a resource to a node, each tried
 The package itself exports only the receipts, so that importing it stays cheap.
 """
 
-from hasim.explain.scores import Receipt, fact_text, reason, receipt, score_rows
+from hasim.explain.scores import ScoreBreakdown, break_down_score, describe_fact, describe_score_cause, list_scores
 
-__all__ = ["Receipt", "fact_text", "reason", "receipt", "score_rows"]
+__all__ = ["ScoreBreakdown", "break_down_score", "describe_fact", "describe_score_cause", "list_scores"]

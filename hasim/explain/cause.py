@@ -6,23 +6,23 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import IntEnum
 
-from hasim.explain.remedies.changes import Change, Edit
-from hasim.i18n import CATALOGUE, join, say
+from hasim.explain.remedies.changes import CibEdit, RemedyChange
+from hasim.i18n import CATALOGUE, format_list, translate
 
 
-class Depth(IntEnum):
+class CauseDepth(IntEnum):
     """How near a fact is to the root of a problem; the lowest depth is named first."""
 
     STATE = 0
     """An event, or a request by somebody: a failure, a missing node, target-role."""
     RULE = 1
     """A setting that keeps a resource away from nodes: a ban, a policy."""
-    BOND = 2
+    RELATION = 2
     """A deliberate relation between two resources, which does no harm unless the other one has a problem."""
 
 
 @dataclass(frozen=True, slots=True)
-class Link:
+class CauseLink:
     """How one resource's problem affects another; `key` selects the message (``link.<key>``)."""
 
     key: str
@@ -31,9 +31,9 @@ class Link:
     id: str = ""
     """The id of the constraint; "" for the members of a group."""
 
-    def text(self, lang: str) -> str:
+    def describe(self, lang: str) -> str:
         """The link as part of a sentence."""
-        return say(f"link.{self.key}", lang, resource=self.resource, other=self.other)
+        return translate(f"link.{self.key}", lang, resource=self.resource, other=self.other)
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,60 +47,60 @@ class Cause:
 
     key: str
     fields: Mapping[str, str]
-    edit: Edit = field(repr=False, compare=False)
+    edit: CibEdit = field(repr=False, compare=False)
     nodes: tuple[str, ...] = ()
-    remedies: tuple[Change, ...] = field(default=(), compare=False)
-    through: tuple[Link, ...] = ()
+    remedies: tuple[RemedyChange, ...] = field(default=(), compare=False)
+    links: tuple[CauseLink, ...] = ()
     elements: tuple[str, ...] = field(default=(), compare=False)
-    depth: Depth = Depth.STATE
+    depth: CauseDepth = CauseDepth.STATE
 
     @property
-    def kind(self) -> tuple[object, ...]:
+    def identity(self) -> tuple[object, ...]:
         """A key that is equal for causes that differ only in their nodes or links."""
         return self.key, tuple(sorted(self.fields.items()))
 
-    def text(self, lang: str) -> str:
+    def describe(self, lang: str) -> str:
         """The fact as part of a sentence."""
         key = f"because.{self.key}"
         if len(self.nodes) > 1 and f"{key}.many" in CATALOGUE:
             key += ".many"
-        return say(key, lang, **self.fields, nodes=named(self.nodes, lang))
+        return translate(key, lang, **self.fields, nodes=format_names(self.nodes, lang))
 
-    def after(self, link: Link) -> Cause:
+    def with_link(self, link: CauseLink) -> Cause:
         """Return the cause for another resource, to which `link` leads from the present one."""
-        return replace(self, through=(link, *self.through))
+        return replace(self, links=(link, *self.links))
 
 
-def named(names: Sequence[str], lang: str) -> str:
-    """Names as text; of more than `MOST_NAMES`, only the first ones and the number of the others."""
-    shown = list(names) if len(names) <= MOST_NAMES else list(names[: MOST_NAMES - 1])
-    more = [say("answer.more", lang, count=len(names) - len(shown))] if len(names) > len(shown) else []
-    return join([*shown, *more], lang)
+def format_names(names: Sequence[str], lang: str) -> str:
+    """Names as text; of more than `MAX_NAMES`, only the first ones and the number of the others."""
+    shown = list(names) if len(names) <= MAX_NAMES else list(names[: MAX_NAMES - 1])
+    more = [translate("answer.more", lang, count=len(names) - len(shown))] if len(names) > len(shown) else []
+    return format_list([*shown, *more], lang)
 
 
-MOST_NAMES = 4
+MAX_NAMES = 4
 
 
-def merged(causes: Iterable[Cause]) -> list[Cause]:
+def merge_causes(causes: Iterable[Cause]) -> list[Cause]:
     """Join causes of the same kind on several nodes into one, in the order in which they were found."""
     found: dict[tuple[object, ...], Cause] = {}
     for each in causes:
-        known = found.get(each.kind)
+        known = found.get(each.identity)
         if known is None:
-            found[each.kind] = each
+            found[each.identity] = each
             continue
-        through = min(known.through, each.through, key=len)
-        found[each.kind] = known = replace(known, through=through)
+        through = min(known.links, each.links, key=len)
+        found[each.identity] = known = replace(known, links=through)
         if known.nodes and not set(each.nodes) <= set(known.nodes):
-            found[each.kind] = replace(
+            found[each.identity] = replace(
                 known,
                 nodes=(*known.nodes, *each.nodes),
-                edit=_both(known.edit, each.edit),
+                edit=_compose(known.edit, each.edit),
                 remedies=tuple(dict.fromkeys((*known.remedies, *each.remedies))),
                 elements=tuple(dict.fromkeys((*known.elements, *each.elements))),
             )
     return list(found.values())
 
 
-def _both(first: Edit, second: Edit) -> Edit:
+def _compose(first: CibEdit, second: CibEdit) -> CibEdit:
     return lambda cib: second(first(cib))

@@ -8,24 +8,24 @@ from datetime import UTC, tzinfo
 
 from hasim.cib import Cib
 from hasim.cib.errors import CibError
-from hasim.explain.cause import Cause, Depth, merged
-from hasim.explain.predicted_state import Outcome, State
-from hasim.explain.remedies.changes import Edit
+from hasim.explain.cause import Cause, CauseDepth, merge_causes
+from hasim.explain.predicted_state import PredictedState, TransitionPrediction
+from hasim.explain.remedies.changes import CibEdit
 from hasim.pacemaker.scheduler import Decision, schedule
-from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, ReadingPolicy
+from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 
-Reached = Callable[[State], bool]
+StatePredicate = Callable[[PredictedState], bool]
 """Whether the problem is solved in a state."""
 
-Decides = Callable[[Sequence[Cause]], bool]
+SufficiencyTest = Callable[[Sequence[Cause]], bool]
 """Whether it is sufficient to remove these causes."""
 
-_WORK = 30_000
-_LEAST, _MOST = 2, 24
+_WORK_LIMIT = 30_000
+_MIN_RUNS, _MAX_RUNS = 2, 24
 
 
 @dataclass(slots=True)
-class Court:
+class CounterfactualRunner:
     """Runs the scheduler without certain causes, for one resource; `left` is how many more runs are allowed.
 
     The limit depends on the size of the cluster, never on time, so that the results are always the same.
@@ -35,31 +35,31 @@ class Court:
     now: int
     resource: str
     size: int
-    before: State
-    policy: ReadingPolicy = PACEMAKER_3_0
+    before: PredictedState
+    policy: VersionPolicy = PACEMAKER_3_0
     zone: tzinfo = UTC
-    left: int = 0
-    _known: dict[frozenset[tuple[object, ...]], State | None] = field(default_factory=dict)
+    runs_left: int = 0
+    _cache: dict[frozenset[tuple[object, ...]], PredictedState | None] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
-        self._known[frozenset()] = self.before
-        self.left = max(_LEAST, min(_MOST, _WORK // max(self.size, 1)))
+        self._cache[frozenset()] = self.before
+        self.runs_left = max(_MIN_RUNS, min(_MAX_RUNS, _WORK_LIMIT // max(self.size, 1)))
 
-    def state(self, causes: Sequence[Cause]) -> State | None:
+    def predict_without(self, causes: Sequence[Cause]) -> PredictedState | None:
         """The state of the resource without these causes; None if it cannot be determined."""
-        key = frozenset((*each.kind, each.nodes) for each in causes)
-        if key not in self._known:
-            if self.left <= 0:
+        key = frozenset((*each.identity, each.nodes) for each in causes)
+        if key not in self._cache:
+            if self.runs_left <= 0:
                 return None
-            self.left -= 1
-            self._known[key] = self._decide(causes)
-        return self._known[key]
+            self.runs_left -= 1
+            self._cache[key] = self._predict(causes)
+        return self._cache[key]
 
-    def _decide(self, causes: Iterable[Cause]) -> State | None:
-        decision = self.decision(*(each.edit for each in causes))
-        return None if decision is None else Outcome(decision).state(self.resource)
+    def _predict(self, causes: Iterable[Cause]) -> PredictedState | None:
+        decision = self.schedule_edited(*(each.edit for each in causes))
+        return None if decision is None else TransitionPrediction(decision).get_state(self.resource)
 
-    def decision(self, *edits: Edit, explain: bool = False) -> Decision | None:
+    def schedule_edited(self, *edits: CibEdit, explain: bool = False) -> Decision | None:
         """The scheduler's decision after some edits; None if they make the CIB invalid."""
         cib = self.cib
         try:
@@ -70,45 +70,47 @@ class Court:
             return None
 
 
-def proven(suspects: Sequence[Cause], court: Court, reached: Reached) -> list[Cause]:
+def prove_causes(suspects: Sequence[Cause], court: CounterfactualRunner, reached: StatePredicate) -> list[Cause]:
     """The causes without which the wanted state is reached, the true cause first; [] if none can be proven.
 
     Causes that matter on all nodes are tried first; if these are sufficient, no nodes have to be named. Otherwise each
     group of nodes with the same causes is tried separately, together with the causes that matter on all nodes.
     """
-    found = sorted(merged(suspects), key=lambda each: each.depth)
+    found = sorted(merge_causes(suspects), key=lambda each: each.depth)
 
     def decides(causes: Sequence[Cause]) -> bool:
-        state = court.state(causes)
+        state = court.predict_without(causes)
         return state is not None and reached(state)
 
-    for most in (Depth.RULE, Depth.BOND):
+    for most in (CauseDepth.RULE, CauseDepth.RELATION):
         usable = [each for each in found if each.depth <= most]
         everywhere = [each for each in usable if not each.nodes]
         if everywhere and decides(everywhere):
-            return _least(everywhere, decides)
-        groups = _by_nodes(usable)
+            return _minimize(everywhere, decides)
+        groups = _group_by_nodes(usable)
         solved = [local for local in groups if decides([*everywhere, *local])]
         if solved:
-            return _needed(everywhere, solved, decides)
+            return _select_necessary(everywhere, solved, decides)
         if usable and decides(usable):
-            return _least(usable, decides)
+            return _minimize(usable, decides)
     return []
 
 
-def _needed(everywhere: Sequence[Cause], groups: Sequence[Sequence[Cause]], decides: Decides) -> list[Cause]:
+def _select_necessary(
+    everywhere: Sequence[Cause], groups: Sequence[Sequence[Cause]], decides: SufficiencyTest
+) -> list[Cause]:
     """The necessary causes: of those that matter everywhere, and of those of each group of nodes."""
-    needed = _least(everywhere, lambda kept: decides([*kept, *groups[0]]))
-    local = [_least(group, lambda kept: decides([*needed, *kept])) for group in groups]
-    return distinct([*needed, *(each for group in local for each in group)])
+    needed = _minimize(everywhere, lambda kept: decides([*kept, *groups[0]]))
+    local = [_minimize(group, lambda kept: decides([*needed, *kept])) for group in groups]
+    return deduplicate_causes([*needed, *(each for group in local for each in group)])
 
 
-def distinct(causes: Iterable[Cause]) -> list[Cause]:
+def deduplicate_causes(causes: Iterable[Cause]) -> list[Cause]:
     """The causes without repetitions, in order."""
-    return list({each.kind: each for each in causes}.values())
+    return list({each.identity: each for each in causes}.values())
 
 
-def _by_nodes(causes: Iterable[Cause]) -> list[list[Cause]]:
+def _group_by_nodes(causes: Iterable[Cause]) -> list[list[Cause]]:
     """The local causes of each node, as one group for all nodes with the same ones."""
     local = [each for each in causes if each.nodes]
     nodes = dict.fromkeys(node for each in local for node in each.nodes)
@@ -116,7 +118,7 @@ def _by_nodes(causes: Iterable[Cause]) -> list[list[Cause]]:
     return [[local[index] for index in group] for group in groups]
 
 
-def _least(causes: Sequence[Cause], decides: Decides) -> list[Cause]:
+def _minimize(causes: Sequence[Cause], decides: SufficiencyTest) -> list[Cause]:
     """A minimal sufficient subset of the causes, with a preference for the first ones.
 
     This is the algorithm QuickXplain (Junker, 2004), which divides the causes into halves instead of testing each.

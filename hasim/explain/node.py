@@ -5,56 +5,58 @@ from __future__ import annotations
 from datetime import UTC, tzinfo
 
 from hasim.cib import Cib
-from hasim.explain.causes.blockers import Walk
-from hasim.explain.evidence import Evidence
-from hasim.explain.explanation import Answer, Remedy
-from hasim.explain.phrases import told
-from hasim.explain.runtime_facts import NOBODY, Witness
-from hasim.i18n import join, say
+from hasim.explain.causes.blockers import BlockerSearch
+from hasim.explain.evidence import EvidenceFinder
+from hasim.explain.explanation import Explanation, Remedy
+from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
+from hasim.explain.wording import describe_reason
+from hasim.i18n import format_list, translate
 from hasim.pacemaker.scheduler import Decision, schedule
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.roles import OnFail
 
 
-def why_node(
-    cib: Cib, now: int, name: str, *, lang: str = "en", witness: Witness = NOBODY, zone: tzinfo = UTC
-) -> Answer:
+def explain_node(
+    cib: Cib, now: int, name: str, *, lang: str = "en", witness: RuntimeFacts = NO_FACTS, zone: tzinfo = UTC
+) -> Explanation:
     """Explain the state in which the cluster sees a node. Raises KeyError for an unknown name."""
     decision = schedule(cib, now, explain=True, zone=zone)
     node = decision.cluster.node(name)
     if node is None:
         raise KeyError(f"no such node: {name}")
-    walk = Walk(decision, witness)
-    causes = list(walk.of_node(node))
+    walk = BlockerSearch(decision, witness)
+    causes = list(walk.find_node_problems(node))
     remedies = tuple(Remedy((each,), lang=lang) for cause in causes for each in cause.remedies)
-    notes = _fencing(decision, node, lang)
+    notes = _describe_planned_fencing(decision, node, lang)
     if not causes:
         running = [leaf.id for leaf in node.running]
         key = "node-busy" if running else "node-idle"
-        return Answer(node.name, key, {"resources": join(running[:8], lang)}, notes=notes, lang=lang)
-    return Answer(
+        return Explanation(node.name, key, {"resources": format_list(running[:8], lang)}, notes=notes, lang=lang)
+    return Explanation(
         node.name,
         "node",
         causes=tuple(causes),
         notes=notes,
         lang=lang,
-        show=lambda: Evidence(decision.cluster, zone).lines(causes, lang),
-        mend=lambda: remedies,
+        find_evidence=lambda: EvidenceFinder(decision.cluster, zone).find_lines(causes, lang),
+        find_remedies=lambda: remedies,
     )
 
 
-def reason_of_fencing(cib: Cib, now: int, name: str, lang: str, *, zone: tzinfo = UTC) -> str:
+def explain_fencing(cib: Cib, now: int, name: str, lang: str, *, zone: tzinfo = UTC) -> str:
     """Why the cluster decided to fence a node, if possible with the failure that led to it; "" if it did not."""
     decision = schedule(cib, now, zone=zone)
     rows = [row for row in decision.summary.fencing if row.node == name]
     if not rows:
         return ""
     failed = [each for each in decision.cluster.failures if each.node.name == name and each.on_fail is OnFail.FENCE]
-    words = [Walk(decision).failures.of(each, "failed").text(lang) for each in failed[:1]]
-    return words[0] if words else told(rows[0].reason, lang)
+    words = [BlockerSearch(decision).failures.blame_operation(each, "failed").describe(lang) for each in failed[:1]]
+    return words[0] if words else describe_reason(rows[0].reason, lang)
 
 
-def _fencing(decision: Decision, node: Node, lang: str) -> tuple[str, ...]:
+def _describe_planned_fencing(decision: Decision, node: Node, lang: str) -> tuple[str, ...]:
     """Notes about the planned fencing of the node, with its reason."""
     rows = [row for row in decision.summary.fencing if row.node == node.name]
-    return tuple(say("node.to_fence", lang, node=node.name, reason=told(row.reason, lang)) for row in rows)
+    return tuple(
+        translate("node.to_fence", lang, node=node.name, reason=describe_reason(row.reason, lang)) for row in rows
+    )

@@ -1,4 +1,4 @@
-"""Answers questions about resources: `why` finds the causes of a state, `remedies` what would change it."""
+"""Answers questions about resources: `explain_resource` finds the causes of a state, `suggest_remedies` what would change it."""
 
 from __future__ import annotations
 
@@ -7,22 +7,26 @@ from dataclasses import dataclass, replace
 from datetime import UTC, tzinfo
 
 from hasim.cib import Cib
-from hasim.explain.advice import advisable
-from hasim.explain.cause import Cause, Depth, merged
-from hasim.explain.causes.blockers import Walk
-from hasim.explain.causes.ordering_cycle import circle
-from hasim.explain.causes.placement import reason_here
-from hasim.explain.counterfactual import Court, Reached, proven
-from hasim.explain.evidence import Evidence
-from hasim.explain.explanation import Answer, Remedy
-from hasim.explain.predicted_state import Outcome, State, instances, wanted
-from hasim.explain.remedies import Change, effects_of, risk_of, ways
-from hasim.explain.remedies.changes import together
-from hasim.explain.runtime_facts import NOBODY, Witness
-from hasim.i18n import join
+from hasim.explain.cause import Cause, CauseDepth, merge_causes
+from hasim.explain.causes.blockers import BlockerSearch
+from hasim.explain.causes.ordering_cycle import find_ordering_cycle
+from hasim.explain.causes.placement import explain_placement
+from hasim.explain.counterfactual import CounterfactualRunner, StatePredicate, prove_causes
+from hasim.explain.evidence import EvidenceFinder
+from hasim.explain.explanation import Explanation, Remedy, prefer_safe_remedies
+from hasim.explain.predicted_state import (
+    PredictedState,
+    TransitionPrediction,
+    count_expected_instances,
+    resolve_primitives,
+)
+from hasim.explain.remedies import RemedyChange, assess_risk, find_remedies, find_side_effects
+from hasim.explain.remedies.changes import combine_edits
+from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
+from hasim.i18n import format_list
 from hasim.pacemaker.scheduler import Decision, schedule
 from hasim.pacemaker.scheduler.resource import Primitive
-from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, ReadingPolicy
+from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 
 SITUATIONS = (
     "blocked",
@@ -37,80 +41,84 @@ SITUATIONS = (
     "removed",
 )
 """All situations of resources, the most serious first."""
-WELL = ("instance", "here", "removed")
+HEALTHY_SITUATIONS = ("instance", "here", "removed")
 """Situations that are no problem; "instance" is a spare instance that has no node."""
-FAILED = ("restarted", "recovers", "recovers-again")
+FAILURE_CAUSES = ("restarted", "recovers", "recovers-again")
 """The causes for which a resource that runs has remedies: its failures."""
-MOST_REMEDIES = 4
-DEEPEST = 3
+MAX_REMEDIES = 4
+MAX_SEARCH_ROUNDS = 3
 """How often to search for further causes behind the ones that were found."""
 
 
-def why(
+def explain_resource(
     cib: Cib,
     now: int,
     resource: str,
     *,
     lang: str = "en",
-    witness: Witness = NOBODY,
+    witness: RuntimeFacts = NO_FACTS,
     zone: tzinfo = UTC,
-    policy: ReadingPolicy = PACEMAKER_3_0,
-) -> Answer:
+    policy: VersionPolicy = PACEMAKER_3_0,
+) -> Explanation:
     """Explain why a resource is where it is, or nowhere, or not promoted. Raises KeyError for an unknown name.
 
     For a group, clone or bundle, the answer is about the first member that is not as it should be. `now` is in epoch
     seconds.
     """
-    return Question(cib, now, resource, lang, witness, zone, policy).answer()
+    return ResourceExplainer(cib, now, resource, lang, witness, zone, policy).explain()
 
 
 @dataclass(slots=True)
-class Case:
+class ResourceStatus:
     """A primitive, its state and situation; `reached` tells of another state whether the problem is solved in it."""
 
     leaf: Primitive
-    state: State
+    state: PredictedState
     situation: str
-    reached: Reached
+    is_resolved: StatePredicate
 
 
-def case_of(outcome: Outcome, leaf: Primitive) -> Case:
+def classify_resource(outcome: TransitionPrediction, leaf: Primitive) -> ResourceStatus:
     """The most serious situation that a primitive is in."""
-    state = outcome.state(leaf.configured_id)
-    most, promoted = wanted(outcome.cluster, [leaf])
+    state = outcome.get_state(leaf.configured_id)
+    most, promoted = count_expected_instances(outcome.cluster, [leaf])
     if leaf.removed:
-        return Case(leaf, state, "removed", lambda other: False)
+        return ResourceStatus(leaf, state, "removed", lambda other: False)
     if state.blocked:
-        return Case(leaf, state, "blocked", lambda other: not other.blocked)
-    if not state.managed and state.now:
-        return Case(leaf, state, "unmanaged", lambda other: other.managed)
-    if not state.coming and any(node.unclean for node in leaf.active_on):
-        return Case(leaf, state, "stuck", lambda other: not other.now)
-    if not state.coming:
-        situation = "stopping" if state.now else "nowhere"
-        return Case(leaf, state, situation, lambda other: bool(other.coming))
-    if state.waiting:
-        return Case(leaf, state, "waiting", lambda other: bool(other.coming) and not other.waiting)
+        return ResourceStatus(leaf, state, "blocked", lambda other: not other.blocked)
+    if not state.managed and state.current:
+        return ResourceStatus(leaf, state, "unmanaged", lambda other: other.managed)
+    if not state.planned and any(node.unclean for node in leaf.active_on):
+        return ResourceStatus(leaf, state, "stuck", lambda other: not other.current)
+    if not state.planned:
+        situation = "stopping" if state.current else "nowhere"
+        return ResourceStatus(leaf, state, situation, lambda other: bool(other.planned))
+    if state.awaited_fencing:
+        return ResourceStatus(leaf, state, "waiting", lambda other: bool(other.planned) and not other.awaited_fencing)
     if promoted and not state.promoted:
-        return Case(leaf, state, "unpromoted", lambda other: other.promoted)
-    if leaf.assigned is None and len(state.coming) < most and leaf.in_clone is not None:
-        return Case(leaf, state, "instance", lambda other: len(other.coming) > len(state.coming))
-    return Case(leaf, state, "here", lambda other: other.coming != state.coming)
+        return ResourceStatus(leaf, state, "unpromoted", lambda other: other.promoted)
+    if leaf.assigned is None and len(state.planned) < most and leaf.in_clone is not None:
+        return ResourceStatus(leaf, state, "instance", lambda other: len(other.planned) > len(state.planned))
+    return ResourceStatus(leaf, state, "here", lambda other: other.planned != state.planned)
 
 
-def in_trouble(cib: Cib, now: int, *, zone: tzinfo = UTC, policy: ReadingPolicy = PACEMAKER_3_0) -> list[str]:
+def find_problem_resources(
+    cib: Cib, now: int, *, zone: tzinfo = UTC, policy: VersionPolicy = PACEMAKER_3_0
+) -> list[str]:
     """For each top-level resource that is not as it should be, the id of the member with the most serious situation."""
-    outcome = Outcome(schedule(cib, now, zone=zone, policy=policy))
+    outcome = TransitionPrediction(schedule(cib, now, zone=zone, policy=policy))
     found = []
     for top in outcome.cluster.resources:
-        cases = [case_of(outcome, leaf) for leaf in {leaf.configured_id: leaf for leaf in top.leaves()}.values()]
+        cases = [
+            classify_resource(outcome, leaf) for leaf in {leaf.configured_id: leaf for leaf in top.leaves()}.values()
+        ]
         worst = min(cases, key=lambda case: SITUATIONS.index(case.situation), default=None)
-        if worst is not None and worst.situation not in WELL:
+        if worst is not None and worst.situation not in HEALTHY_SITUATIONS:
             found.append(worst.leaf.id)
     return found
 
 
-class Question:
+class ResourceExplainer:
     """A question about one resource, with the scheduler's decision."""
 
     def __init__(
@@ -119,191 +127,203 @@ class Question:
         now: int,
         resource: str,
         lang: str,
-        witness: Witness,
+        witness: RuntimeFacts,
         zone: tzinfo = UTC,
-        policy: ReadingPolicy = PACEMAKER_3_0,
+        policy: VersionPolicy = PACEMAKER_3_0,
     ) -> None:
-        self._cib, self._now, self._lang, self._witness = cib, now, lang, witness
+        self._cib, self._now, self._lang, self._facts = cib, now, lang, witness
         self._zone = zone
         self._decision: Decision = schedule(cib, now, explain=True, zone=zone, policy=policy)
-        self._outcome = Outcome(self._decision)
-        leaves = instances(self._decision.cluster, resource)
+        self._prediction = TransitionPrediction(self._decision)
+        leaves = resolve_primitives(self._decision.cluster, resource)
         if not leaves:
             raise KeyError(f"no such resource: {resource}")
-        self._case = self._troubled(leaves)
+        self._status = self._select_worst(leaves)
         nodes = len(self._decision.cluster.nodes)
         size = nodes * sum(1 for _ in self._decision.cluster.leaves())
-        self._court = Court(cib, now, self._case.leaf.configured_id, size, self._case.state, policy, zone)
+        self._runner = CounterfactualRunner(
+            cib, now, self._status.leaf.configured_id, size, self._status.state, policy, zone
+        )
 
-    def _troubled(self, leaves: Sequence[Primitive]) -> Case:
+    def _select_worst(self, leaves: Sequence[Primitive]) -> ResourceStatus:
         """The case with the most serious situation; the first one if several are equal."""
         cases = [
-            case_of(self._outcome, leaf) for leaf in {leaf.configured_id: leaf for leaf in reversed(leaves)}.values()
+            classify_resource(self._prediction, leaf)
+            for leaf in {leaf.configured_id: leaf for leaf in reversed(leaves)}.values()
         ]
         cases.reverse()
         return min(cases, key=lambda case: SITUATIONS.index(case.situation))
 
     # -- the answer --
 
-    def answer(self) -> Answer:
+    def explain(self) -> Explanation:
         """The answer, with the resource's id and its nodes."""
-        own = self._case.leaf.configured_id
-        return replace(self._answer(), primitive=own, places=tuple(self._case.state.now))
+        own = self._status.leaf.configured_id
+        return replace(self._build_explanation(), primitive=own, nodes=tuple(self._status.state.current))
 
-    def _answer(self) -> Answer:
-        case, lang = self._case, self._lang
-        evidence = Evidence(self._decision.cluster, self._zone)
+    def _build_explanation(self) -> Explanation:
+        case, lang = self._status, self._lang
+        evidence = EvidenceFinder(self._decision.cluster, self._zone)
         if case.situation == "here":
-            situation, fields, causes = reason_here(self._decision, case.leaf, case.state, lang)
+            situation, fields, causes = explain_placement(self._decision, case.leaf, case.state, lang)
             found = tuple(causes)
-            return Answer(
+            return Explanation(
                 case.leaf.name,
                 situation,
                 fields,
                 found,
                 lang=lang,
-                show=lambda: evidence.lines(found, lang),
-                mend=lambda: [
-                    Remedy((each,), lang=lang) for one in found if one.key in FAILED for each in one.remedies
+                find_evidence=lambda: evidence.find_lines(found, lang),
+                find_remedies=lambda: [
+                    Remedy((each,), lang=lang) for one in found if one.key in FAILURE_CAUSES for each in one.remedies
                 ],
             )
         if case.situation == "removed":
-            return Answer(case.leaf.name, "removed", lang=lang)
-        causes, sure = self.causes()
-        places = case.state.coming if case.situation in ("waiting", "unpromoted") else case.state.now
-        fields = {"nodes": join(list(places), lang)}
+            return Explanation(case.leaf.name, "removed", lang=lang)
+        causes, sure = self.find_causes()
+        places = case.state.planned if case.situation in ("waiting", "unpromoted") else case.state.current
+        fields = {"nodes": format_list(list(places), lang)}
         situation = case.situation if causes else f"{case.situation}.unknown"
-        if situation == "stopping" and "stop" not in case.state.busy:
+        if situation == "stopping" and "stop" not in case.state.tasks:
             situation = "stopping.impossible"
         if situation == "instance" and case.leaf.active_on:
-            situation, fields = "instance.stops", {"nodes": join([node.name for node in case.leaf.active_on], lang)}
-        return Answer(
+            situation, fields = (
+                "instance.stops",
+                {"nodes": format_list([node.name for node in case.leaf.active_on], lang)},
+            )
+        return Explanation(
             case.leaf.name,
             situation,
             fields,
             tuple(causes),
             sure,
             lang=lang,
-            show=lambda: evidence.lines(causes, lang),
-            mend=lambda: self.remedies(causes),
+            find_evidence=lambda: evidence.find_lines(causes, lang),
+            find_remedies=lambda: self.find_remedies(causes),
         )
 
-    def causes(self) -> tuple[list[Cause], bool]:
+    def find_causes(self) -> tuple[list[Cause], bool]:
         """The causes, and whether they are proven.
 
         Other causes may be hidden behind the first ones. If removing all that were found does not solve the problem,
         those that appear then are added.
         """
-        suspects = merged(self._suspects(Walk(self._decision, self._witness)))
+        suspects = merge_causes(self._find_suspects(BlockerSearch(self._decision, self._facts)))
         first = suspects
-        if self._case.situation == "stuck":  # the failed stop and the lost node belong together
-            state = self._court.state(suspects)
-            return suspects, state is not None and self._case.reached(state)
-        for _ in range(DEEPEST):
-            found = proven(suspects, self._court, self._case.reached)
+        if self._status.situation == "stuck":  # the failed stop and the lost node belong together
+            state = self._runner.predict_without(suspects)
+            return suspects, state is not None and self._status.is_resolved(state)
+        for _ in range(MAX_SEARCH_ROUNDS):
+            found = prove_causes(suspects, self._runner, self._status.is_resolved)
             if found:
                 return found, True
-            decision = self._court.decision(*(each.edit for each in suspects), explain=True)
-            behind = merged(self._suspects(Walk(decision, self._witness))) if decision is not None else []
-            known = {each.kind for each in suspects}
-            more = [each for each in behind if each.kind not in known]
+            decision = self._runner.schedule_edited(*(each.edit for each in suspects), explain=True)
+            behind = (
+                merge_causes(self._find_suspects(BlockerSearch(decision, self._facts))) if decision is not None else []
+            )
+            known = {each.identity for each in suspects}
+            more = [each for each in behind if each.identity not in known]
             if not more:
                 break
             suspects = [*suspects, *more]
-        return _nearest(first), False
+        return _select_shallowest(first), False
 
-    def _suspects(self, walk: Walk) -> Iterable[Cause]:
-        case = self._case
+    def _find_suspects(self, walk: BlockerSearch) -> Iterable[Cause]:
+        case = self._status
         if case.situation == "stuck":
-            yield from walk.stuck(case.leaf)
+            yield from walk.find_stop_blockers(case.leaf)
             return
         if case.situation == "waiting":
-            for name in case.state.waiting:
+            for name in case.state.awaited_fencing:
                 node = walk.cluster.node(name)
                 if node is not None:
-                    yield walk.lost.unfenced(node, case.leaf)
+                    yield walk.lost_nodes.blame_pending_fencing(node, case.leaf)
             return
         if case.situation in ("blocked", "unmanaged"):
             for leaf in walk.cluster.leaves():
                 if leaf.configured_id == case.leaf.configured_id:
-                    yield from walk.hands_off(leaf)
+                    yield from walk.find_unmanaged_causes(leaf)
             return
         promoted = case.situation == "unpromoted"
         for leaf in walk.cluster.leaves():
             if leaf.configured_id == case.leaf.configured_id:
-                yield from walk.against(leaf, promoted=promoted)
-                yield from circle(walk.decision, leaf, self._court.decision)
+                yield from walk.find_blockers(leaf, promoted=promoted)
+                yield from find_ordering_cycle(walk.decision, leaf, self._runner.schedule_edited)
 
     # -- what helps --
 
-    def remedies(self, causes: Sequence[Cause]) -> list[Remedy]:
+    def find_remedies(self, causes: Sequence[Cause]) -> list[Remedy]:
         """The remedies for the causes; each was tried on a copy and solves the problem.
 
         Single changes are tried first, then several together. Remedies that give up a protection are only returned if
         there are no others.
         """
         changes = list(dict.fromkeys(each for cause in causes for each in cause.remedies))
-        tried = (self._tried((each,)) for each in changes[: min(MOST_REMEDIES, max(1, self._court.left))])
+        tried = (self._verify_remedy((each,)) for each in changes[: min(MAX_REMEDIES, max(1, self._runner.runs_left))])
         found = [each for each in tried if each is not None]
         first = tuple(dict.fromkeys(cause.remedies[0] for cause in causes if cause.remedies))
         for several in dict.fromkeys((first, tuple(changes))) if not found else ():
-            together = self._tried(several) if 1 < len(several) <= MOST_REMEDIES else None
+            together = self._verify_remedy(several) if 1 < len(several) <= MAX_REMEDIES else None
             if together is not None:
-                return advisable([together])
-        return advisable(found)
+                return prefer_safe_remedies([together])
+        return prefer_safe_remedies(found)
 
-    def _tried(self, changes: tuple[Change, ...]) -> Remedy | None:
-        decision = self._court.decision(*(each.edit for each in changes))
-        outcome = Outcome(decision) if decision is not None else None
-        if outcome is None or not self._case.reached(outcome.state(self._case.leaf.configured_id)):
+    def _verify_remedy(self, changes: tuple[RemedyChange, ...]) -> Remedy | None:
+        decision = self._runner.schedule_edited(*(each.edit for each in changes))
+        outcome = TransitionPrediction(decision) if decision is not None else None
+        if outcome is None or not self._status.is_resolved(outcome.get_state(self._status.leaf.configured_id)):
             return None
-        effects = tuple(effects_of(self._outcome.places(), outcome.places(), {self._case.leaf.name}))
-        return Remedy(changes, effects, risk_of(self._cib, changes), self._lang)
+        effects = tuple(
+            find_side_effects(self._prediction.get_placement(), outcome.get_placement(), {self._status.leaf.name})
+        )
+        return Remedy(changes, effects, assess_risk(self._cib, changes), self._lang)
 
-    def towards(self, remedy: Remedy, node: str) -> Iterator[Remedy]:
+    def extend_to_node(self, remedy: Remedy, node: str) -> Iterator[Remedy]:
         """Complete a remedy with the changes that bring the resource to this node; nothing if that is not possible."""
-        cib = together(remedy.changes)(self._cib)
-        found = ways(cib, self._now, self._case.leaf.configured_id, node, zone=self._zone)
-        if found.already:
+        cib = combine_edits(remedy.changes)(self._cib)
+        found = find_remedies(cib, self._now, self._status.leaf.configured_id, node, zone=self._zone)
+        if found.is_satisfied:
             yield remedy
-        for offer in found.offers[:1]:
+        for offer in found.remedies[:1]:
             changes = (*remedy.changes, *offer.changes)
-            yield Remedy(changes, offer.effects, remedy.risk or risk_of(cib, offer.changes), self._lang)
+            yield Remedy(changes, offer.effects, remedy.risk or assess_risk(cib, offer.changes), self._lang)
 
     @property
-    def waiting(self) -> bool:
+    def is_waiting(self) -> bool:
         """Whether the resource can run as soon as a node has been fenced."""
-        return self._case.situation == "waiting"
+        return self._status.situation == "waiting"
 
     @property
-    def troubled(self) -> bool:
+    def has_problem(self) -> bool:
         """Whether the resource is not as it should be."""
-        return self._case.situation != "here"
+        return self._status.situation != "here"
 
 
-def _nearest(causes: Sequence[Cause]) -> list[Cause]:
+def _select_shallowest(causes: Sequence[Cause]) -> list[Cause]:
     """Of causes that could not be proven, those with the lowest depth."""
-    least = min((each.depth for each in causes), default=Depth.STATE)
+    least = min((each.depth for each in causes), default=CauseDepth.STATE)
     return [each for each in causes if each.depth == least]
 
 
-def remedies(
+def suggest_remedies(
     cib: Cib,
     now: int,
     resource: str,
     node: str | None = None,
     *,
     lang: str = "en",
-    witness: Witness = NOBODY,
+    witness: RuntimeFacts = NO_FACTS,
     zone: tzinfo = UTC,
 ) -> list[Remedy]:
     """What would bring the resource into its proper state or, with `node`, onto that node; the best remedy first."""
-    question = Question(cib, now, resource, lang, witness, zone)
-    causes = question.causes()[0] if question.troubled else []
+    question = ResourceExplainer(cib, now, resource, lang, witness, zone)
+    causes = question.find_causes()[0] if question.has_problem else []
     if node is None:
-        return question.remedies(causes)
-    found = question.remedies([each for each in causes if not each.nodes or node in each.nodes or question.waiting])
-    there = [each for remedy in found for each in question.towards(remedy, node)]
-    offers = ways(cib, now, resource, node, zone=zone).offers
+        return question.find_remedies(causes)
+    found = question.find_remedies(
+        [each for each in causes if not each.nodes or node in each.nodes or question.is_waiting]
+    )
+    there = [each for remedy in found for each in question.extend_to_node(remedy, node)]
+    offers = find_remedies(cib, now, resource, node, zone=zone).remedies
     others = [Remedy(each.changes, each.effects, each.risk, lang) for each in offers]
-    return advisable({each.changes: each for each in (*there, *others)}.values())
+    return prefer_safe_remedies({each.changes: each for each in (*there, *others)}.values())

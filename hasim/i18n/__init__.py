@@ -1,6 +1,6 @@
 """All of hasim's own messages, in English and Japanese; the output of the simulated tools is not translated.
 
-`say("board.settle", "ja")` returns one message. There is a module for each subject, with a dictionary from keys to
+`translate("board.settle", "ja")` returns one message. There is a module for each subject, with a dictionary from keys to
 messages. A `Message` cannot be created unless it has every language.
 """
 
@@ -39,7 +39,7 @@ from hasim.i18n.whatif import MESSAGES as WHATIF
 from hasim.i18n.why import MESSAGES as WHY
 from hasim.i18n.years import MESSAGES as YEARS
 
-__all__ = ["CATALOGUE", "LANGUAGES", "Message", "join", "say"]
+__all__ = ["CATALOGUE", "LANGUAGES", "Message", "format_list", "translate"]
 
 CATALOGUE: dict[str, Message] = {
     **BECAUSE,
@@ -78,12 +78,12 @@ CATALOGUE: dict[str, Message] = {
 }
 
 
-def say(key: str, lang: str, **fields: object) -> str:
+def translate(key: str, lang: str, **fields: object) -> str:
     """The message `key` in `lang` ("en" or "ja"); KeyError for an unknown key or a missing field."""
     return CATALOGUE[key].render(lang, fields)
 
 
-def join(items: list[str], lang: str) -> str:
+def format_list(items: list[str], lang: str) -> str:
     """Join the items of a list to a text: "a, b and c" in English, "a、b、c" in Japanese."""
     if lang == "ja":
         return "、".join(items)

@@ -5,29 +5,29 @@ from __future__ import annotations
 from typing import Final
 
 from hasim.cib import Cib, CibError, Dialect, Element, parse_xml
-from hasim.importers.errors import IntakeError
+from hasim.importers.errors import ConfigImportError
 from hasim.pacemaker.scheduler.history.failcount import LAST_PREFIX, PREFIX
-from hasim.tools.working_set import old_failures
+from hasim.tools.working_set import has_legacy_failures
 
 _SECTIONS: Final = ("resources", "nodes", "constraints", "crm_config")
 
 
-def parse(text: str) -> tuple[Cib, bool]:
+def parse_cib(text: str) -> tuple[Cib, bool]:
     """Parse an XML text; return the CIB, and whether the text was only a part of one. Raises IntakeError."""
     try:
         root = parse_xml(text)
     except CibError as error:
-        raise IntakeError("xml", error=error) from None
+        raise ConfigImportError("xml", error=error) from None
     if root.tag == "cib":
         return Cib(root), False
     if root.tag == "configuration":
         return Cib(Cib.empty().root).with_section(root), True
     if root.tag in _SECTIONS:
         return Cib.empty().with_section(root), True
-    raise IntakeError("root", tag=root.tag[:60])
+    raise ConfigImportError("root", tag=root.tag[:60])
 
 
-def named_members(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
+def add_status_nodes(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
     """Add the nodes of the status section if the nodes section has no members; return the CIB and their names."""
     if any(one.get("type") not in ("remote", "ping") for one in cib.nodes.all("node")):
         return cib, ()
@@ -37,12 +37,12 @@ def named_members(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
     return cib.with_section(nodes) if added else cib, tuple(one.get("uname") or "" for one in added)
 
 
-def with_named_failures(cib: Cib) -> Cib:
+def upgrade_failcounts(cib: Cib) -> Cib:
     """Rename old fail counts to names with the operation, as since feature set 3.0.13: `fail-count-web#start_0`.
 
     In an older CIB only the last failure in the history tells the operation; without one, a monitor is assumed.
     """
-    if not old_failures(cib):
+    if not has_legacy_failures(cib):
         return cib
     status = cib.status
     for state in status.all("node_state"):
@@ -61,9 +61,9 @@ def with_named_failures(cib: Cib) -> Cib:
     return cib.with_section(status)
 
 
-def dialect_of(cib: Cib) -> Dialect:
+def infer_dialect(cib: Cib) -> Dialect:
     """The generation of software that a CIB was used with, by its dc-version, else its feature set, else 2.1."""
-    version = next((one.get("value") or "" for one in _properties(cib) if one.get("name") == "dc-version"), "")
+    version = next((one.get("value") or "" for one in _list_properties(cib) if one.get("name") == "dc-version"), "")
     named = {"1": Dialect.V1_1, "2": Dialect.V2_1, "3": Dialect.V3_0}.get(version[:1])
     if named is not None or not cib.feature_set:
         return named or Dialect.V2_1
@@ -72,5 +72,5 @@ def dialect_of(cib: Cib) -> Dialect:
     return Dialect.V2_1 if cib.feature_set < (3, 20) else Dialect.V3_0
 
 
-def _properties(cib: Cib) -> list[Element]:
+def _list_properties(cib: Cib) -> list[Element]:
     return [pair for block in cib.crm_config.all("cluster_property_set") for pair in block.all("nvpair")]

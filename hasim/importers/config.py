@@ -9,34 +9,46 @@ from enum import StrEnum
 from typing import Final
 
 from hasim.cib import Cib, CibError, Dialect, Unsupported
-from hasim.cib.ids import wrong_ids
-from hasim.cib.secrets import masked, without_secrets
+from hasim.cib.ids import find_invalid_ids
+from hasim.cib.secrets import mask_cib, mask_text
 from hasim.cib.xml import COMMENT
 from hasim.importers import cib_xml, crmsh, pcs_commands, pcs_config
-from hasim.importers.cib_explainer import Asked
-from hasim.importers.errors import IntakeError
-from hasim.importers.format_detection import Kind, decoded, recognise
-from hasim.importers.import_notes import Finding, common_findings, live_findings, static_findings, status_findings
-from hasim.importers.operation_digests import redigested
-from hasim.importers.remarks import remarks
-from hasim.importers.scheduler_forecast import Forecast, forecast, has_status, members, started
-from hasim.pacemaker.primitives import primitives
+from hasim.importers.cib_explainer import CibExplainer
+from hasim.importers.errors import ConfigImportError
+from hasim.importers.format_detection import ConfigFormat, decode_text, detect_format
+from hasim.importers.import_notes import (
+    ImportNote,
+    format_warnings,
+    iter_common_notes,
+    iter_live_notes,
+    iter_static_notes,
+    iter_status_notes,
+)
+from hasim.importers.operation_digests import recompute_digests
+from hasim.importers.scheduler_forecast import (
+    SchedulerForecast,
+    forecast_transition,
+    has_status,
+    list_nodes,
+    simulate_startup,
+)
+from hasim.pacemaker.primitives import list_primitives
 from hasim.session import Session
-from hasim.session.scenarios.options import MOST_NODES, OTHER_NODES, is_host_name
-from hasim.tools.crmsh.formatter.configuration import show
-from hasim.tools.crmsh.schema import Schema
+from hasim.session.scenarios.options import MAX_NODES, NON_MEMBER_TYPES, is_host_name
+from hasim.tools.crmsh.formatter.configuration import format_configuration
+from hasim.tools.crmsh.schema import CibSchema
 
-MOST_LIVE: Final = 2_400
+MAX_LIVE_SIZE: Final = 2_400
 """The maximum number of primitives times nodes; larger clusters would respond too slowly."""
-MOST_PRIMITIVES: Final = 4_000
+MAX_PRIMITIVES: Final = 4_000
 
-MOST_LETTERS: Final = 160
+MAX_QUOTED_LENGTH: Final = 160
 """How much of a line that was left out is told."""
 
-_REMARK: Final = re.compile(r"(?m)<!--|^\s*#")
+_COMMENT_START: Final = re.compile(r"(?m)<!--|^\s*#")
 
 
-class Mode(StrEnum):
+class ImportMode(StrEnum):
     """Whether a configuration can run on simulated machines (live), or only be examined with the scheduler (static)."""
 
     LIVE = "live"
@@ -44,61 +56,66 @@ class Mode(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Taken:
+class ImportedConfig:
     """A configuration that was taken in, and its differences from the cluster that it comes from.
 
     `cib` has no passwords.
     """
 
-    kind: Kind
-    mode: Mode
+    format: ConfigFormat
+    mode: ImportMode
     cib: Cib
     dialect: Dialect
-    findings: tuple[Finding, ...]
-    cleaned: Cib | None = None
+    notes: tuple[ImportNote, ...]
+    sanitized: Cib | None = None
     """The configuration without secrets, comments and surrounding text; None if the given text had none of these."""
 
     @property
     def nodes(self) -> tuple[str, ...]:
         """The names of the nodes."""
-        return members(self.cib)
+        return list_nodes(self.cib)
 
     @property
-    def resources(self) -> int:
+    def resource_count(self) -> int:
         """The number of configured primitives."""
-        return len(primitives(self.cib))
+        return len(list_primitives(self.cib))
 
-    def session(self, lang: str = "en") -> Session:
+    def create_session(self, lang: str = "en") -> Session:
         """Run the configuration in a new session, which continues from the status if there is one.
 
         Raises IntakeError if the configuration cannot run on simulated machines.
         """
-        if self.mode is not Mode.LIVE:
-            raise IntakeError("static")
+        if self.mode is not ImportMode.LIVE:
+            raise ConfigImportError("static")
         return Session("own", cib=self.cib.text(), dialect=str(self.dialect), lang=lang)
 
-    def text(self) -> str | None:
+    def dump_sanitized(self) -> str | None:
         """The part of the given text that may be stored, without secrets and comments; None if that is all of it."""
-        if self.cleaned is None:
+        if self.sanitized is None:
             return None
-        if self.kind is not Kind.CRM:
-            return self.cleaned.text()
-        return show(self.cleaned.configuration, Schema(self.cleaned.root.get("validate-with") or "")) + "\n"
+        if self.format is not ConfigFormat.CRM:
+            return self.sanitized.text()
+        return (
+            format_configuration(
+                self.sanitized.configuration, CibSchema(self.sanitized.root.get("validate-with") or "")
+            )
+            + "\n"
+        )
 
-    def remarks(self, lang: str = "en", *, runs: bool = True) -> list[str]:
+    def list_warnings(self, lang: str = "en", *, runs: bool = True) -> list[str]:
         """In short, what of the given text is missing, and, if the cluster `runs`, for which agents stand-ins act."""
-        return remarks(self.findings, lang, runs=runs)
+        return format_warnings(self.notes, lang, runs=runs)
 
-    def asked(self, lang: str = "en", zone: tzinfo = UTC) -> Asked:
+    def create_explainer(self, lang: str = "en", zone: tzinfo = UTC) -> CibExplainer:
         """The configuration with its recorded status, to ask why the real cluster was in this state."""
-        return Asked(self.cib, lang, zone)
+        return CibExplainer(self.cib, lang, zone)
 
-    def forecast(self, *, dead: tuple[str, ...] = (), down: tuple[str, ...] = ()) -> Forecast:
-        """Predict what the scheduler would do; see :func:`hasim.importers.scheduler_forecast.forecast`."""
-        return forecast(self.cib, dead=dead, down=down)
+    def forecast(self, *, dead: tuple[str, ...] = (), down: tuple[str, ...] = ()) -> SchedulerForecast:
+        """Predict what the scheduler would do; see :func:`hasim.importers.scheduler_forecast.forecast_transition`."""
+        return forecast_transition(self.cib, dead=dead, down=down)
 
 
-def take(data: str | bytes, nodes: tuple[str, ...] = ()) -> Taken:
+def parse_config(data: str | bytes, nodes: tuple[str, ...] = ()) -> ImportedConfig:
     """Take in a CIB, the output of ``cibadmin -Q``, ``crm configure show`` or ``pcs config``, or crm or pcs commands.
 
     `nodes` are the cluster nodes, which are otherwise read from the text or guessed.
@@ -106,101 +123,101 @@ def take(data: str | bytes, nodes: tuple[str, ...] = ()) -> Taken:
     Raises IntakeError if the text is something else or invalid, and Unsupported (with the feature and the element) if
     not even the scheduler supports the configuration.
     """
-    given = recognise(data)
-    notes: list[Finding] = []
-    if given.kind is Kind.CRM:
-        cib, guessed = crmsh.cib_of(given.text)
+    given = detect_format(data)
+    notes: list[ImportNote] = []
+    if given.format is ConfigFormat.CRM:
+        cib, guessed = crmsh.parse_statements(given.text)
         if given.dropped:
-            notes.append(_left_out("dropped", "line", given.dropped))
-    elif given.kind is Kind.SCRIPT:
-        (cib, failed), guessed = pcs_commands.cib_of(given.text, nodes), ()
+            notes.append(_note_skipped_lines("dropped", "line", given.dropped))
+    elif given.format is ConfigFormat.SCRIPT:
+        (cib, failed), guessed = pcs_commands.run_script(given.text, nodes), ()
         if failed:
-            notes.append(_left_out("failed", "command", failed))
-    elif given.kind is Kind.PCS:
-        cib, strange = pcs_config.cib_of(given.text)
-        notes.append(Finding("shown" if cib.crm_config.children else "part", "pcs config"))
+            notes.append(_note_skipped_lines("failed", "command", failed))
+    elif given.format is ConfigFormat.PCS:
+        cib, strange = pcs_config.parse_pcs_config(given.text)
+        notes.append(ImportNote("shown" if cib.crm_config.children else "part", "pcs config"))
         if strange:
-            notes.append(_left_out("dropped", "line", strange))
-        cib, guessed = crmsh.with_guessed_nodes(cib)
+            notes.append(_note_skipped_lines("dropped", "line", strange))
+        cib, guessed = crmsh.add_guessed_nodes(cib)
     else:
-        cib, part = cib_xml.parse(given.text)
+        cib, part = cib_xml.parse_cib(given.text)
         if part:
-            notes.append(Finding("part", cib.root.tag))
-        cib, from_status = cib_xml.named_members(cib)
+            notes.append(ImportNote("part", cib.root.tag))
+        cib, from_status = cib_xml.add_status_nodes(cib)
         if from_status:
-            notes.append(Finding("nodes.status", "node", from_status))
-        guessed = () if from_status or cib.nodes.all("node") else crmsh.mentioned(cib) or crmsh.USUAL_NODES
-        cib = cib_xml.with_named_failures(crmsh.with_nodes(cib, guessed))
+            notes.append(ImportNote("nodes.status", "node", from_status))
+        guessed = () if from_status or cib.nodes.all("node") else crmsh.find_mentioned_nodes(cib) or crmsh.DEFAULT_NODES
+        cib = cib_xml.upgrade_failcounts(crmsh.add_nodes(cib, guessed))
     if nodes:
         cib = _complete_nodes(cib.with_section(cib.nodes.with_children(())) if guessed else cib, nodes)
     elif guessed:
-        notes.append(Finding("nodes.guessed", "node", guessed))
-    bare = given.kind not in (Kind.SCRIPT, Kind.PCS)  # a script may contain passwords of users
-    bare = bare and given.text.strip() == decoded(data).strip() and _REMARK.search(given.text) is None
-    return _judged(given.kind, cib, notes, bare)
+        notes.append(ImportNote("nodes.guessed", "node", guessed))
+    bare = given.format not in (ConfigFormat.SCRIPT, ConfigFormat.PCS)  # a script may contain passwords of users
+    bare = bare and given.text.strip() == decode_text(data).strip() and _COMMENT_START.search(given.text) is None
+    return _validate_config(given.format, cib, notes, bare)
 
 
 def _complete_nodes(cib: Cib, nodes: tuple[str, ...]) -> Cib:
     """Add the nodes that a CIB lacks. Raises IntakeError if it defines others."""
-    defined = [one.get("uname") or "" for one in cib.nodes.all("node") if one.get("type") not in OTHER_NODES]
+    defined = [one.get("uname") or "" for one in cib.nodes.all("node") if one.get("type") not in NON_MEMBER_TYPES]
     if missing := [name for name in defined if name not in nodes]:
-        raise IntakeError("nodes", names=", ".join(missing))
-    return crmsh.with_nodes(cib, tuple(name for name in nodes if name not in defined))
+        raise ConfigImportError("nodes", names=", ".join(missing))
+    return crmsh.add_nodes(cib, tuple(name for name in nodes if name not in defined))
 
 
-def _left_out(key: str, tag: str, lines: tuple[str, ...]) -> Finding:
+def _note_skipped_lines(key: str, tag: str, lines: tuple[str, ...]) -> ImportNote:
     """The finding about lines of a text that are not part of the configuration."""
-    return Finding(key, tag, tuple(without_secrets(line)[:MOST_LETTERS] for line in lines), {"count": len(lines)})
+    return ImportNote(key, tag, tuple(mask_text(line)[:MAX_QUOTED_LENGTH] for line in lines), {"count": len(lines)})
 
 
-def _judged(kind: Kind, cib: Cib, notes: list[Finding], bare: bool) -> Taken:
+def _validate_config(kind: ConfigFormat, cib: Cib, notes: list[ImportNote], bare: bool) -> ImportedConfig:
     """Check a configuration and find its differences; `bare` says that the text had nothing else, not even comments."""
-    wrong = next(wrong_ids(cib.configuration), None)
+    wrong = next(find_invalid_ids(cib.configuration), None)
     if wrong is not None:
-        raise IntakeError("id", tag=wrong.tag, id=repr(wrong.id))
-    given, (cib, secrets) = cib, masked(cib)
+        raise ConfigImportError("id", tag=wrong.tag, id=repr(wrong.id))
+    given, (cib, secrets) = cib, mask_cib(cib)
     if secrets:
-        notes.append(Finding("secrets", "nvpair", secrets, {"count": len(secrets)}))
-        cib = redigested(given, cib) if cib.status.children else cib
+        notes.append(ImportNote("secrets", "nvpair", secrets, {"count": len(secrets)}))
+        cib = recompute_digests(given, cib) if cib.status.children else cib
     comments = sum(1 for one in given.root.walk() if one.tag == COMMENT)
     if comments:
-        notes.append(Finding("comments", fields={"count": comments}))
+        notes.append(ImportNote("comments", fields={"count": comments}))
     cleaned = None if bare and not secrets else cib
-    dialect = cib_xml.dialect_of(cib)
-    notes.append(Finding("dialect", "cib", fields={"dialect": dialect}))
-    static = [*static_findings(cib), *_too_much(cib)]
-    mode = Mode.STATIC if static else Mode.LIVE
+    dialect = cib_xml.infer_dialect(cib)
+    notes.append(ImportNote("dialect", "cib", fields={"dialect": dialect}))
+    static = [*iter_static_notes(cib), *_check_limits(cib)]
+    mode = ImportMode.STATIC if static else ImportMode.LIVE
     if static:
-        findings = [*static, *status_findings(cib, live=False)]
-        cib = _decided(cib)
+        findings = [*static, *iter_status_notes(cib, live=False)]
+        cib = _ensure_schedulable(cib)
     else:
-        findings = list(live_findings(cib))
-    return Taken(kind, mode, cib, dialect, (*findings, *common_findings(cib), *notes), cleaned)
+        findings = list(iter_live_notes(cib))
+    return ImportedConfig(kind, mode, cib, dialect, (*findings, *iter_common_notes(cib), *notes), cleaned)
 
 
-def _too_much(cib: Cib) -> list[Finding]:
+def _check_limits(cib: Cib) -> list[ImportNote]:
     """The findings about size and node names that prevent simulated machines; IntakeError for a huge CIB."""
     names = [one.get("uname") or "" for one in cib.nodes.all("node") if one.get("type") not in ("remote", "ping")]
-    count = len(primitives(cib))
-    if count > MOST_PRIMITIVES:
-        raise IntakeError("primitives", count=count, most=MOST_PRIMITIVES)
+    count = len(list_primitives(cib))
+    if count > MAX_PRIMITIVES:
+        raise ConfigImportError("primitives", count=count, most=MAX_PRIMITIVES)
     strange = tuple(name for name in names if not is_host_name(name))
-    found = [Finding("static.names", "node", strange)] if strange else []
+    found = [ImportNote("static.names", "node", strange)] if strange else []
     if len(set(names)) != len(names):
-        found.append(Finding("static.twice", "node", tuple(sorted({n for n in names if names.count(n) > 1}))))
-    if len(names) > MOST_NODES or count * len(names) > MOST_LIVE:
-        fields = {"nodes": len(names), "resources": count, "most": MOST_NODES, "product": MOST_LIVE}
-        found.append(Finding("static.large", "node", (), fields))
+        found.append(ImportNote("static.twice", "node", tuple(sorted({n for n in names if names.count(n) > 1}))))
+    if len(names) > MAX_NODES or count * len(names) > MAX_LIVE_SIZE:
+        fields = {"nodes": len(names), "resources": count, "most": MAX_NODES, "product": MAX_LIVE_SIZE}
+        found.append(ImportNote("static.large", "node", (), fields))
     return found
 
 
-def _decided(cib: Cib) -> Cib:
+def _ensure_schedulable(cib: Cib) -> Cib:
     """Return the CIB with a status, after a test that the scheduler can make a decision for it."""
     try:
-        cib = cib if has_status(cib) else started(cib)
-        forecast(cib)
+        cib = cib if has_status(cib) else simulate_startup(cib)
+        forecast_transition(cib)
         return cib
     except Unsupported:
         raise
     except CibError as error:
-        raise IntakeError("xml", error=error) from None
+        raise ConfigImportError("xml", error=error) from None

@@ -7,52 +7,56 @@ from itertools import count
 from typing import Final
 
 from hasim.cib import Cib, Element
-from hasim.cib.ids import is_id, made_id
-from hasim.cib.secrets import without_secrets
-from hasim.importers.errors import IntakeError
-from hasim.tools.crmsh.draft_cib import Draft
+from hasim.cib.ids import is_id, sanitize_id
+from hasim.cib.secrets import mask_text
+from hasim.importers.errors import ConfigImportError
+from hasim.tools.crmsh.draft_cib import DraftCib
 from hasim.tools.crmsh.load import load_statements
-from hasim.tools.crmsh.message import Level
+from hasim.tools.crmsh.message import Severity
 
-SIGNED: Final = re.compile(r"#[\w.-]+")
+BUILTIN_ATTRIBUTE: Final = re.compile(r"#[\w.-]+")
 """The name of a node attribute that Pacemaker itself evaluates."""
-USUAL_NODES: Final = ("node1", "node2")
-MOST_ERRORS: Final = 3
-NOT_KNOWN: Final = "got no meta-data, does this RA exist?"
+DEFAULT_NODES: Final = ("node1", "node2")
+MAX_ERRORS: Final = 3
+UNKNOWN_AGENT_MESSAGE: Final = "got no meta-data, does this RA exist?"
 """crm's message about an agent that is not installed; it is ignored, because a stand-in replaces the agent."""
 
 
-def cib_of(text: str) -> tuple[Cib, tuple[str, ...]]:
+def parse_statements(text: str) -> tuple[Cib, tuple[str, ...]]:
     """Return the CIB that the statements describe, and the nodes that had to be guessed (none if they are given).
 
     Raises IntakeError with the first errors and their line numbers.
     """
-    draft = Draft(Cib.empty())
+    draft = DraftCib(Cib.empty())
     loaded = load_statements(draft, text)
-    errors = [each for each in draft.messages if each.level is Level.ERROR and not each.text.endswith(NOT_KNOWN)]
+    errors = [
+        each
+        for each in draft.messages
+        if each.level is Severity.ERROR and not each.text.endswith(UNKNOWN_AGENT_MESSAGE)
+    ]
     if errors or not loaded:
-        said = "; ".join(f"{each.line}: {each.text}" if each.line else each.text for each in errors[:MOST_ERRORS])
-        raise IntakeError("crm", error=without_secrets(said) or "?")
-    return with_guessed_nodes(_with_valid_pairs(draft.cib))
+        said = "; ".join(f"{each.line}: {each.text}" if each.line else each.text for each in errors[:MAX_ERRORS])
+        raise ConfigImportError("crm", error=mask_text(said) or "?")
+    return add_guessed_nodes(_fix_nvpair_ids(draft.cib))
 
 
-def with_guessed_nodes(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
+def add_guessed_nodes(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
     """A CIB without nodes with those that it mentions, and these nodes."""
     if cib.nodes.all("node"):
         return cib, ()
-    names = mentioned(cib) or USUAL_NODES
-    return with_nodes(cib, names), names
+    names = find_mentioned_nodes(cib) or DEFAULT_NODES
+    return add_nodes(cib, names), names
 
 
-def _with_valid_pairs(cib: Cib) -> Cib:
+def _fix_nvpair_ids(cib: Cib) -> Cib:
     """Give name-value pairs valid ids: crm makes these from the names, which may be such as `#health-disk`."""
     pairs = [each for each in cib.configuration.walk() if each.tag == "nvpair" and not is_id(each.id)]
-    for pair in (each for each in pairs if SIGNED.fullmatch(each.get("name") or "")):
-        cib = cib.edit(pair, pair.with_attributes({"id": made_id(pair.id)}))
+    for pair in (each for each in pairs if BUILTIN_ATTRIBUTE.fullmatch(each.get("name") or "")):
+        cib = cib.edit(pair, pair.with_attributes({"id": sanitize_id(pair.id)}))
     return cib
 
 
-def with_nodes(cib: Cib, names: tuple[str, ...]) -> Cib:
+def add_nodes(cib: Cib, names: tuple[str, ...]) -> Cib:
     """Add nodes to a CIB."""
     nodes = cib.nodes
     for name in names:
@@ -62,7 +66,7 @@ def with_nodes(cib: Cib, names: tuple[str, ...]) -> Cib:
     return cib.with_section(nodes)
 
 
-def mentioned(cib: Cib) -> tuple[str, ...]:
+def find_mentioned_nodes(cib: Cib) -> tuple[str, ...]:
     """The nodes that constraints and fence devices name, in that order."""
     found: list[str] = []
     for element in cib.configuration.walk():

@@ -8,18 +8,18 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
-from hasim.cib.compression import TooLarge, unpacked
-from hasim.importers.errors import IntakeError
-from hasim.importers.pasted_text import statements, unquoted
-from hasim.importers.pcs_commands import script_in
+from hasim.cib.compression import DecompressionLimitError, decompress
+from hasim.importers.errors import ConfigImportError
+from hasim.importers.pasted_text import extract_statements, strip_mail_quotes
+from hasim.importers.pcs_commands import extract_script
 from hasim.importers.pcs_config import RESOURCE_LINE
 from hasim.session.share_link import is_link
 
-MOST_BYTES: Final = 8 * 1024 * 1024
+MAX_BYTES: Final = 8 * 1024 * 1024
 """More than ten times the size of a CIB with hundreds of resources on dozens of nodes, including its status."""
 
 
-class Kind(StrEnum):
+class ConfigFormat(StrEnum):
     """The formats that can be taken in."""
 
     CIB = "cib"
@@ -29,16 +29,16 @@ class Kind(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Recognised:
+class DetectedConfig:
     """The text of a configuration without what stood around it; ``dropped`` are lines that were left out."""
 
-    kind: Kind
+    format: ConfigFormat
     text: str
     dropped: tuple[str, ...] = ()
 
 
-_PACKED: Final = (b"PK\x03\x04", b"\xfd7zXZ", b"7z\xbc\xaf", b"\x28\xb5\x2f\xfd")
-_OTHERS: Final = (
+_ARCHIVE_SIGNATURES: Final = (b"PK\x03\x04", b"\xfd7zXZ", b"7z\xbc\xaf", b"\x28\xb5\x2f\xfd")
+_UNSUPPORTED_FORMATS: Final = (
     ("session", r'\s*\{\s*"hasim"\s*:'),
     ("html", r"\s*(<!doctype\s+html|<html[\s>])"),
     ("json", r'\s*[\[{]\s*["\[{\]}]'),
@@ -51,80 +51,87 @@ _XML: Final = re.compile(r"<\?xml|<(cib|configuration|resources)[\s>/]|^\s*<", r
 _DOCTYPE: Final = re.compile(r"<!(DOCTYPE|ENTITY)", re.IGNORECASE)
 
 
-def decoded(data: str | bytes) -> str:
+def decode_text(data: str | bytes) -> str:
     """Decode a text and convert its line ends to those of Linux. Raises IntakeError."""
     if isinstance(data, bytes):
-        data = _content(data)
-    if len(data) > MOST_BYTES:
-        raise IntakeError("large", size=f"{len(data) / 2**20:.1f}", most=MOST_BYTES // 2**20)
-    text = data if isinstance(data, str) else _text(data)
+        data = _decompress(data)
+    if len(data) > MAX_BYTES:
+        raise ConfigImportError("large", size=f"{len(data) / 2**20:.1f}", most=MAX_BYTES // 2**20)
+    text = data if isinstance(data, str) else _decode_bytes(data)
     text = text.removeprefix("\ufeff").replace("\r\n", "\n").replace("\r", "\n").replace("\xa0", " ")
     if "\0" in text:
-        raise IntakeError("binary")
+        raise ConfigImportError("binary")
     if not text.strip():
-        raise IntakeError("empty")
+        raise ConfigImportError("empty")
     return text
 
 
-def _content(data: bytes) -> bytes:
+def _decompress(data: bytes) -> bytes:
     """Decompress a file if necessary. Raises IntakeError if it is too large or cannot be decompressed."""
     try:
-        return unpacked(data, MOST_BYTES)
-    except TooLarge:
-        raise IntakeError("large", size=f"> {MOST_BYTES // 2**20}", most=MOST_BYTES // 2**20) from None
+        return decompress(data, MAX_BYTES)
+    except DecompressionLimitError:
+        raise ConfigImportError("large", size=f"> {MAX_BYTES // 2**20}", most=MAX_BYTES // 2**20) from None
     except ValueError:
-        raise IntakeError("packed") from None
+        raise ConfigImportError("packed") from None
 
 
-def _text(data: bytes) -> str:
+def _decode_bytes(data: bytes) -> str:
     if data.startswith(b"%PDF"):
-        raise IntakeError("pdf")
-    if data.startswith(_PACKED):
-        raise IntakeError("packed")
+        raise ConfigImportError("pdf")
+    if data.startswith(_ARCHIVE_SIGNATURES):
+        raise ConfigImportError("packed")
     encoding = "utf-16" if data.startswith((BOM_UTF16_LE, BOM_UTF16_BE)) else "utf-8"
     try:
         return data.removeprefix(BOM_UTF8).decode(encoding)
     except UnicodeDecodeError:
-        raise IntakeError("binary") from None
+        raise ConfigImportError("binary") from None
 
 
-def recognise(data: str | bytes) -> Recognised:
+def detect_format(data: str | bytes) -> DetectedConfig:
     """Recognise a text's format and extract the configuration. Raises IntakeError, which names any other format."""
-    text = decoded(data)
+    text = decode_text(data)
     if text.lstrip().startswith("%PDF"):
-        raise IntakeError("pdf")
+        raise ConfigImportError("pdf")
     if is_link(text):
-        raise IntakeError("link")
-    text = unquoted(text)
-    xml = _cut_xml(text)
+        raise ConfigImportError("link")
+    text = strip_mail_quotes(text)
+    xml = _extract_xml(text)
     if xml is not None:
-        return Recognised(Kind.CIB, xml)
+        return DetectedConfig(ConfigFormat.CIB, xml)
     if RESOURCE_LINE.search(text):
-        return Recognised(Kind.PCS, text)
-    script = script_in(text)
+        return DetectedConfig(ConfigFormat.PCS, text)
+    script = extract_script(text)
     if script is not None:
-        return Recognised(Kind.SCRIPT, script)
-    found = statements(text)
+        return DetectedConfig(ConfigFormat.SCRIPT, script)
+    found = extract_statements(text)
     if found.lines:
-        return Recognised(Kind.CRM, "\n".join(found.lines) + "\n", found.dropped)
-    raise IntakeError(_other(text) or "unknown")
+        return DetectedConfig(ConfigFormat.CRM, "\n".join(found.lines) + "\n", found.dropped)
+    raise ConfigImportError(_name_unsupported_format(text) or "unknown")
 
 
-def _other(text: str) -> str:
-    return next((name for name, pattern in _OTHERS if re.match(pattern, text, re.I) or _inside(pattern, text)), "")
+def _name_unsupported_format(text: str) -> str:
+    return next(
+        (
+            name
+            for name, pattern in _UNSUPPORTED_FORMATS
+            if re.match(pattern, text, re.I) or _has_matching_line(pattern, text)
+        ),
+        "",
+    )
 
 
-def _inside(pattern: str, text: str) -> bool:
+def _has_matching_line(pattern: str, text: str) -> bool:
     return pattern.startswith("(?m)") and re.search(pattern, text) is not None
 
 
-def _cut_xml(text: str) -> str | None:
+def _extract_xml(text: str) -> str | None:
     """The XML document in a text, without prompts and the like around it; None if there is none."""
     begin = _XML.search(text)
     if begin is None or re.match(r"\s*(<!doctype\s+html|<html[\s>])", text, re.I):
         return None
     if _DOCTYPE.search(text):
-        raise IntakeError("doctype")
+        raise ConfigImportError("doctype")
     body = text[begin.start() :].lstrip()
     end = body.rfind(">")
     return body[: end + 1] if end >= 0 else body

@@ -7,20 +7,20 @@ from collections.abc import Iterator
 from typing import Final
 
 from hasim.cib import Cib
-from hasim.cib.secrets import without_secrets
-from hasim.importers.crmsh import USUAL_NODES, with_nodes
-from hasim.importers.errors import IntakeError
+from hasim.cib.secrets import mask_text
+from hasim.importers.crmsh import DEFAULT_NODES, add_nodes
+from hasim.importers.errors import ConfigImportError
 from hasim.importers.pasted_text import PROMPT, SUDO
-from hasim.pacemaker.primitives import primitives
+from hasim.pacemaker.primitives import list_primitives
 from hasim.session import Session
-from hasim.session.scenarios.options import MOST_NODES, is_host_name
-from hasim.tools.pcs.invocation import accepted_elsewhere
+from hasim.session.scenarios.options import MAX_NODES, is_host_name
+from hasim.tools.pcs.invocation import tolerate_unknown_agents
 
 _COMMAND: Final = re.compile(
     rf"\s*({SUDO})?(/usr/sbin/)?pcs\s+(-\S+\s+(\S+\s+)?)?"
     r"(resource|stonith|constraint|property|node|tag|alert|acl)\s+\S"
 )
-_REWRITTEN: Final = tuple(
+_REWRITES: Final = tuple(
     (re.compile(pattern, re.MULTILINE), instead)
     for pattern, instead in (
         (r"\\\n", " "),
@@ -49,7 +49,7 @@ _OPTION: Final = re.compile(r"""(?<!\S)(?:-[up]\s*|--name[\s=]+)(?:'[^']*'|"[^"]
 _MEMBERS_END: Final = re.compile(r"[;&|#]|(?<!\S)(?:transport|totem|quorum|link)\s")
 _VARIABLE: Final = re.compile(r"""(?m)^\s*(?:export\s+)?([A-Za-z_]\w*)=("[^"\n]*"|'[^'\n]*'|[^\s;]+)\s*(?:$|;|\#)""")
 _REMOTE: Final = re.compile(r"\bpcs\s+cluster\s+node\s+add-(?:remote|guest)\s+([\w.-]+)")
-_NAMED: Final = (
+_NODE_MENTIONS: Final = (
     re.compile(r"\bpcs\s+(?:node|stonith)\s+(?:attribute|utilization|standby|maintenance|level add \d+)\s+([\w.-]+)"),
     re.compile(r"\b(?:prefers|avoids)\s+(.*)"),
     re.compile(r"\bpcmk_host_list=[\"']?([^\"'\n]+)"),
@@ -58,10 +58,10 @@ _NAMED: Final = (
 """Other places where commands name nodes: one word, or several up to the first option."""
 _FILE: Final = "/root/own.xml"
 _FAILED: Final = "hasim: failed: "
-_BROKEN: Final = re.compile(r"(?m)^/root/script: (.*(?:syntax error|unexpected EOF).*)")
+_SYNTAX_ERROR: Final = re.compile(r"(?m)^/root/script: (.*(?:syntax error|unexpected EOF).*)")
 """Where the shell stops reading, as at the apostrophe in a sentence: it does nothing of what follows."""
 _APOSTROPHE: Final = re.compile(r"(?<=[A-Za-z])'(?=(?:t|s|d|m|re|ve|ll)(?:[\s.,;:!?)]|$))")
-_AROUND: Final = f"""\
+_PREAMBLE: Final = f"""\
 sudo() {{ "$@"; }}
 set() {{ :; }}
 exit() {{ :; }}
@@ -86,7 +86,7 @@ pcs() {{
 """Makes a script work on a file: commands about machines do nothing. No failure ends it; those of pcs are named."""
 
 
-def script_in(text: str) -> str | None:
+def extract_script(text: str) -> str | None:
     """The commands in a text, without prompts and output; None if none of them configures anything."""
     if any(map(_COMMAND.match, text.split("\n"))):
         return text
@@ -99,7 +99,7 @@ def script_in(text: str) -> str | None:
     return "\n".join(typed) if any(map(_COMMAND.match, typed)) else None
 
 
-def _alone(text: str) -> str:
+def _keep_pcs_commands(text: str) -> str:
     """Only the commands of a text that has more than a script, such as a mail."""
     kept: list[str] = []
     for line in text.split("\n"):
@@ -108,7 +108,7 @@ def _alone(text: str) -> str:
     return "\n".join(kept)
 
 
-def nodes_in(text: str) -> tuple[str, ...]:
+def find_nodes(text: str) -> tuple[str, ...]:
     """The members of the cluster that the commands name, in that order; without any, the usual two."""
     for name, value in _VARIABLE.findall(text):
         text = re.sub(rf"\$(?:{name}\b|{{{name}}})", value.strip("\"'").replace("\\", r"\\"), text)
@@ -118,17 +118,17 @@ def nodes_in(text: str) -> tuple[str, ...]:
         found = dict.fromkeys(word.partition(",")[0] for words in lists for word in words.split())
         members = [name for name in found if is_host_name(name) and name not in remote]
         if members:
-            return tuple(members)[:MOST_NODES]
+            return tuple(members)[:MAX_NODES]
     found = {}
-    for words in (match[1] for one in _NAMED for match in one.finditer(text)):
+    for words in (match[1] for one in _NODE_MENTIONS for match in one.finditer(text)):
         for word in re.split(r"[\s,;]+", re.split(r"\s-|\s\w+ (?=\w+=)", words)[0]):
             name = word.partition("=")[0]
             if is_host_name(name) and (word == name or word[-1:].isdigit() or "INF" in word):
                 found.setdefault(name)
-    return tuple(name for name in found if name not in remote)[:MOST_NODES] or USUAL_NODES
+    return tuple(name for name in found if name not in remote)[:MAX_NODES] or DEFAULT_NODES
 
 
-def _failures(stderr: str) -> Iterator[str]:
+def _iter_failures(stderr: str) -> Iterator[str]:
     """The commands that failed, each with its first error."""
     error = ""
     for line in stderr.split("\n"):
@@ -139,23 +139,23 @@ def _failures(stderr: str) -> Iterator[str]:
             error = error or line.removeprefix("Error: ")
 
 
-def cib_of(script: str, nodes: tuple[str, ...] = ()) -> tuple[Cib, tuple[str, ...]]:
+def run_script(script: str, nodes: tuple[str, ...] = ()) -> tuple[Cib, tuple[str, ...]]:
     """Return the CIB that the commands create, and those that failed. IntakeError if they configure nothing."""
-    for pattern, instead in _REWRITTEN:
+    for pattern, instead in _REWRITES:
         script = pattern.sub(instead, script)
     script = re.sub(r"(?m)^(?!.*\bpcs\s).+", lambda line: _APOSTROPHE.sub("", line[0]), script)
     found: list[tuple[Cib, tuple[str, ...]]] = []
     error = ""
-    for text in dict.fromkeys((script, _alone(script))):
-        names = nodes or nodes_in(text)
+    for text in dict.fromkeys((script, _keep_pcs_commands(script))):
+        names = nodes or find_nodes(text)
         session = Session("two-servers", nodes=list(names))
         node = session.nodes[0]
-        session.write(node, _FILE, with_nodes(Cib.empty(), names).text())
-        session.write(node, "/root/script", f"{_AROUND}{text}\n")
-        with accepted_elsewhere():
+        session.write(node, _FILE, add_nodes(Cib.empty(), names).text())
+        session.write(node, "/root/script", f"{_PREAMBLE}{text}\n")
+        with tolerate_unknown_agents():
             result = session.run(node, f"CIB_file={_FILE} bash /root/script")
-        broken = _BROKEN.findall(result.stderr)
-        failed = (*_failures(result.stderr), *broken)
+        broken = _SYNTAX_ERROR.findall(result.stderr)
+        failed = (*_iter_failures(result.stderr), *broken)
         error = error or next(iter(failed), "")
         written = session.run(node, f"cat {_FILE}").stdout
         if written.strip() and (cib := Cib.parse(written)).resources.children:
@@ -163,5 +163,5 @@ def cib_of(script: str, nodes: tuple[str, ...] = ()) -> tuple[Cib, tuple[str, ..
             if not broken:
                 break
     if not found:
-        raise IntakeError("commands", error=without_secrets(error) or "?")
-    return max(reversed(found), key=lambda one: len(primitives(one[0])))
+        raise ConfigImportError("commands", error=mask_text(error) or "?")
+    return max(reversed(found), key=lambda one: len(list_primitives(one[0])))

@@ -8,16 +8,16 @@ from dataclasses import dataclass
 from typing import Final
 
 from hasim.cib import Cib, Unsupported
-from hasim.cib.timestamp import moment_of
-from hasim.importers.config import take
-from hasim.importers.errors import IntakeError
-from hasim.importers.scheduler_forecast import Forecast
+from hasim.cib.timestamp import read_timestamp
+from hasim.importers.config import parse_config
+from hasim.importers.errors import ConfigImportError
+from hasim.importers.scheduler_forecast import SchedulerForecast
 
 _INPUT: Final = re.compile(r"(^|[/\\-])pe-(input|warn|error)-(\d+)(\.xml)?(\.bz2|\.gz)?$")
 
 
 @dataclass(frozen=True, slots=True)
-class Decided:
+class RecordedTransition:
     """One decision: its input, and what the scheduler makes of it.
 
     `file` is the input's name, `node` the DC that decided ("" unknown), `now` when (epoch seconds). The CIB has no
@@ -28,60 +28,60 @@ class Decided:
     node: str
     now: int
     cib: Cib
-    forecast: Forecast
+    forecast: SchedulerForecast
 
 
 @dataclass(frozen=True, slots=True)
-class Incident:
+class RecordedIncident:
     """All decisions in their order, and the files that could not be used, each with the reason."""
 
-    decisions: tuple[Decided, ...]
-    left_out: tuple[tuple[str, str], ...] = ()
+    transitions: tuple[RecordedTransition, ...]
+    skipped: tuple[tuple[str, str], ...] = ()
 
 
-def is_input(name: str) -> bool:
+def is_pe_input(name: str) -> bool:
     """Whether a file is called as the scheduler calls its inputs; the name of its node may stand before that."""
     return _INPUT.search(name) is not None
 
 
-def incident(
+def read_incident(
     files: Iterable[tuple[str, Callable[[], bytes]]],
     lang: str = "en",
     progress: Callable[[int, int], None] | None = None,
-) -> Incident:
+) -> RecordedIncident:
     """Read scheduler inputs, each given by its name and a function that reads it.
 
     The same input found in several places counts once. `progress` is called with (files read, all files).
     """
     given = list(files)
-    found: dict[bytes, Decided] = {}
+    found: dict[bytes, RecordedTransition] = {}
     left_out: list[tuple[str, str]] = []
     for number, (name, read) in enumerate(given, 1):
         try:
             data = read()
             if data not in found:
-                found[data] = _decided(name, data)
-        except IntakeError as error:
-            left_out.append((name, error.said(lang)))
+                found[data] = _read_transition(name, data)
+        except ConfigImportError as error:
+            left_out.append((name, error.describe(lang)))
         except (OSError, Unsupported) as error:
             left_out.append((name, getattr(error, "strerror", None) or str(error)))
         if progress is not None:
             progress(number, len(given))
-    return Incident(_in_order(list(found.values())), tuple(left_out))
+    return RecordedIncident(_sort_transitions(list(found.values())), tuple(left_out))
 
 
-def _decided(name: str, data: bytes) -> Decided:
-    taken = take(data)
+def _read_transition(name: str, data: bytes) -> RecordedTransition:
+    taken = parse_config(data)
     leader = taken.cib.root.get("dc-uuid")
     node = next((each.get("uname") or "" for each in taken.cib.nodes.all("node") if each.id == leader), "")
-    return Decided(name, node, moment_of(taken.cib), taken.cib, taken.forecast())
+    return RecordedTransition(name, node, read_timestamp(taken.cib), taken.cib, taken.forecast())
 
 
-def _in_order(found: Sequence[Decided]) -> tuple[Decided, ...]:
+def _sort_transitions(found: Sequence[RecordedTransition]) -> tuple[RecordedTransition, ...]:
     """By time; within a second by the DC and the number of the file."""
-    return tuple(sorted(found, key=lambda each: (each.now, each.node, _number(each.file))))
+    return tuple(sorted(found, key=lambda each: (each.now, each.node, _parse_sequence_number(each.file))))
 
 
-def _number(name: str) -> int:
+def _parse_sequence_number(name: str) -> int:
     match = _INPUT.search(name)
     return int(match[3]) if match is not None else 0

@@ -3,7 +3,7 @@
 ============== ==========================================================================
 `Board`        buttons to break and repair a session's cluster, and pictures of it
 `%%on NODE`    a cell whose lines are typed on a node; `%%write NODE /PATH` saves a file
-`bring`        a box for a configuration of one's own, and a Board of it
+`import_cluster`        a box for a configuration of one's own, and a Board of it
 `%%predict`    a cell that asks what it will do before it does it
 `check`        answers judged by the model after it
 `demo`         the prepared lecture of a lesson, on a Board with a Next button
@@ -19,22 +19,22 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
+    from hasim.course.notebooks import language
     from hasim.lab import check
     from hasim.lab.board import Board
     from hasim.lab.kernel import use
     from hasim.lab.lesson.demo import demo
     from hasim.lab.lesson.exercise import exercise
-    from hasim.lab.lesson.import_cluster import bring
-    from hasim.lab.lesson.lesson_language import language
+    from hasim.lab.lesson.import_cluster import import_cluster
     from hasim.lab.lesson.practice import practice
     from hasim.lab.lesson.pre_post_test import short_test
 
 __all__ = [
     "Board",
-    "bring",
     "check",
     "demo",
     "exercise",
+    "import_cluster",
     "language",
     "load_ipython_extension",
     "practice",
@@ -47,7 +47,7 @@ _PLACES = {
     "bring": "hasim.lab.lesson.import_cluster",
     "demo": "hasim.lab.lesson.demo",
     "exercise": "hasim.lab.lesson.exercise",
-    "language": "hasim.lab.lesson.lesson_language",
+    "language": "hasim.course.notebooks",
     "practice": "hasim.lab.lesson.practice",
     "short_test": "hasim.lab.lesson.pre_post_test",
     "use": "hasim.lab.kernel",
@@ -68,6 +68,6 @@ def __getattr__(name: str) -> Any:
 
 def load_ipython_extension(ipython: object) -> None:
     """`%load_ext hasim.lab`: make the cell magics known."""
-    from hasim.lab.magics.shell import register
+    from hasim.lab.magics.shell import register_magics
 
-    register()
+    register_magics()

@@ -12,9 +12,9 @@ from html import escape
 from types import EllipsisType
 
 from hasim.course.predictions import NOWHERE
-from hasim.i18n import join, say
+from hasim.i18n import format_list, translate
 from hasim.lab import kernel
-from hasim.pacemaker.cluster_status import View
+from hasim.pacemaker.cluster_status import ClusterStatus
 from hasim.session import Session
 from hasim.views.configuration import read_bans
 from hasim.views.formatting import format_fail_count
@@ -52,8 +52,8 @@ def where(resource: str, answer: Answer = ...) -> Verdict:
     def truth(session: Session) -> tuple[str, str]:
         nodes = sorted(session.running()[resource])
         if not nodes:
-            return NOWHERE, say("check.fact.nowhere", session.lang, resource=resource)
-        fact = say("check.fact.where", session.lang, resource=resource, nodes=join(nodes, session.lang))
+            return NOWHERE, translate("check.fact.nowhere", session.lang, resource=resource)
+        fact = translate("check.fact.where", session.lang, resource=resource, nodes=format_list(nodes, session.lang))
         return ",".join(nodes), fact
 
     return _judge(answer, truth, resource)
@@ -65,7 +65,7 @@ def fail_count(resource: str, node: str, answer: Answer = ...) -> Verdict:
     def truth(session: Session) -> tuple[str, str]:
         number = _view(session).failcounts.get(resource, {}).get(node, 0)
         text = format_fail_count(number)
-        return text, say("check.fact.fail_count", session.lang, resource=resource, node=node, count=text)
+        return text, translate("check.fact.fail_count", session.lang, resource=resource, node=node, count=text)
 
     return _judge(answer, truth, resource)
 
@@ -75,7 +75,9 @@ def state(node: str, answer: Answer = ...) -> Verdict:
 
     def truth(session: Session) -> tuple[str, str]:
         found = _view(session).nodes.get(node, "offline")
-        return found, say("check.fact.state", session.lang, node=node, state=say(f"node.{found}", session.lang))
+        return found, translate(
+            "check.fact.state", session.lang, node=node, state=translate(f"node.{found}", session.lang)
+        )
 
     return _judge(answer, truth)
 
@@ -85,7 +87,7 @@ def dc(answer: Answer = ...) -> Verdict:
 
     def truth(session: Session) -> tuple[str, str]:
         found = _view(session).dc
-        return found or "", say("check.fact.dc", session.lang, node=found) if found else say(
+        return found or "", translate("check.fact.dc", session.lang, node=found) if found else translate(
             "check.fact.no_dc", session.lang
         )
 
@@ -100,9 +102,9 @@ def banned(resource: str, answer: Answer = ...) -> Verdict:
         bans = read_bans(cib) if cib else {}
         nodes = sorted(bans.get(resource, {}))
         if not nodes:
-            return NOWHERE, say("check.fact.not_banned", session.lang, resource=resource)
-        return ",".join(nodes), say(
-            "check.fact.banned", session.lang, resource=resource, nodes=join(nodes, session.lang)
+            return NOWHERE, translate("check.fact.not_banned", session.lang, resource=resource)
+        return ",".join(nodes), translate(
+            "check.fact.banned", session.lang, resource=resource, nodes=format_list(nodes, session.lang)
         )
 
     return _judge(answer, truth)
@@ -112,7 +114,7 @@ class _NoCluster(Exception):
     """Raised when no node has a view of the cluster."""
 
 
-def _view(session: Session) -> View:
+def _view(session: Session) -> ClusterStatus:
     found = session.view()
     if found is None:
         raise _NoCluster
@@ -120,21 +122,21 @@ def _view(session: Session) -> View:
 
 
 def _judge(answer: Answer, truth: Callable[[Session], tuple[str, str]], resource: str = "") -> Verdict:
-    session = kernel.session()
+    session = kernel.get_session()
     lang = session.lang
     if answer is ... or answer == "":
-        return Verdict(None, say("check.open", lang))
+        return Verdict(None, translate("check.open", lang))
     if resource and session.cib() is not None and resource not in session.running():
-        return Verdict(None, say("check.unknown", lang, resource=resource))
+        return Verdict(None, translate("check.unknown", lang, resource=resource))
     try:
         right, fact = truth(session)
     except (_NoCluster, KeyError):
-        return Verdict(None, say("check.no_cluster", lang))
+        return Verdict(None, translate("check.no_cluster", lang))
     given = NOWHERE if answer is None else ",".join(sorted(part.strip() for part in str(answer).split(",")))
     if given.lower() == right.lower():
-        return Verdict(True, say("check.right", lang, fact=fact))
-    return Verdict(False, say("check.wrong", lang, answer=_shown(given, lang), fact=fact))
+        return Verdict(True, translate("check.right", lang, fact=fact))
+    return Verdict(False, translate("check.wrong", lang, answer=_shown(given, lang), fact=fact))
 
 
 def _shown(answer: str, lang: str) -> str:
-    return say("check.nowhere", lang) if answer == NOWHERE else answer
+    return translate("check.nowhere", lang) if answer == NOWHERE else answer

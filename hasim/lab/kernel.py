@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(slots=True)
-class Current:
+class KernelState:
     """The session and Board that `%%on` and the checks use, and the newest Board of each session by `id(session)`.
 
     `in_cell` is True while a cell of the notebook runs.
@@ -26,57 +26,57 @@ class Current:
     boards: "WeakValueDictionary[int, Board]" = field(default_factory=WeakValueDictionary)
 
 
-CURRENT = Current()
+CURRENT = KernelState()
 
 BOARDS: "WeakSet[Board]" = WeakSet()
 """All Boards of this kernel."""
 
 
-def catch_up() -> None:
+def refresh_stale_boards() -> None:
     """Refresh the visible Boards whose session was changed elsewhere, as by a cell or another Board."""
     for board in tuple(BOARDS):
-        if board.behind and board.visible:
+        if board.is_stale and board.visible:
             board.refresh()
 
 
-def catch_up_soon(mover: "Board") -> None:
-    """Schedule `catch_up` for after the present callback, if a Board other than `mover` is out of date.
+def schedule_refresh(mover: "Board") -> None:
+    """Schedule `refresh_stale_boards` for after the present callback, if a Board other than `mover` is out of date.
 
     Without an event loop, this is left to the end of the cell.
     """
-    if any(board.behind and board is not mover for board in tuple(BOARDS)):
+    if any(board.is_stale and board is not mover for board in tuple(BOARDS)):
         try:
             loop = asyncio.get_running_loop()
         except RuntimeError:
             return
-        loop.call_soon(catch_up)
+        loop.call_soon(refresh_stale_boards)
 
 
-def begin() -> None:
+def show_progress() -> None:
     """Let the notebook's Board show the first frame of a step that is still being computed."""
     if CURRENT.board is not None:
-        CURRENT.board.begin()
+        CURRENT.board.show_progress()
 
 
-class NoSession(UsageError):
+class NoSessionError(UsageError):
     """Raised when a cell needs a session and the notebook has none yet."""
 
 
 def use(session: Session, board: "Board | None" = None) -> None:
-    """Make `session` the one that the cell magics and the checks of this notebook work on."""
+    """Make `get_session` the one that the cell magics and the checks of this notebook work on."""
     CURRENT.session, CURRENT.board = session, board
     if board is not None:
         CURRENT.boards[id(session)] = board
-    from hasim.lab.magics.shell import register
+    from hasim.lab.magics.shell import register_magics
 
-    register()
+    register_magics()
 
 
-def session() -> Session:
+def get_session() -> Session:
     """The notebook's session. Raises NoSession if there is none."""
     if CURRENT.session is None:
-        from hasim.i18n import say
-        from hasim.lab.lesson.lesson_language import language
+        from hasim.course.notebooks import language
+        from hasim.i18n import translate
 
-        raise NoSession(say("magic.no_session", language()))
+        raise NoSessionError(translate("magic.no_session", language()))
     return CURRENT.session

@@ -10,7 +10,7 @@ from importlib import import_module
 from importlib.util import find_spec
 from typing import Any, Final
 
-from hasim.i18n import say
+from hasim.i18n import translate
 
 LIBRARIES: Final = ("matplotlib", "networkx", "pandas")
 FONT_PACKAGE: Final = "matplotlib-fontja"
@@ -29,12 +29,12 @@ _callbacks: list[Callable[[], object]] = []
 def get_plot_status(lang: str) -> str:
     """Return the reason why plots are unavailable, or "" if they are available. Imports none of the libraries."""
     if _is_loading():
-        return say("libraries.loading", lang)
+        return translate("libraries.loading", lang)
     missing = _find_missing()
     if not missing:
         return ""
     key = "libraries.download_failed" if sys.platform == "emscripten" else "libraries.not_installed"
-    return say(key, lang, names=", ".join(missing))
+    return translate(key, lang, names=", ".join(missing))
 
 
 def call_when_loaded(callback: Callable[[], object]) -> None:

@@ -10,17 +10,17 @@ from IPython.core.getipython import get_ipython
 _ipython: Any = _display  # it has no types
 
 
-def show(thing: ipywidgets.Widget | Mapping[str, Any], **options: Any) -> None:
+def display_output(thing: ipywidgets.Widget | Mapping[str, Any], **options: Any) -> None:
     """Display a widget, or data in several media types, of which the front end uses one that it knows."""
     _ipython.display(thing, raw=isinstance(thing, Mapping), **options)
 
 
-def asking() -> Mapping[str, Any]:
+def get_parent_message() -> Mapping[str, Any]:
     """The message of the front end that the kernel is processing; empty if there is none."""
     shell: Any = get_ipython()
     return (shell.get_parent() if hasattr(shell, "get_parent") else None) or {}
 
 
-def cell_id() -> str:
+def get_cell_id() -> str:
     """The id of the cell that is running, "" where the front end does not tell it."""
-    return str((asking().get("metadata") or {}).get("cellId") or "")
+    return str((get_parent_message().get("metadata") or {}).get("cellId") or "")

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from hasim.linux.fast_replace import replace
 from hasim.linux.log import syslog
 from hasim.linux.machine import Machine
-from hasim.linux.mutable_world import Stage
+from hasim.linux.mutable_world import MutableWorld
 
 FOLDER = "/var/lib/drbd"
 CONFIGURATION = "/etc/drbd.d"
@@ -21,7 +21,7 @@ PRIMARY, SECONDARY, DOWN = "Primary", "Secondary", "Unconfigured"
 
 
 @dataclass(frozen=True, slots=True)
-class Copy:
+class DrbdReplica:
     """One machine's copy of a DRBD resource.
 
     ``generations`` is the history of the data, newest last. ``fresh`` means that the copy is up to date as far as it
@@ -38,35 +38,35 @@ class Copy:
     boot: int = -1
 
 
-def path_of(resource: str) -> str:
+def get_state_path(resource: str) -> str:
     """The file in which a machine keeps the state of its copy."""
     return f"{FOLDER}/drbd-{resource}.state"
 
 
-def load(machine: Machine, resource: str) -> Copy:
+def load(machine: Machine, resource: str) -> DrbdReplica:
     """A machine's copy of a resource; its role is Unconfigured if it was not brought up since the last boot."""
-    if not machine.files.is_file(path_of(resource)):
-        return Copy()
-    role, generations, fresh, alone, shared, boot = machine.files.read(path_of(resource)).split()
+    if not machine.files.is_file(get_state_path(resource)):
+        return DrbdReplica()
+    role, generations, fresh, alone, shared, boot = machine.files.read(get_state_path(resource)).split()
     numbers = tuple(int(one) for one in generations.split(","))
-    copy = Copy(role, numbers, fresh == "UpToDate", alone == "StandAlone", shared == "shared", int(boot))
+    copy = DrbdReplica(role, numbers, fresh == "UpToDate", alone == "StandAlone", shared == "shared", int(boot))
     return copy if copy.boot == machine.booted else replace(copy, role=DOWN)
 
 
-def save(machine: Machine, resource: str, copy: Copy, now: float) -> Machine:
+def save(machine: Machine, resource: str, copy: DrbdReplica, now: float) -> Machine:
     """The machine with the state of this copy written to its file."""
     numbers = ",".join(str(one) for one in copy.generations)
     disk, link = "UpToDate" if copy.fresh else "Outdated", "StandAlone" if copy.alone else "Connect"
     words = (copy.role, numbers, disk, link, "shared" if copy.shared else "own", str(machine.booted))
-    return machine.with_file(path_of(resource), " ".join(words) + "\n", now=now)
+    return machine.with_file(get_state_path(resource), " ".join(words) + "\n", now=now)
 
 
 def create(machine: Machine, resource: str, now: float) -> Machine:
     """The machine with new metadata for a resource: its copy is inconsistent until one is declared to be right."""
-    return save(machine, resource, Copy(generations=(0,), fresh=False), now)
+    return save(machine, resource, DrbdReplica(generations=(0,), fresh=False), now)
 
 
-def text_of(machine: Machine, resource: str) -> str:
+def read_config(machine: Machine, resource: str) -> str:
     """The configuration file of a resource; "" if it is not configured."""
     if not machine.files.is_dir(CONFIGURATION):
         return ""
@@ -75,16 +75,16 @@ def text_of(machine: Machine, resource: str) -> str:
     return next((text for text in texts if pattern.search(text)), "")
 
 
-def device_of(machine: Machine, resource: str) -> str | None:
+def get_device(machine: Machine, resource: str) -> str | None:
     """The block device that the configuration names for a resource; None if the resource is not configured."""
-    text = text_of(machine, resource)
+    text = read_config(machine, resource)
     if not text:
         return None
     found = re.search(r"\bdevice\s+(?:minor\s+(\d+)|(/dev/\S+?))\s*(?:minor\s+\d+\s*)?;", text)
     return (found[2] or f"/dev/drbd{found[1]}") if found else "/dev/drbd0"
 
 
-def resources(machine: Machine) -> list[str]:
+def list_resources(machine: Machine) -> list[str]:
     """The names of the resources in the configuration, in the order of its files."""
     if not machine.files.is_dir(CONFIGURATION):
         return []
@@ -96,31 +96,34 @@ def _files(machine: Machine) -> list[str]:
     return [name for name in machine.files.listdir(CONFIGURATION) if name.endswith(".res")]
 
 
-def resource_at(machine: Machine, device: str) -> str:
+def find_resource(machine: Machine, device: str) -> str:
     """The resource whose device this is; "" if it belongs to none."""
     if not device.startswith("/dev/drbd"):
         return ""
-    return next((name for name in resources(machine) if device_of(machine, name) == device), "")
+    return next((name for name in list_resources(machine) if get_device(machine, name) == device), "")
 
 
-def writable(machine: Machine, device: str) -> bool:
+def is_writable(machine: Machine, device: str) -> bool:
     """Whether a device can be mounted: a DRBD device only where its copy is Primary, any other device always."""
     if not machine.files.is_dir(CONFIGURATION) or not device.startswith("/dev/drbd"):
         return True
-    name = resource_at(machine, device)
+    name = find_resource(machine, device)
     return bool(name) and load(machine, name).role == PRIMARY
 
 
-def peers(stage: Stage, node: str, resource: str) -> list[str]:
+def list_peers(stage: MutableWorld, node: str, resource: str) -> list[str]:
     """The other machines whose copies are up and that this machine can reach."""
     return [
         name
         for name, machine in stage.machines.items()
-        if name != node and machine.on and stage.network.joined(node, name) and load(machine, resource).role != DOWN
+        if name != node
+        and machine.on
+        and stage.network.is_connected(node, name)
+        and load(machine, resource).role != DOWN
     ]
 
 
-def connected(stage: Stage, node: str, resource: str) -> list[str]:
+def list_connected_peers(stage: MutableWorld, node: str, resource: str) -> list[str]:
     """The peers with which this copy replicates.
 
     They are reachable, and neither side is disconnected after a split brain.
@@ -128,12 +131,12 @@ def connected(stage: Stage, node: str, resource: str) -> list[str]:
     own = load(stage.machines[node], resource)
     if own.role == DOWN or own.alone:
         return []
-    return [name for name in peers(stage, node, resource) if not load(stage.machines[name], resource).alone]
+    return [name for name in list_peers(stage, node, resource) if not load(stage.machines[name], resource).alone]
 
 
-def meet(stage: Stage, node: str, resource: str) -> None:
+def synchronize(stage: MutableWorld, node: str, resource: str) -> None:
     """Compare a copy's generations with its connected peers': update the older copy, or record a split brain."""
-    for name in connected(stage, node, resource):
+    for name in list_connected_peers(stage, node, resource):
         own, other = load(stage.machines[node], resource), load(stage.machines[name], resource)
         if own.generations == other.generations:
             newest, fresh = own.generations, own.fresh or other.fresh
@@ -148,15 +151,15 @@ def meet(stage: Stage, node: str, resource: str) -> None:
         _store(stage, name, resource, replace(other, generations=newest, fresh=fresh, shared=True))
 
 
-def discard(stage: Stage, node: str, resource: str) -> None:
+def discard(stage: MutableWorld, node: str, resource: str) -> None:
     """Give up all that a copy has written since the beginning; the next peer that it meets brings it up to date."""
     copy = load(stage.machines[node], resource)
     _store(stage, node, resource, replace(copy, generations=copy.generations[:1], fresh=False, alone=False))
 
 
-def _yielding(stage: Stage, node: str, name: str, resource: str) -> str:
+def _yielding(stage: MutableWorld, node: str, name: str, resource: str) -> str:
     """The copy that gives up its changes after a split brain, by the keys `after-sb-0pri` and `after-sb-1pri`."""
-    text = text_of(stage.machines[node], resource)
+    text = read_config(stage.machines[node], resource)
     copies = {each: load(stage.machines[each], resource) for each in (node, name)}
     primaries = [each for each, copy in copies.items() if copy.role == PRIMARY]
     policy = re.search(rf"^\s*after-sb-{len(primaries)}pri\s+([\w-]+)\s*;", text, re.MULTILINE)
@@ -171,10 +174,10 @@ def _yielding(stage: Stage, node: str, name: str, resource: str) -> str:
     return ""
 
 
-def _part(stage: Stage, node: str, name: str, resource: str) -> None:
+def _part(stage: MutableWorld, node: str, name: str, resource: str) -> None:
     if yielding := _yielding(stage, node, name, resource):
         discard(stage, yielding, resource)
-        meet(stage, yielding, resource)
+        synchronize(stage, yielding, resource)
         return
     text = f"Split-Brain detected on {resource} between {node} and {name}, dropping connection"
     stage.record("split-brain", node, text, resource=resource, nodes=[node, name])
@@ -186,25 +189,25 @@ def _part(stage: Stage, node: str, name: str, resource: str) -> None:
         )
 
 
-def _store(stage: Stage, node: str, resource: str, copy: Copy) -> None:
+def _store(stage: MutableWorld, node: str, resource: str, copy: DrbdReplica) -> None:
     if load(stage.machines[node], resource) != copy:
         stage.machines[node] = save(stage.machines[node], resource, copy, stage.now)
 
 
-def set_role(stage: Stage, node: str, resource: str, role: str) -> None:
+def set_role(stage: MutableWorld, node: str, resource: str, role: str) -> None:
     """Set the role of a copy. A Primary without a connected peer begins a new generation."""
     machine = stage.machines[node]
     copy = replace(load(machine, resource), role=role, boot=machine.booted)
     _store(stage, node, resource, copy)
-    if role == PRIMARY and not connected(stage, node, resource):
+    if role == PRIMARY and not list_connected_peers(stage, node, resource):
         diverge(stage, node, resource)
 
 
-def diverge(stage: Stage, node: str, resource: str) -> None:
+def diverge(stage: MutableWorld, node: str, resource: str) -> None:
     """Begin a new generation on a Primary whose writes reach no peer, unless its newest one is its own alone."""
     copy = load(stage.machines[node], resource)
     if not copy.shared and len(copy.generations) > 1:
         return
     newest = max(max(load(m, resource).generations) for m in stage.machines.values()) + 1
     _store(stage, node, resource, replace(copy, generations=(*copy.generations, newest), shared=False))
-    stage.tell("drbd-generation", node, resource=resource, old=copy.generations[-1], new=newest)
+    stage.emit("drbd-generation", node, resource=resource, old=copy.generations[-1], new=newest)

@@ -2,7 +2,7 @@
 
 Every input ends within about a second and about 100 MB, whatever a learner types. Steps are counted instead of
 measuring time, so that the same input ends at the same place on every machine and a session can be replayed from its
-inputs. For the same reason results may be cached only for the duration of one input, with :func:`remembered`: a cache
+inputs. For the same reason results may be cached only for the duration of one input, with :func:`get_cached`: a cache
 that outlived it would change the number of steps.
 
 A step is about a microsecond of work. Code that loops, or that builds a text whose length depends on the input, calls
@@ -30,16 +30,16 @@ _FRAMES = 20_000
 T = TypeVar("T")
 
 
-class Interrupted(Exception):
+class BudgetExceeded(Exception):
     """The budget is used up: the running command ends as on Ctrl-C."""
 
 
-class TooDeep(Exception):
+class NestingTooDeep(Exception):
     """Commands are nested deeper than :data:`DEPTH`, as in an endless recursion."""
 
 
 @dataclass(slots=True)
-class Budget:
+class ExecutionBudget:
     """What is left of one input's steps and characters, the current nesting depth, and the cached results."""
 
     steps: int = STEPS
@@ -49,7 +49,7 @@ class Budget:
     known: dict[Any, Any] = field(default_factory=dict)
 
 
-_current: ContextVar[Budget | None] = ContextVar("budget", default=None)
+_current: ContextVar[ExecutionBudget | None] = ContextVar("budget", default=None)
 
 
 def spend(steps: int = 1, characters: int = 0) -> None:
@@ -60,18 +60,18 @@ def spend(steps: int = 1, characters: int = 0) -> None:
     budget.steps -= steps
     budget.characters -= characters
     if budget.steps < 0 or budget.characters < 0:
-        raise Interrupted
+        raise BudgetExceeded
 
 
 @contextmanager
-def limited(inputs: int = 1) -> Iterator[None]:
+def limit_execution(inputs: int = 1) -> Iterator[None]:
     """Run the block with a new budget, as large as that of ``inputs`` inputs.
 
     What the block uses is also subtracted from the surrounding budget, if there is one; the next :func:`spend` notices
     if that is exceeded.
     """
     outer = _current.get()
-    budget = Budget(inputs * STEPS, inputs * CHARACTERS, depth=outer.depth if outer is not None else 0)
+    budget = ExecutionBudget(inputs * STEPS, inputs * CHARACTERS, depth=outer.depth if outer is not None else 0)
     token, frames = _current.set(budget), sys.getrecursionlimit()
     sys.setrecursionlimit(max(frames, _FRAMES))
     try:
@@ -84,7 +84,7 @@ def limited(inputs: int = 1) -> Iterator[None]:
             outer.characters -= inputs * CHARACTERS - budget.characters
 
 
-class paused:
+class BudgetPause:
     """Count nothing within the block, so that a change of the world cannot be interrupted halfway.
 
     A class, since a generator takes three times as long, and this is done for each event.
@@ -104,7 +104,7 @@ class paused:
 
 
 @contextmanager
-def nested() -> Iterator[None]:
+def enter_nested() -> Iterator[None]:
     """Run the block as a command nested in another; raises TooDeep beyond :data:`DEPTH`."""
     budget = _current.get()
     if budget is None:
@@ -113,13 +113,13 @@ def nested() -> Iterator[None]:
     budget.depth += 1
     try:
         if budget.depth > DEPTH:
-            raise TooDeep
+            raise NestingTooDeep
         yield
     finally:
         budget.depth -= 1
 
 
-def measure(*numbers: str | None) -> int:
+def measure_format(*numbers: str | None) -> int:
     """The sum of a format's width and precision, so that its output can be counted before it is made.
 
     Only the first ten digits of a number are read: enough to exceed any budget.
@@ -128,7 +128,7 @@ def measure(*numbers: str | None) -> int:
     return sum(int(each[:10]) for each in digits if each.isdecimal())
 
 
-def remembered(key: Any, make: Callable[[], T]) -> T:
+def get_cached(key: Any, make: Callable[[], T]) -> T:
     """The result of ``make()``, cached under ``key`` until the budget ends; without a budget it is not cached."""
     budget = _current.get()
     if budget is None:

@@ -29,12 +29,12 @@ _WORDS = {
 _LINK_LIMIT = 40  # Linux's MAXSYMLINKS
 
 
-def file_error(number: int, path: str) -> OSError:
+def make_file_error(number: int, path: str) -> OSError:
     """The ``OSError`` (of the right subclass) for an error number, with Linux's message."""
     return OSError(number, _WORDS[number], path)
 
 
-class Kind(StrEnum):
+class FileType(StrEnum):
     """The type of a directory entry."""
 
     FILE = "file"
@@ -44,7 +44,7 @@ class Kind(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Content:
+class FileContent:
     """A text stored in pieces, so that appending to a long log does not copy all of the old text.
 
     Each piece is longer than the one after it, as with the digits of a binary counter: there are about log2(size)
@@ -53,13 +53,13 @@ class Content:
 
     pieces: tuple[str, ...] = ()
 
-    def append(self, text: str) -> Content:
+    def append(self, text: str) -> FileContent:
         """This content with ``text`` at its end."""
         pieces = list(self.pieces)
         while pieces and len(pieces[-1]) <= len(text):
             text = pieces.pop() + text
         pieces.append(text)
-        return Content(tuple(pieces))
+        return FileContent(tuple(pieces))
 
     def __str__(self) -> str:
         return "".join(self.pieces)
@@ -68,22 +68,22 @@ class Content:
         return sum(map(len, self.pieces))
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, Content) and str(self) == str(other)
+        return isinstance(other, FileContent) and str(self) == str(other)
 
     def __hash__(self) -> int:
         return hash(str(self))
 
 
 @dataclass(frozen=True, slots=True)
-class File:
+class FileEntry:
     """One directory entry.
 
     ``mode`` holds the permission bits, ``mtime`` is in seconds since the epoch, ``target`` is where a symbolic link
     points.
     """
 
-    kind: Kind = Kind.FILE
-    content: Content = Content()
+    kind: FileType = FileType.FILE
+    content: FileContent = FileContent()
     mode: int = 0o644
     owner: str = "root"
     group: str = "root"
@@ -93,12 +93,12 @@ class File:
     @property
     def size(self) -> int:
         """The size in bytes, as ``ls -l`` shows it."""
-        if self.kind is Kind.DIRECTORY:
+        if self.kind is FileType.DIRECTORY:
             return 4096
         return len(self.target or str(self.content).encode())
 
 
-def normal(path: str, cwd: str = "/") -> str:
+def normalize_path(path: str, cwd: str = "/") -> str:
     """``path`` as an absolute path without ``.``, ``..`` and doubled slashes; symbolic links are not resolved."""
     parts: list[str] = []
     for part in (path if path.startswith("/") else f"{cwd}/{path}").split("/"):
@@ -109,12 +109,12 @@ def normal(path: str, cwd: str = "/") -> str:
     return "/" + "/".join(parts)
 
 
-def parent_of(path: str) -> str:
+def get_parent(path: str) -> str:
     """The directory that contains a normalized path; that of the root is the root itself."""
     return path.rpartition("/")[0] or "/"
 
 
-_ROOT = {"/": File(Kind.DIRECTORY, mode=0o755)}
+_ROOT = {"/": FileEntry(FileType.DIRECTORY, mode=0o755)}
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,7 +124,7 @@ class FileSystem:
     Its methods take absolute paths and follow symbolic links.
     """
 
-    entries: Mapping[str, File] = field(default_factory=lambda: _ROOT)
+    entries: Mapping[str, FileEntry] = field(default_factory=lambda: _ROOT)
 
     # -- looking -----------------------------------------------------------------------------------------------
 
@@ -134,45 +134,45 @@ class FileSystem:
         ``follow`` says whether a link in the last component is followed too.
         """
         entry = self.entries.get(path)  # the keys of `entries` contain no links, so a path found there needs no walk
-        if entry is not None and (entry.kind is not Kind.LINK or not follow):
+        if entry is not None and (entry.kind is not FileType.LINK or not follow):
             return path
         return self._walk(path, follow, _LINK_LIMIT)
 
     def _walk(self, path: str, follow: bool, limit: int) -> str:
         if not limit:
-            raise file_error(errno.ELOOP, path)
+            raise make_file_error(errno.ELOOP, path)
         names = [name for name in path.split("/") if name not in ("", ".")]
         here = "/"
         for index, name in enumerate(names):
             last = index == len(names) - 1
             if name == "..":
-                here = parent_of(here)
+                here = get_parent(here)
                 continue
             here = f"{here.rstrip('/')}/{name}"
             entry = self.entries.get(here)
             if entry is None and not last:
-                raise file_error(errno.ENOENT, path)
-            if entry is not None and entry.kind is Kind.LINK and (follow or not last):
+                raise make_file_error(errno.ENOENT, path)
+            if entry is not None and entry.kind is FileType.LINK and (follow or not last):
                 rest = "/".join(names[index + 1 :])
-                base = entry.target if entry.target.startswith("/") else f"{parent_of(here)}/{entry.target}"
+                base = entry.target if entry.target.startswith("/") else f"{get_parent(here)}/{entry.target}"
                 return self._walk(f"{base}/{rest}" if rest else base, follow, limit - 1)
-            if entry is not None and not last and entry.kind is not Kind.DIRECTORY:
-                raise file_error(errno.ENOTDIR, path)
+            if entry is not None and not last and entry.kind is not FileType.DIRECTORY:
+                raise make_file_error(errno.ENOTDIR, path)
         return here
 
-    def entry(self, path: str, *, follow: bool = True) -> File:
+    def get_entry(self, path: str, *, follow: bool = True) -> FileEntry:
         """The entry at ``path``; raises FileNotFoundError if there is none."""
         found = self.entries.get(self.resolve(path, follow=follow))
         if found is None:
-            raise file_error(errno.ENOENT, path)
-        if path.endswith("/") and found.kind not in (Kind.DIRECTORY, Kind.LINK):
-            raise file_error(errno.ENOTDIR, path)
+            raise make_file_error(errno.ENOENT, path)
+        if path.endswith("/") and found.kind not in (FileType.DIRECTORY, FileType.LINK):
+            raise make_file_error(errno.ENOTDIR, path)
         return found
 
-    def find(self, path: str, *, follow: bool = True) -> File | None:
+    def find(self, path: str, *, follow: bool = True) -> FileEntry | None:
         """The entry at ``path``, or None where there is none."""
         try:
-            return self.entry(path, follow=follow)
+            return self.get_entry(path, follow=follow)
         except OSError:
             return None
 
@@ -183,24 +183,24 @@ class FileSystem:
     def is_dir(self, path: str) -> bool:
         """Whether ``path`` is a directory or a link to one."""
         found = self.find(path)
-        return found is not None and found.kind is Kind.DIRECTORY
+        return found is not None and found.kind is FileType.DIRECTORY
 
     def is_file(self, path: str) -> bool:
         """Whether ``path`` is a regular file or a link to one."""
         found = self.find(path)
-        return found is not None and found.kind is Kind.FILE
+        return found is not None and found.kind is FileType.FILE
 
     def read(self, path: str) -> str:
         """The text of a file; that of a device is empty."""
-        found = self.entry(path)
-        if found.kind is Kind.DIRECTORY:
-            raise file_error(errno.EISDIR, path)
+        found = self.get_entry(path)
+        if found.kind is FileType.DIRECTORY:
+            raise make_file_error(errno.EISDIR, path)
         return str(found.content)
 
     def listdir(self, path: str) -> list[str]:
         """The names in a directory, sorted by code point."""
-        if self.entry(path).kind is not Kind.DIRECTORY:
-            raise file_error(errno.ENOTDIR, path)
+        if self.get_entry(path).kind is not FileType.DIRECTORY:
+            raise make_file_error(errno.ENOTDIR, path)
         return sorted(name for name in self._names(self.resolve(path)))
 
     def _names(self, directory: str) -> Iterator[str]:
@@ -209,12 +209,12 @@ class FileSystem:
             if path.startswith(start) and path != start and "/" not in path[len(start) :]:
                 yield path[len(start) :]
 
-    def below(self, path: str) -> list[str]:
+    def list_tree(self, path: str) -> list[str]:
         """All paths in the tree at a resolved path, the path itself first, the rest sorted by code point."""
         start = path.rstrip("/") + "/"
         return [path, *sorted(other for other in self.entries if other.startswith(start) and other != path)]
 
-    def alike(self, other: FileSystem, *but: str) -> bool:
+    def has_same_entries(self, other: FileSystem, *but: str) -> bool:
         """Whether the other has the very same entries, those below the directories `but` aside.
 
         Quick, for whoever asks after each event whether anything has to be read again: no Python runs for an entry that
@@ -230,14 +230,14 @@ class FileSystem:
 
     # -- changing ----------------------------------------------------------------------------------------------
 
-    def put(self, path: str, entry: File, *, follow: bool = True) -> FileSystem:
+    def put(self, path: str, entry: FileEntry, *, follow: bool = True) -> FileSystem:
         """A copy with an entry set at ``path``, whose directory must exist."""
         place = self.resolve(path, follow=follow)
-        above = self.entries.get(parent_of(place))
+        above = self.entries.get(get_parent(place))
         if above is None:
-            raise file_error(errno.ENOENT, path)
-        if above.kind is not Kind.DIRECTORY:
-            raise file_error(errno.ENOTDIR, path)
+            raise make_file_error(errno.ENOENT, path)
+        if above.kind is not FileType.DIRECTORY:
+            raise make_file_error(errno.ENOTDIR, path)
         return FileSystem({**self.entries, place: entry})
 
     def write(self, path: str, text: str, *, now: float = 0.0, append: bool = False, mode: int = 0o644) -> FileSystem:
@@ -246,14 +246,14 @@ class FileSystem:
         A new file gets ``mode``; an existing one keeps its mode and owner. Writing to a device changes nothing.
         """
         old = self.find(path)
-        if old is not None and old.kind is Kind.DIRECTORY:
-            raise file_error(errno.EISDIR, path)
-        if old is not None and old.kind is Kind.DEVICE:
+        if old is not None and old.kind is FileType.DIRECTORY:
+            raise make_file_error(errno.EISDIR, path)
+        if old is not None and old.kind is FileType.DEVICE:
             return self
         if path.endswith("/"):
-            raise file_error(errno.EISDIR if old is None else errno.ENOTDIR, path)
-        old = old or File(mode=mode)
-        content = old.content if append else Content()
+            raise make_file_error(errno.EISDIR if old is None else errno.ENOTDIR, path)
+        old = old or FileEntry(mode=mode)
+        content = old.content if append else FileContent()
         return self.put(path, replace(old, content=content.append(text) if text else content, mtime=now))
 
     def append(self, path: str, text: str, *, now: float = 0.0) -> FileSystem:
@@ -268,8 +268,8 @@ class FileSystem:
         if parents:
             return self._make_parents(path, now, mode)
         if self.find(path.rstrip("/") or "/", follow=False) is not None:
-            raise file_error(errno.EEXIST, path)
-        return self.put(path, File(Kind.DIRECTORY, mode=mode, mtime=now))
+            raise make_file_error(errno.EEXIST, path)
+        return self.put(path, FileEntry(FileType.DIRECTORY, mode=mode, mtime=now))
 
     def _make_parents(self, path: str, now: float, mode: int) -> FileSystem:
         files, here = self, ""
@@ -282,23 +282,23 @@ class FileSystem:
     def link(self, path: str, target: str, *, now: float = 0.0) -> FileSystem:
         """A copy with a new symbolic link to ``target``; raises FileExistsError if the path exists."""
         if self.find(path, follow=False) is not None:
-            raise file_error(errno.EEXIST, path)
-        return self.put(path, File(Kind.LINK, mode=0o777, mtime=now, target=target), follow=False)
+            raise make_file_error(errno.EEXIST, path)
+        return self.put(path, FileEntry(FileType.LINK, mode=0o777, mtime=now, target=target), follow=False)
 
     def remove(self, path: str) -> FileSystem:
         """A copy without a file, symbolic link or empty directory."""
-        if self.entry(path, follow=False).kind is Kind.DIRECTORY and self.listdir(path):
-            raise file_error(errno.ENOTEMPTY, path)
+        if self.get_entry(path, follow=False).kind is FileType.DIRECTORY and self.listdir(path):
+            raise make_file_error(errno.ENOTEMPTY, path)
         return self._without([self.resolve(path, follow=False)])
 
     def remove_tree(self, path: str) -> FileSystem:
         """A copy without a directory and everything below it (or without a file)."""
-        self.entry(path, follow=False)
-        return self._without(self.below(self.resolve(path, follow=False)))
+        self.get_entry(path, follow=False)
+        return self._without(self.list_tree(self.resolve(path, follow=False)))
 
     def _without(self, paths: list[str]) -> FileSystem:
         if "/" in paths:
-            raise file_error(errno.EBUSY, "/")
+            raise make_file_error(errno.EBUSY, "/")
         rest = dict(self.entries)
         for path in paths:
             del rest[path]
@@ -309,20 +309,20 @@ class FileSystem:
 
         A file or empty directory at ``new`` is replaced.
         """
-        self.entry(old, follow=False)
+        self.get_entry(old, follow=False)
         source, goal = self.resolve(old, follow=False), self.resolve(new, follow=False)
         if source == goal:
             return self
         if goal.startswith(source + "/"):
-            raise file_error(errno.EINVAL, new)
-        moved = {goal + path[len(source) :]: self.entries[path] for path in self.below(source)}
-        kept = self._without(self.below(source))
+            raise make_file_error(errno.EINVAL, new)
+        moved = {goal + path[len(source) :]: self.entries[path] for path in self.list_tree(source)}
+        kept = self._without(self.list_tree(source))
         if kept.find(goal, follow=False) is not None:
             kept = kept.remove(goal)
-        if not kept.is_dir(parent_of(goal)):
-            raise file_error(errno.ENOENT, new)
+        if not kept.is_dir(get_parent(goal)):
+            raise make_file_error(errno.ENOENT, new)
         return FileSystem({**kept.entries, **moved})
 
     def chmod(self, path: str, mode: int) -> FileSystem:
         """A copy with other permission bits on an entry."""
-        return self.put(path, replace(self.entry(path), mode=mode))
+        return self.put(path, replace(self.get_entry(path), mode=mode))

@@ -10,8 +10,8 @@ from hasim.linux.filesystem import FileSystem
 from hasim.linux.mutable_world import on
 
 if TYPE_CHECKING:
-    from hasim.linux.mutable_world import Stage
-    from hasim.linux.world import Event
+    from hasim.linux.mutable_world import MutableWorld
+    from hasim.linux.world import ScheduledEvent
 
 ZONE = "/etc/firewalld/zones/public.xml"
 STOCK = frozenset({"ssh", "dhcpv6-client"})
@@ -21,7 +21,7 @@ SERVICES = frozenset(
 """The services that firewalld knows by name, as far as they matter here."""
 
 
-def permanent(files: FileSystem) -> frozenset[str]:
+def read_permanent_rules(files: FileSystem) -> frozenset[str]:
     """The services and ports (as ``80/tcp``) that the zone's file opens; without the file, firewalld's defaults."""
     if not files.is_file(ZONE):
         return STOCK
@@ -30,7 +30,7 @@ def permanent(files: FileSystem) -> frozenset[str]:
     return frozenset(re.findall(r'<service name="([\w-]+)"', text)) | ports
 
 
-def permanent_text(opened: frozenset[str]) -> str:
+def format_zone_file(opened: frozenset[str]) -> str:
     """The text of the zone's file for these services and ports."""
     lines = ['<?xml version="1.0" encoding="utf-8"?>', "<zone>", "  <short>Public</short>"]
     for each in sorted(opened):
@@ -40,9 +40,9 @@ def permanent_text(opened: frozenset[str]) -> str:
 
 
 @on("unit-changed")
-def _started_or_stopped(stage: Stage, event: Event) -> None:
+def _started_or_stopped(stage: MutableWorld, event: ScheduledEvent) -> None:
     """When firewalld starts or stops, open what the zone's file says and announce that the network has changed."""
     if event.data["unit"] == "firewalld.service":
         machine = stage.machines[event.node]
-        stage.machines[event.node] = replace(machine, opened=permanent(machine.files))
-        stage.tell("network-changed", event.node)
+        stage.machines[event.node] = replace(machine, opened=read_permanent_rules(machine.files))
+        stage.emit("network-changed", event.node)

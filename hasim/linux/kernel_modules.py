@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from hasim.linux.fast_replace import replace
-from hasim.linux.filesystem import File, FileSystem, Kind
+from hasim.linux.filesystem import FileEntry, FileSystem, FileType
 from hasim.linux.machine import Machine
 
 KNOWN: Final = frozenset(
@@ -21,7 +21,7 @@ def with_modules(machine: Machine, modules: frozenset[str], now: float = 0.0) ->
     """The machine with exactly these modules loaded, and with a watchdog device if one of them drives it."""
     files = machine.files
     if modules & WATCHDOGS.keys() and not files.exists(WATCHDOG):
-        files = files.put(WATCHDOG, File(Kind.DEVICE, mode=0o600, mtime=now))
+        files = files.put(WATCHDOG, FileEntry(FileType.DEVICE, mode=0o600, mtime=now))
     elif not modules & WATCHDOGS.keys() and files.exists(WATCHDOG):
         files = files.remove(WATCHDOG)
     if (modules, files) == (machine.modules, machine.files):
@@ -29,7 +29,7 @@ def with_modules(machine: Machine, modules: frozenset[str], now: float = 0.0) ->
     return replace(machine, modules=modules, files=files)
 
 
-def modules_at_boot(files: FileSystem) -> frozenset[str]:
+def list_boot_modules(files: FileSystem) -> frozenset[str]:
     """The known modules that the files in /etc/modules-load.d name, one a line."""
     if not files.is_dir(AT_BOOT):
         return frozenset()

@@ -14,11 +14,11 @@ from typing import TYPE_CHECKING
 from hasim.linux.machine import Machine
 from hasim.linux.mutable_world import on
 from hasim.linux.process import KILL, Process, kill, spawn
-from hasim.linux.reachability import NoAnswer, reach_ssh, resolve
+from hasim.linux.reachability import ConnectFailure, connect_ssh, resolve
 
 if TYPE_CHECKING:
-    from hasim.linux.mutable_world import Stage
-    from hasim.linux.world import Event
+    from hasim.linux.mutable_world import MutableWorld
+    from hasim.linux.world import ScheduledEvent
 
 DEFINED = "/etc/libvirt/qemu"
 SERVICE = "libvirtd.service"
@@ -33,82 +33,82 @@ class DomainError(Exception):
     """The reason for which libvirt refuses, in virsh's words after ``error: ``."""
 
 
-def name_in(xml: str) -> str:
+def parse_name(xml: str) -> str:
     """The name of the domain in an XML text; "" if there is none."""
     found = re.search(r"<name>\s*([^<\s]+)\s*</name>", xml)
     return found[1] if found else ""
 
 
-def disks_in(xml: str) -> list[str]:
+def parse_disks(xml: str) -> list[str]:
     """The files and devices that are the domain's disks."""
     return re.findall(r"<source\s+(?:file|dev)=['\"]([^'\"]+)['\"]", xml)
 
 
-def process_of(machine: Machine, name: str) -> Process | None:
+def find_process(machine: Machine, name: str) -> Process | None:
     """The process of a running domain."""
-    return next((one for one in machine.processes.named(PROGRAM) if one.data.get("domain") == name), None)
+    return next((one for one in machine.processes.find_by_name(PROGRAM) if one.data.get("domain") == name), None)
 
 
-def domains(machine: Machine) -> list[Process]:
+def list_domains(machine: Machine) -> list[Process]:
     """The processes of all running domains."""
-    return [one for one in machine.processes.named(PROGRAM) if one.data.get("domain")]
+    return [one for one in machine.processes.find_by_name(PROGRAM) if one.data.get("domain")]
 
 
-def start(stage: Stage, node: str, xml: str, more: Mapping[str, object] = MappingProxyType({})) -> None:
+def start(stage: MutableWorld, node: str, xml: str, more: Mapping[str, object] = MappingProxyType({})) -> None:
     """Start a domain; `more` is added to the data of its process.
 
     Raises DomainError if libvirt does not run, or if a disk is missing.
     """
-    machine, name = stage.machines[node], name_in(xml)
-    if not machine.active(SERVICE):
+    machine, name = stage.machines[node], parse_name(xml)
+    if not machine.is_active(SERVICE):
         raise DomainError("failed to connect to the hypervisor")
-    if process_of(machine, name) is not None:
+    if find_process(machine, name) is not None:
         raise DomainError(f"operation failed: domain '{name}' already exists")
-    missing = next((path for path in disks_in(xml) if machine.file(path) is None), None)
+    missing = next((path for path in parse_disks(xml) if machine.find_file(path) is None), None)
     if missing is not None:
         raise DomainError(f"Cannot access storage file '{missing}' (as uid:107, gid:107): No such file or directory")
-    disks = "".join(f" -hda {path}" for path in disks_in(xml))
+    disks = "".join(f" -hda {path}" for path in parse_disks(xml))
     command = f"/usr/libexec/qemu-kvm -name guest={name},debug-threads=on -S{disks}"
     spawn(stage, node, PROGRAM, command, user="qemu", data={**more, "domain": name, "xml": xml})
 
 
-def destroy(stage: Stage, node: str, name: str) -> None:
+def destroy(stage: MutableWorld, node: str, name: str) -> None:
     """Switch a domain off at once."""
-    process = process_of(stage.machines[node], name)
+    process = find_process(stage.machines[node], name)
     if process is not None:
         kill(stage, node, process.pid, KILL)
 
 
 @on("domain-shutdown")
-def _shut_down(stage: Stage, event: Event) -> None:
+def _shut_down(stage: MutableWorld, event: ScheduledEvent) -> None:
     """End a domain that was asked to shut down; one that is paused does not hear it."""
-    process = process_of(stage.machines[event.node], event.data["name"])
+    process = find_process(stage.machines[event.node], event.data["name"])
     if process is not None and not process.stopped:
         destroy(stage, event.node, event.data["name"])
 
 
-def migrate(stage: Stage, node: str, name: str, host: str) -> None:
+def migrate(stage: MutableWorld, node: str, name: str, host: str) -> None:
     """Move a running domain to another host. Raises DomainError if that does not take it; it then stays where it is."""
-    process = process_of(stage.machines[node], name)
+    process = find_process(stage.machines[node], name)
     if process is None:
         raise DomainError(f"failed to get domain '{name}'")
     address = resolve(stage, node, host)
-    target = reach_ssh(stage, node, address) if address else NoAnswer.NO_ROUTE
-    if isinstance(target, NoAnswer):
+    target = connect_ssh(stage, node, address) if address else ConnectFailure.NO_ROUTE
+    if isinstance(target, ConnectFailure):
         raise DomainError(f"Cannot recv data: ssh: connect to host {host} port 22: {target}: Connection reset by peer")
     start(stage, target, str(process.data["xml"]), {**process.data, MOVED: True})
     destroy(stage, node, name)
 
 
-def definition(machine: Machine, name: str) -> str:
+def get_definition(machine: Machine, name: str) -> str:
     """The XML text of a defined domain; "" if it is not defined."""
     path = f"{DEFINED}/{name}.xml"
     return machine.files.read(path) if machine.files.is_file(path) else ""
 
 
-def define(stage: Stage, node: str, xml: str) -> str:
+def define(stage: MutableWorld, node: str, xml: str) -> str:
     """Define a domain on a machine and return its name. Raises DomainError for a text that describes none."""
-    name = name_in(xml)
+    name = parse_name(xml)
     if not name or "<domain" not in xml:
         raise DomainError(
             "XML error: missing domain name" if "<domain" in xml else "XML error: unexpected root element"

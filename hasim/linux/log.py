@@ -5,28 +5,28 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from hasim.linux.fast_replace import replace
-from hasim.linux.time_formats import journal_time, syslog_time
+from hasim.linux.time_formats import format_journal_time, format_syslog_time
 
 if TYPE_CHECKING:
-    from hasim.linux.mutable_world import Stage
+    from hasim.linux.mutable_world import MutableWorld
 
 MESSAGES = "/var/log/messages"
 
 
-def append_log(stage: Stage, node: str, path: str, line: str) -> None:
+def append_log(stage: MutableWorld, node: str, path: str, line: str) -> None:
     """Append a line to a log file; nothing happens if its directory is missing."""
     if stage.logs:
-        stage.machines[node] = stage.machines[node].appended(path, line + "\n", now=stage.now)
+        stage.machines[node] = stage.machines[node].append_to_file(path, line + "\n", now=stage.now)
 
 
-def syslog(stage: Stage, node: str, tag: str, text: str, pid: int = 0) -> None:
+def syslog(stage: MutableWorld, node: str, tag: str, text: str, pid: int = 0) -> None:
     """Write a message of the program ``tag`` to the journal and, if rsyslog is installed, to /var/log/messages."""
     if not stage.logs:
         return
     machine = stage.machines[node]
     sender = f"{tag}[{pid}]" if pid else tag
-    line = f"{journal_time(stage.now, stage.timezone)} {node} {sender}: {text}\n"
+    line = f"{format_journal_time(stage.now, stage.timezone)} {node} {sender}: {text}\n"
     stage.machines[node] = replace(machine, journal=machine.journal.append(line))
     if "rsyslog" in machine.packages:
         shown = tag if tag == "systemd" else sender
-        append_log(stage, node, MESSAGES, f"{syslog_time(stage.now, stage.timezone)} {node} {shown}: {text}")
+        append_log(stage, node, MESSAGES, f"{format_syslog_time(stage.now, stage.timezone)} {node} {shown}: {text}")

@@ -9,7 +9,7 @@ from typing import Any
 
 from hasim.cib import Dialect
 from hasim.linux.fast_replace import replace
-from hasim.linux.filesystem import Content, File, FileSystem
+from hasim.linux.filesystem import FileContent, FileEntry, FileSystem
 from hasim.linux.process import Process, ProcessTable
 from hasim.linux.services.unitfile import UnitFile
 
@@ -30,7 +30,7 @@ def _holds(opened: str, name: str) -> bool:
     return protocol == wanted and int(first) <= int(port) <= int(last or first)
 
 
-class Power(StrEnum):
+class PowerState(StrEnum):
     """Whether a machine is off, booting (no unit has started and nothing answers yet) or on."""
 
     OFF = "off"
@@ -38,7 +38,7 @@ class Power(StrEnum):
     ON = "on"
 
 
-class SELinux(StrEnum):
+class SELinuxMode(StrEnum):
     """The mode of SELinux; Disabled can be left only by a reboot."""
 
     DISABLED = "Disabled"
@@ -47,7 +47,7 @@ class SELinux(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Address:
+class InterfaceAddress:
     """An IPv4 address on an interface; ``permanent`` ones come back at boot."""
 
     ip: str
@@ -58,7 +58,7 @@ class Address:
 
 
 @dataclass(frozen=True, slots=True)
-class Interface:
+class NetworkInterface:
     """A network interface and its addresses, oldest first.
 
     ``up`` is the administrative state (``ip link set up``), not that of the cable. ``lacking`` are permanent addresses
@@ -68,27 +68,27 @@ class Interface:
 
     name: str
     mac: str
-    addresses: tuple[Address, ...] = ()
+    addresses: tuple[InterfaceAddress, ...] = ()
     up: bool = True
-    lacking: tuple[Address, ...] = ()
+    lacking: tuple[InterfaceAddress, ...] = ()
     active: bool = True
     activations: int = 1
 
-    def deactivated(self) -> Interface:
+    def deactivate(self) -> NetworkInterface:
         """A copy whose connection is down and that has no addresses."""
         own = tuple(each for each in self.addresses if each.permanent)
         return replace(self, addresses=(), lacking=(*own, *self.lacking), active=False)
 
-    def activated(self) -> Interface:
+    def activate(self) -> NetworkInterface:
         """A copy whose connection is up again, with its permanent addresses."""
         count = self.activations + 1
         return replace(self, addresses=self.lacking, lacking=(), up=True, active=True, activations=count)
 
-    def as_at_boot(self) -> Interface:
+    def reset(self) -> NetworkInterface:
         """A copy in the state after a boot: only its permanent addresses, activated once."""
-        return replace(self.deactivated().activated(), activations=1)
+        return replace(self.deactivate().activate(), activations=1)
 
-    def without(self, address: Address) -> Interface:
+    def without_address(self, address: InterfaceAddress) -> NetworkInterface:
         """A copy without one address; a permanent one comes back with the next activation."""
         rest = tuple(each for each in self.addresses if each is not address)
         return replace(self, addresses=rest, lacking=(*self.lacking, address) if address.permanent else self.lacking)
@@ -134,7 +134,7 @@ class UnitState:
 
 
 @dataclass(frozen=True, slots=True)
-class Job:
+class SystemdJob:
     """A queued or running systemd job for one unit; ``kind`` is start, stop or restart (stop, then start)."""
 
     kind: str
@@ -153,21 +153,21 @@ class Machine:
 
     name: str
     dialect: Dialect = Dialect.V2_1
-    power: Power = Power.ON
+    power: PowerState = PowerState.ON
     files: FileSystem = field(default_factory=FileSystem)
     processes: ProcessTable = field(default_factory=ProcessTable)
     units: Mapping[str, UnitState] = field(default_factory=dict)
     loaded: Mapping[str, UnitFile] = field(default_factory=dict)
-    jobs: Mapping[str, Job] = field(default_factory=dict)
+    jobs: Mapping[str, SystemdJob] = field(default_factory=dict)
     packages: Mapping[str, str] = field(default_factory=dict)
-    interfaces: tuple[Interface, ...] = ()
+    interfaces: tuple[NetworkInterface, ...] = ()
     gateway: str = ""
     opened: frozenset[str] = frozenset({"ssh", "dhcpv6-client"})
-    selinux: SELinux = SELinux.DISABLED
+    selinux: SELinuxMode = SELinuxMode.DISABLED
     modules: frozenset[str] = frozenset()
     shell: LoginShell = field(default_factory=LoginShell)
     booted: int = 0
-    journal: Content = field(default_factory=Content)
+    journal: FileContent = field(default_factory=FileContent)
     tmpfiles: tuple[str, ...] = ()
     broken: bool = False
     """It is off, and nothing switches it on before somebody has repaired it."""
@@ -175,20 +175,20 @@ class Machine:
     @property
     def on(self) -> bool:
         """Whether the machine is on; a booting one is not yet."""
-        return self.power is Power.ON
+        return self.power is PowerState.ON
 
     @property
     def firewall(self) -> bool:
         """Whether firewalld runs and blocks Corosync's packets: neither the service nor the port is open."""
-        return self.blocks("high-availability", f"{COROSYNC_PORT}/udp")
+        return self.is_blocking("high-availability", f"{COROSYNC_PORT}/udp")
 
-    def blocks(self, *names: str) -> bool:
+    def is_blocking(self, *names: str) -> bool:
         """Whether firewalld runs and lets in none of these services or ports (as ``80/tcp``)."""
-        return self.active("firewalld.service") and not any(
+        return self.is_active("firewalld.service") and not any(
             _holds(each, name) for each in self.opened for name in names
         )
 
-    def active(self, unit: str) -> bool:
+    def is_active(self, unit: str) -> bool:
         """Whether a unit (full name, such as ``pacemaker.service``) is active."""
         state = self.units.get(unit)
         return state is not None and state.active == "active"
@@ -201,7 +201,7 @@ class Machine:
         files = self.files if self.files.is_dir(directory) else self.files.mkdir(directory, now=now, parents=True)
         return replace(self, files=files.write(path, text, now=now, mode=mode))
 
-    def appended(self, path: str, text: str, *, now: float = 0.0) -> Machine:
+    def append_to_file(self, path: str, text: str, *, now: float = 0.0) -> Machine:
         """A copy with text appended to a file, such as a log; unchanged if the file's directory is missing."""
         directory = path.rpartition("/")[0] or "/"
         return replace(self, files=self.files.append(path, text, now=now)) if self.files.is_dir(directory) else self
@@ -210,19 +210,19 @@ class Machine:
         """A copy without a file; a missing file is no error."""
         return replace(self, files=self.files.remove(path)) if self.files.find(path, follow=False) else self
 
-    def file(self, path: str) -> File | None:
+    def find_file(self, path: str) -> FileEntry | None:
         """The entry at a path, or None if there is none."""
         return self.files.find(path)
 
     # -- processes ---------------------------------------------------------------------------------------------
 
-    def process(self, pid: int) -> Process | None:
+    def find_process(self, pid: int) -> Process | None:
         """The process with that id, or None if there is none."""
         return self.processes.by_pid.get(pid)
 
     # -- addresses ---------------------------------------------------------------------------------------------
 
-    def interface(self, name: str) -> Interface | None:
+    def find_interface(self, name: str) -> NetworkInterface | None:
         """The interface of that name, or None if there is none."""
         return next((one for one in self.interfaces if one.name == name), None)
 
@@ -231,15 +231,15 @@ class Machine:
         """The addresses of all interfaces that are up, in order, without the loopback's."""
         return tuple(a.ip for one in self.interfaces if one.up and one.name != "lo" for a in one.addresses)
 
-    def with_interface(self, interface: Interface) -> Machine:
+    def with_interface(self, interface: NetworkInterface) -> Machine:
         """A copy with the interface of the same name replaced."""
         return replace(
             self, interfaces=tuple(interface if one.name == interface.name else one for one in self.interfaces)
         )
 
-    def with_address(self, interface: str, address: Address) -> Machine:
+    def with_address(self, interface: str, address: InterfaceAddress) -> Machine:
         """A copy with one more address on an interface; raises KeyError if there is no such interface."""
-        old = self.interface(interface)
+        old = self.find_interface(interface)
         if old is None:
             raise KeyError(interface)
         return self.with_interface(replace(old, addresses=(*old.addresses, address)))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from hasim.linux.fast_replace import replace
-from hasim.linux.filesystem import File, Kind
+from hasim.linux.filesystem import FileEntry, FileType
 from hasim.linux.machine import Machine
 
 TABLE = "/run/mount/utab"
@@ -14,7 +14,7 @@ WITHOUT_DEVICE = frozenset({"tmpfs", "nfs", "nfs4", "cifs", "smbfs", "none", "gl
 
 
 @dataclass(frozen=True, slots=True)
-class Mount:
+class MountEntry:
     """A mounted file system."""
 
     device: str
@@ -28,45 +28,45 @@ class Mount:
         return f"{self.device} {self.directory} {self.fstype} {self.options}"
 
 
-def mounts(machine: Machine) -> list[Mount]:
+def list_mounts(machine: Machine) -> list[MountEntry]:
     """The mounts of a machine, oldest first."""
     if not machine.files.is_file(TABLE):
         return []
     rows = (line.split() for line in machine.files.read(TABLE).splitlines())
-    return [Mount(*row) for row in rows if len(row) == 4]
+    return [MountEntry(*row) for row in rows if len(row) == 4]
 
 
-def mounted_at(machine: Machine, directory: str) -> Mount | None:
+def find_mount(machine: Machine, directory: str) -> MountEntry | None:
     """The newest mount on a directory, or None if nothing is mounted there."""
     wanted = directory.rstrip("/") or "/"
-    return next((one for one in reversed(mounts(machine)) if one.directory == wanted), None)
+    return next((one for one in reversed(list_mounts(machine)) if one.directory == wanted), None)
 
 
-def mounted(machine: Machine, mount: Mount, now: float = 0.0) -> Machine:
+def add_mount(machine: Machine, mount: MountEntry, now: float = 0.0) -> Machine:
     """The machine with one more mount."""
-    return _with(machine, [*mounts(machine), mount], now)
+    return _with(machine, [*list_mounts(machine), mount], now)
 
 
-def below(machine: Machine, directory: str) -> list[Mount]:
+def list_submounts(machine: Machine, directory: str) -> list[MountEntry]:
     """The mounts below a directory."""
-    return [one for one in mounts(machine) if one.directory.startswith(directory.rstrip("/") + "/")]
+    return [one for one in list_mounts(machine) if one.directory.startswith(directory.rstrip("/") + "/")]
 
 
-def unmounted(machine: Machine, mount: Mount, now: float = 0.0) -> Machine:
+def remove_mount(machine: Machine, mount: MountEntry, now: float = 0.0) -> Machine:
     """The machine without a mount; of several that are the same, the newest is removed."""
-    table = mounts(machine)[::-1]
+    table = list_mounts(machine)[::-1]
     table.remove(mount)
     return _with(machine, table[::-1], now)
 
 
-def _with(machine: Machine, table: list[Mount], now: float) -> Machine:
+def _with(machine: Machine, table: list[MountEntry], now: float) -> Machine:
     return machine.with_file(TABLE, "".join(one.line + "\n" for one in table), now=now)
 
 
 def is_block_device(machine: Machine, path: str) -> bool:
     """Whether the path is a block device of the machine: one of the group disk, unlike /dev/null."""
-    entry = machine.file(path)
-    return entry is not None and entry.kind is Kind.DEVICE and entry.group == "disk"
+    entry = machine.find_file(path)
+    return entry is not None and entry.kind is FileType.DEVICE and entry.group == "disk"
 
 
 def is_local(device: str, fstype: str) -> bool:
@@ -78,4 +78,4 @@ def with_device(machine: Machine, path: str) -> Machine:
     """The machine with a block device at a path, such as a disk that several servers share."""
     folder = path.rpartition("/")[0] or "/"
     files = machine.files if machine.files.is_dir(folder) else machine.files.mkdir(folder, parents=True)
-    return replace(machine, files=files.put(path, File(Kind.DEVICE, mode=0o660, group="disk")))
+    return replace(machine, files=files.put(path, FileEntry(FileType.DEVICE, mode=0o660, group="disk")))

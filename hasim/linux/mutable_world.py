@@ -1,4 +1,4 @@
-"""A world under change: an input is played on a `Stage`, which is then frozen into the next world.
+"""A world under change: an input is played on a `MutableWorld`, which is then frozen into the next world.
 
 Simulated time passes only here. Whatever is due later is an event on the agenda. Functions are registered as handlers
 of a kind of event with :func:`on`, so that each part of the simulation adds its own without this module knowing them.
@@ -12,22 +12,22 @@ import heapq
 from collections.abc import Callable, Collection
 from typing import TYPE_CHECKING, Any
 
-from hasim.linux.execution_budget import Interrupted, paused, spend
+from hasim.linux.execution_budget import BudgetExceeded, BudgetPause, spend
 from hasim.linux.fast_replace import replace
-from hasim.linux.world import Event, Record, World
+from hasim.linux.world import EventRecord, ScheduledEvent, World
 
 if TYPE_CHECKING:
     from hasim.linux.machine import Machine
     from hasim.linux.network import Network
-    from hasim.linux.storage.disks import Storage
+    from hasim.linux.storage.disks import DiskStorage
 
 _EVENT = 100
 """The steps of an input's budget that playing one event costs."""
 _LAST = 100 * 365 * 86_400_000
 """The greatest simulated time in ms. An input that waits for longer is interrupted."""
 
-Handler = Callable[[Any, Event], None]
-"""A function ``(stage, event)``; those of the cluster take a :class:`hasim.pacemaker.world.Stage`."""
+Handler = Callable[[Any, ScheduledEvent], None]
+"""A function ``(stage, event)``; those of the cluster take a :class:`hasim.pacemaker.world.MutableCluster`."""
 
 _handlers: dict[str, list[Handler]] = {}
 
@@ -42,10 +42,10 @@ def on(kind: str) -> Callable[[Handler], Handler]:
     return register
 
 
-class Stage:
+class MutableWorld:
     """A world that can be changed. It is cheap to make: use one for each input and :meth:`freeze` it afterwards.
 
-    :class:`hasim.pacemaker.world.Stage` adds the cluster software.
+    :class:`hasim.pacemaker.world.MutableCluster` adds the cluster software.
     """
 
     logs = True
@@ -59,9 +59,9 @@ class Stage:
         self.dialect = world.dialect
         self.nodes = world.nodes
         self.network: Network = world.network
-        self.storage: Storage = world.storage
+        self.storage: DiskStorage = world.storage
         self.machines: dict[str, Machine] = dict(world.machines)
-        self.records: list[Record] = []
+        self.records: list[EventRecord] = []
         self._number = world.number
         self._agenda = list(world.agenda)
         self._cancelled: set[int] = set()
@@ -93,10 +93,10 @@ class Stage:
 
     # -- the agenda -------------------------------------------------------------------------------------------------
 
-    def after(self, milliseconds: int, kind: str, node: str = "", **data: Any) -> int:
+    def schedule(self, milliseconds: int, kind: str, node: str = "", **data: Any) -> int:
         """Put an event on the agenda, due in so many ms; returns its number for :meth:`cancel`."""
         self._number += 1
-        heapq.heappush(self._agenda, Event(self.time + max(0, milliseconds), self._number, kind, node, data))
+        heapq.heappush(self._agenda, ScheduledEvent(self.time + max(0, milliseconds), self._number, kind, node, data))
         return self._number
 
     def cancel(self, number: int) -> None:
@@ -104,24 +104,26 @@ class Stage:
         if self._dormant.pop(number, None) is None:
             self._cancelled.add(number)
 
-    def pending(self, *kinds: str) -> list[Event]:
+    def list_pending(self, *kinds: str) -> list[ScheduledEvent]:
         """The events of these kinds that are still on the agenda, the soonest first."""
         return sorted(e for e in self._agenda if e.kind in kinds and e.number not in self._cancelled)
 
-    def awaits(self, background: Collection[str]) -> bool:
+    def has_pending(self, background: Collection[str]) -> bool:
         """Whether the agenda has an event of a kind that is not in ``background``."""
         return any(e.kind not in background and e.number not in self._cancelled for e in self._agenda)
 
-    def awaited(self) -> frozenset[int]:
+    def get_pending_ids(self) -> frozenset[int]:
         """The numbers of all events that are on the agenda."""
         return frozenset(event.number for event in self._agenda) - self._cancelled
 
-    def tell(self, kind: str, node: str = "", **data: Any) -> None:
+    def emit(self, kind: str, node: str = "", **data: Any) -> None:
         """Call the handlers of ``kind`` at once, without the agenda."""
         self._number += 1
-        self._dispatch(Event(self.time, self._number, kind, node, data))
+        self._dispatch(ScheduledEvent(self.time, self._number, kind, node, data))
 
-    def doze(self, period: int, kind: str, node: str, *, first: int, wide: bool = False, **data: Any) -> int:
+    def schedule_dormant(
+        self, period: int, kind: str, node: str, *, first: int, wide: bool = False, **data: Any
+    ) -> int:
         """Schedule a dormant event, which repeats every ``period`` ms with the same result, like a healthy monitor.
 
         It is first due in ``first`` ms. It costs nothing while the machine of its node, the network and the disks
@@ -130,23 +132,23 @@ class Stage:
         method. Returns its number for :meth:`cancel`.
         """
         self._number += 1
-        event = Event(self.time + first, self._number, kind, node, data, period, wide)
+        event = ScheduledEvent(self.time + first, self._number, kind, node, data, period, wide)
         self._dormant[self._number] = event
         return self._number
 
-    def rouse(self, node: str = "") -> None:
+    def wake_dormant(self, node: str = "") -> None:
         """Put the dormant events of a node (without one, of all nodes) on the agenda for the next time they are due."""
         for number, event in list(self._dormant.items()):
             if not node or event.node == node:
                 self._wake(number, event)
 
-    def _next_turn(self, event: Event) -> Event:
+    def _next_turn(self, event: ScheduledEvent) -> ScheduledEvent:
         late = self.time - event.time
         if late <= 0:
             return event
         return event._replace(time=event.time + -(-late // event.period) * event.period)
 
-    def _wake(self, number: int, event: Event) -> None:
+    def _wake(self, number: int, event: ScheduledEvent) -> None:
         del self._dormant[number]
         heapq.heappush(self._agenda, self._next_turn(event))
 
@@ -168,7 +170,7 @@ class Stage:
 
     # -- time -------------------------------------------------------------------------------------------------------
 
-    def next_time(self) -> int | None:
+    def peek_time(self) -> int | None:
         """The time (ms since the start) at which the next event is due; None if the agenda is empty.
 
         Dormant events do not count, unless what they depend on has changed.
@@ -180,7 +182,7 @@ class Stage:
 
     def step(self) -> bool:
         """Advance the time to the next event and play it; False if there is none."""
-        due = self.next_time()
+        due = self.peek_time()
         if due is None:
             return False
         spend(_EVENT)
@@ -195,8 +197,8 @@ class Stage:
         Raises Interrupted, between two events, when the budget of the input is used up.
         """
         if time > _LAST:
-            raise Interrupted
-        while (due := self.next_time()) is not None and due <= time:
+            raise BudgetExceeded
+        while (due := self.peek_time()) is not None and due <= time:
             self.step()
         self.time = max(self.time, time)
 
@@ -204,8 +206,8 @@ class Stage:
         """Let so many ms of simulated time pass."""
         self.run_until(self.time + milliseconds)
 
-    def _dispatch(self, event: Event) -> None:
-        with paused():
+    def _dispatch(self, event: ScheduledEvent) -> None:
+        with BudgetPause():
             for handler in _handlers.get(event.kind, ()):
                 handler(self, event)
 
@@ -213,4 +215,4 @@ class Stage:
 
     def record(self, kind: str, node: str, text: str, **details: Any) -> None:
         """Add a record of something visible to the history."""
-        self.records.append(Record(self.time, kind, node, text, details))
+        self.records.append(EventRecord(self.time, kind, node, text, details))

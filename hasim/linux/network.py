@@ -39,7 +39,7 @@ class Network:
     second: Network | None = None
     """A further switch with cables and faults of its own, which only joins the machines."""
 
-    def carrier(self, machine: str) -> str:
+    def get_carrier(self, machine: str) -> str:
         """The machine whose cable a machine uses: its host if it is a virtual one, else itself."""
         return self.carriers.get(machine, machine)
 
@@ -48,20 +48,20 @@ class Network:
         """All networks between the machines, by the numbers of their links."""
         return (self,) if self.second is None else (self, self.second)
 
-    def way_to(self, address: str) -> Network:
+    def get_link_for(self, address: str) -> Network:
         """The network that an address belongs to: the second one for those in its range."""
         if self.second is None:
             return self
         own = next(iter(self.second.addresses.values()))
         return self.second if ip_address(address) in ip_network(f"{own}/{self.second.prefix}", strict=False) else self
 
-    def name_of(self, address: str) -> str:
+    def find_machine_name(self, address: str) -> str:
         """The machine that has this permanent address, or "" if none has it."""
         return next((name for name, own in self.addresses.items() if own == address), "")
 
-    def joined(self, one: str, other: str) -> bool:
+    def is_connected(self, one: str, other: str) -> bool:
         """Whether packets can pass between two machines' interfaces. Whether the machines are on is not considered."""
-        hosts = self.carrier(one), self.carrier(other)
+        hosts = self.get_carrier(one), self.get_carrier(other)
         pairs = [(one, other)] + ([hosts] if hosts[0] != hosts[1] else [])
         return all(self._open(*pair) for pair in dict.fromkeys(pairs))
 
@@ -70,9 +70,9 @@ class Network:
             return False
         return not {(one, self.addresses[other]), (other, self.addresses[one])} & self.unreachable
 
-    def host_answers(self, machine: str, address: str) -> bool:
+    def is_host_reachable(self, machine: str, address: str) -> bool:
         """Whether a host that is not a machine of the cluster answers ``machine``."""
-        on_the_way = {machine, self.carrier(machine)}
+        on_the_way = {machine, self.get_carrier(machine)}
         return (
             address in self.hosts
             and address not in self.down
@@ -96,11 +96,11 @@ class Network:
         """Repair the path between two machines."""
         return replace(self, cuts=self.cuts - {frozenset((one, other))})
 
-    def lose(self, machine: str, address: str) -> Network:
+    def block_address(self, machine: str, address: str) -> Network:
         """Drop the packets of ``machine`` to this address silently."""
         return replace(self, unreachable=self.unreachable | {(machine, address)})
 
-    def find(self, machine: str, address: str) -> Network:
+    def unblock_address(self, machine: str, address: str) -> Network:
         """Let ``machine`` reach the address again."""
         return replace(self, unreachable=self.unreachable - {(machine, address)})
 

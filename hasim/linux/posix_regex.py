@@ -13,9 +13,28 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
-from hasim.linux.posix_regex_parser import AWK, BASIC, EGREP, EXTENDED, Grammar, PatternError, Step, parse_pattern
+from hasim.linux.posix_regex_parser import (
+    AWK,
+    BASIC,
+    EGREP,
+    EXTENDED,
+    PatternError,
+    RegexInstruction,
+    RegexSyntax,
+    parse_pattern,
+)
 
-__all__ = ["AWK", "BASIC", "EGREP", "EXTENDED", "Grammar", "Match", "Pattern", "PatternError", "compile_pattern"]
+__all__ = [
+    "AWK",
+    "BASIC",
+    "EGREP",
+    "EXTENDED",
+    "PatternError",
+    "PosixRegex",
+    "RegexMatch",
+    "RegexSyntax",
+    "compile_pattern",
+]
 
 Count = Callable[[int], None]
 _CHARACTERS = 16
@@ -29,7 +48,7 @@ def _uncounted(work: int) -> None:
 
 
 @dataclass(frozen=True, slots=True)
-class Match:
+class RegexMatch:
     """A match in a text.
 
     `spans` holds the start and end of the whole match and then of each group; -1 for a group that took no part.
@@ -59,8 +78,8 @@ class Match:
 
 
 def compile_pattern(
-    text: str, grammar: Grammar = EXTENDED, *, ignore_case: bool = False, count: Count = _uncounted
-) -> Pattern:
+    text: str, grammar: RegexSyntax = EXTENDED, *, ignore_case: bool = False, count: Count = _uncounted
+) -> PosixRegex:
     """Compile a regular expression; raises PatternError, with the C library's message, if it is invalid.
 
     >>> compile_pattern("^(web|db)-([0-9]+)$").search("db-12").groups()
@@ -71,13 +90,13 @@ def compile_pattern(
         raise PatternError("Invalid back reference")
     count(len(steps))
     plain = text if text and not ignore_case and not set(text) & set(r"\[].*^$+?{}|()") else ""
-    return Pattern(steps, groups, plain, count)
+    return PosixRegex(steps, groups, plain, count)
 
 
-class Pattern:
+class PosixRegex:
     """A compiled regular expression; `groups` is the number of its groups."""
 
-    def __init__(self, steps: tuple[Step, ...], groups: int, plain: str, count: Count) -> None:
+    def __init__(self, steps: tuple[RegexInstruction, ...], groups: int, plain: str, count: Count) -> None:
         self.groups = groups
         self._steps = steps
         self._plain = plain
@@ -87,30 +106,30 @@ class Pattern:
         self._here = _Automaton(steps, count, anywhere=False)
         self._ways: dict[tuple[int, tuple[str, str]], tuple[tuple[int, frozenset[int]], ...]] = {}
 
-    def found_in(self, text: str) -> bool:
+    def is_found_in(self, text: str) -> bool:
         """Whether the pattern matches anywhere in the text."""
         if self._plain or self._refers:
             return self.search(text) is not None
         return next(self._anywhere.ends(text, 0), None) is not None
 
-    def ends(self, text: str, start: int = 0) -> Iterator[int]:
+    def find_ends(self, text: str, start: int = 0) -> Iterator[int]:
         """The ends of all matches that start at `start`, the shortest first."""
         if self._refers:
             return iter(sorted({match.end for match in self._try_paths(text, start)}))
         return self._here.ends(text, start)
 
-    def matches_all(self, text: str, start: int = 0) -> bool:
+    def is_full_match(self, text: str, start: int = 0) -> bool:
         """Whether the pattern matches the text from `start` to its end."""
-        return any(end == len(text) for end in self.ends(text, start))
+        return any(end == len(text) for end in self.find_ends(text, start))
 
-    def search(self, text: str, start: int = 0) -> Match | None:
+    def search(self, text: str, start: int = 0) -> RegexMatch | None:
         """The first match that starts at `start` or later, or None."""
         if start > len(text):
             return None
         if self._plain:
             self._count(1 + (len(text) - start) // _CHARACTERS)
             place = text.find(self._plain, start)
-            return Match(text, (place, place + len(self._plain))) if place >= 0 else None
+            return RegexMatch(text, (place, place + len(self._plain))) if place >= 0 else None
         if self._refers:
             for place in range(start, len(text) + 1):
                 found = max(self._try_paths(text, place), key=lambda match: match.end, default=None)
@@ -123,10 +142,10 @@ class Pattern:
         for place in range(start, len(text) + 1):
             end = self._here.longest(text, place)
             if end >= 0:
-                return Match(text, self._marks(text, place, end) if self.groups else (place, end))
+                return RegexMatch(text, self._marks(text, place, end) if self.groups else (place, end))
         return None
 
-    def matches(self, text: str) -> Iterator[Match]:
+    def find_all(self, text: str) -> Iterator[RegexMatch]:
         """All matches, which do not overlap; an empty one directly after another match is left out."""
         place, last = 0, -1
         while place <= len(text):
@@ -139,10 +158,10 @@ class Pattern:
             last = match.end
             yield match
 
-    def replace(self, text: str, replacement: Callable[[Match], str], most: int = 0) -> tuple[str, int]:
+    def replace(self, text: str, replacement: Callable[[RegexMatch], str], most: int = 0) -> tuple[str, int]:
         """The text with its matches replaced (at most `most` of them, all for 0), and the number of replacements."""
         pieces, place, done = [], 0, 0
-        for match in self.matches(text):
+        for match in self.find_all(text):
             pieces += [text[place : match.start], replacement(match)]
             place, done = match.end, done + 1
             if done == most:
@@ -201,7 +220,7 @@ class Pattern:
         self._count(len(seen))
         return tuple(found.items())
 
-    def _try_paths(self, text: str, start: int) -> Iterator[Match]:
+    def _try_paths(self, text: str, start: int) -> Iterator[RegexMatch]:
         """All matches at `start` of a pattern with back references, found by backtracking, the greediest first."""
         waiting = [(0, start, (-1,) * (2 * self.groups + 2))]
         seen = set()
@@ -209,7 +228,7 @@ class Pattern:
             self._count(1)
             number, place, marks = state = waiting.pop()
             if number == len(self._steps):
-                yield Match(text, marks)
+                yield RegexMatch(text, marks)
                 continue
             if state in seen:
                 continue
@@ -250,7 +269,7 @@ class _State:
 class _Automaton:
     """Runs all instructions over a text at once; with `anywhere` a match may start at every character."""
 
-    def __init__(self, steps: tuple[Step, ...], count: Count, *, anywhere: bool) -> None:
+    def __init__(self, steps: tuple[RegexInstruction, ...], count: Count, *, anywhere: bool) -> None:
         self._steps = steps
         self._count = count
         self._anywhere = anywhere

@@ -39,7 +39,7 @@ class PatternError(ValueError):
 
 
 @dataclass(frozen=True, slots=True)
-class Grammar:
+class RegexSyntax:
     """A dialect of regular expressions.
 
     `basic`: operators need a backslash. `leading`: what a repetition operator with nothing before it is, an "error",
@@ -55,14 +55,14 @@ class Grammar:
     """A closing parenthesis without an opening one is an ordinary character; otherwise it is an error."""
 
 
-EXTENDED = Grammar()
-BASIC = Grammar(basic=True, leading="itself")
-EGREP = Grammar(leading="nothing")
-AWK = Grammar(leading="itself", controls=True, escapes=True)
+EXTENDED = RegexSyntax()
+BASIC = RegexSyntax(basic=True, leading="itself")
+EGREP = RegexSyntax(leading="nothing")
+AWK = RegexSyntax(leading="itself", controls=True, escapes=True)
 
 
 @dataclass(frozen=True, slots=True)
-class Step:
+class RegexInstruction:
     """One instruction of a compiled pattern, which does one of five things.
 
     It takes a character for which `takes` is true, stores the position as a group's start or end (`mark`), requires an
@@ -77,17 +77,17 @@ class Step:
     back: int = 0
 
 
-def parse_pattern(text: str, grammar: Grammar, ignore_case: bool) -> tuple[tuple[Step, ...], int]:
+def parse_pattern(text: str, grammar: RegexSyntax, ignore_case: bool) -> tuple[tuple[RegexInstruction, ...], int]:
     """The instructions of an expression and the number of its groups; raises PatternError."""
     parser = _Parser(text, grammar, ignore_case)
-    steps = [Step(mark=0), *parser.alternatives(), Step(mark=1)]
+    steps = [RegexInstruction(mark=0), *parser.alternatives(), RegexInstruction(mark=1)]
     if parser.place < len(text):
         raise PatternError("Unmatched ) or \\)")
     return tuple(steps), parser.groups
 
 
 class _Parser:
-    def __init__(self, text: str, grammar: Grammar, ignore_case: bool) -> None:
+    def __init__(self, text: str, grammar: RegexSyntax, ignore_case: bool) -> None:
         self.text = text
         self.grammar = grammar
         self.ignore_case = ignore_case
@@ -108,7 +108,7 @@ class _Parser:
     def _skip(self, operator: str) -> None:
         self.place += 1 + (self.grammar.basic and operator != "*")
 
-    def alternatives(self) -> list[Step]:
+    def alternatives(self) -> list[RegexInstruction]:
         """Parse branches separated by ``|``."""
         branches = [self._branch()]
         while self._operator() == "|":
@@ -117,12 +117,12 @@ class _Parser:
         program = branches.pop()
         while branches:
             first = branches.pop()
-            jump = Step(targets=(len(program) + 1,))
-            program = self._checked([Step(targets=(1, len(first) + 2)), *first, jump, *program])
+            jump = RegexInstruction(targets=(len(program) + 1,))
+            program = self._checked([RegexInstruction(targets=(1, len(first) + 2)), *first, jump, *program])
         return program
 
-    def _branch(self) -> list[Step]:
-        program: list[Step] = []
+    def _branch(self) -> list[RegexInstruction]:
+        program: list[RegexInstruction] = []
         start = self.place
         while self.place < len(self.text):
             operator = self._operator()
@@ -132,12 +132,12 @@ class _Parser:
             self._checked(program)
         return program
 
-    def _checked(self, program: list[Step]) -> list[Step]:
+    def _checked(self, program: list[RegexInstruction]) -> list[RegexInstruction]:
         if len(program) > _LIMIT:
             raise PatternError("Regular expression too big")
         return program
 
-    def _piece(self, start: int) -> list[Step]:
+    def _piece(self, start: int) -> list[RegexInstruction]:
         program = self._atom(start)
         anchor = len(program) == 1 and program[0].edge == "^"
         while not anchor and (operator := self._operator()) in ("*", "+", "?", "{"):
@@ -147,15 +147,15 @@ class _Parser:
             program = self._repeated(program, *bounds)
         return program
 
-    def _repeated(self, program: list[Step], least: int, most: int | None) -> list[Step]:
+    def _repeated(self, program: list[RegexInstruction], least: int, most: int | None) -> list[RegexInstruction]:
         size = len(program)
         if size * (least if most is None else most) > _LIMIT:
             raise PatternError("Regular expression too big")
         result = program * least
         if most is None:
-            return [*result, Step(targets=(1, size + 2)), *program, Step(targets=(-size - 1,))]
+            return [*result, RegexInstruction(targets=(1, size + 2)), *program, RegexInstruction(targets=(-size - 1,))]
         for left in range(most - least, 0, -1):
-            result += [Step(targets=(1, left * (size + 1))), *program]
+            result += [RegexInstruction(targets=(1, left * (size + 1))), *program]
         return result
 
     def _bounds(self, operator: str) -> tuple[int, int | None] | None:
@@ -178,7 +178,7 @@ class _Parser:
         self.place = match.end()
         return least, most if match[3] else None if match[2] else least
 
-    def _atom(self, start: int) -> list[Step]:
+    def _atom(self, start: int) -> list[RegexInstruction]:
         operator = self._operator()
         if operator == "(":
             return self._group()
@@ -189,19 +189,19 @@ class _Parser:
         if sign == "\\":
             return [self._escaped()]
         if (sign == "^" and self._begins(start)) or (sign == "$" and self._ends()):
-            return [Step(edge=sign)]
+            return [RegexInstruction(edge=sign)]
         if sign == ".":
-            return [Step(takes=lambda _: True)]
-        return [Step(takes=self._bracket() if sign == "[" else self._same(sign))]
+            return [RegexInstruction(takes=lambda _: True)]
+        return [RegexInstruction(takes=self._bracket() if sign == "[" else self._same(sign))]
 
-    def _leading(self, operator: str) -> list[Step]:
+    def _leading(self, operator: str) -> list[RegexInstruction]:
         """Parse a repetition operator that has nothing before it."""
         if self.grammar.leading == "error":
             raise PatternError("Invalid preceding regular expression")
         if self.grammar.leading == "nothing" and self._bounds(operator) is not None:
             return []
         self._skip(operator)
-        return [Step(takes=self._same(operator))]
+        return [RegexInstruction(takes=self._same(operator))]
 
     def _begins(self, start: int) -> bool:
         """Whether a ``^`` that was just read is an anchor: in a basic expression only at the beginning."""
@@ -216,20 +216,20 @@ class _Parser:
             return lambda sign: sign.lower() == folded
         return wanted.__eq__
 
-    def _escaped(self) -> Step:
+    def _escaped(self) -> RegexInstruction:
         if self.place == len(self.text):
             raise PatternError("Trailing backslash")
         sign = self.text[self.place]
         self.place += 1
         if sign in _SETS:
-            return Step(takes=_SETS[sign])
+            return RegexInstruction(takes=_SETS[sign])
         if sign in _EDGES:
-            return Step(edge=_EDGES[sign])
+            return RegexInstruction(edge=_EDGES[sign])
         if sign in "123456789" and not self.grammar.escapes:
             if int(sign) not in self.closed:
                 raise PatternError("Invalid back reference")
-            return Step(back=int(sign))
-        return Step(takes=self._same(self._control(sign) or sign))
+            return RegexInstruction(back=int(sign))
+        return RegexInstruction(takes=self._same(self._control(sign) or sign))
 
     def _control(self, sign: str) -> str:
         """The control character for an escape whose letter was just read; "" if it is none."""
@@ -241,7 +241,7 @@ class _Parser:
             return chr(int(number[0], 16))
         return _CONTROLS.get(sign, "")
 
-    def _group(self) -> list[Step]:
+    def _group(self) -> list[RegexInstruction]:
         self._skip("(")
         self.groups += 1
         number, self.depth = self.groups, self.depth + 1
@@ -253,7 +253,7 @@ class _Parser:
         self._skip(")")
         self.closed.add(number)
         self.depth -= 1
-        return [Step(mark=2 * number), *inside, Step(mark=2 * number + 1)]
+        return [RegexInstruction(mark=2 * number), *inside, RegexInstruction(mark=2 * number + 1)]
 
     # -- brackets ---------------------------------------------------------------------------------------------------
 

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 from hasim.linux.fast_replace import replace
 
 if TYPE_CHECKING:
-    from hasim.linux.mutable_world import Stage
+    from hasim.linux.mutable_world import MutableWorld
 
 SIGNALS: Mapping[str, int] = MappingProxyType(
     {
@@ -53,7 +53,7 @@ class Process:
 
 
 @dataclass(frozen=True, slots=True)
-class Exit:
+class ExitStatus:
     """How a process ended: by itself with exit ``status``, or by ``signal`` (0: none)."""
 
     status: int = 0
@@ -81,11 +81,11 @@ class ProcessTable:
         rest = {p: replace(q, parent=1) if q.parent == pid else q for p, q in self.by_pid.items() if p != pid}
         return ProcessTable(rest, self.next_pid)
 
-    def named(self, name: str) -> list[Process]:
+    def find_by_name(self, name: str) -> list[Process]:
         """The processes with that name, oldest first."""
         return [process for process in self.by_pid.values() if process.name == name]
 
-    def children(self, pid: int) -> list[Process]:
+    def list_children(self, pid: int) -> list[Process]:
         """The children of the process with that id, oldest first."""
         return [process for process in self.by_pid.values() if process.parent == pid]
 
@@ -95,7 +95,7 @@ GRACEFUL = frozenset({"corosync", "pacemakerd", "httpd", "pacemaker-remoted", "p
 
 
 def spawn(
-    stage: Stage,
+    stage: MutableWorld,
     node: str,
     name: str,
     command: str = "",
@@ -116,21 +116,21 @@ def spawn(
     unit = unit or (above.unit if above else "")
     process = Process(pid, parent, name, command or name, user, stage.time, unit, data=data)
     stage.machines[node] = replace(machine, processes=machine.processes.add(process))
-    stage.tell("process-started", node, pid=pid, name=name)
+    stage.emit("process-started", node, pid=pid, name=name)
     return pid
 
 
-def running(stage: Stage, node: str, name: str) -> list[int]:
+def find_pids(stage: MutableWorld, node: str, name: str) -> list[int]:
     """The ids of the processes with that name, oldest first."""
-    return [process.pid for process in stage.machines[node].processes.named(name)]
+    return [process.pid for process in stage.machines[node].processes.find_by_name(name)]
 
 
-def finish(stage: Stage, node: str, pid: int, status: int = 0) -> None:
+def finish(stage: MutableWorld, node: str, pid: int, status: int = 0) -> None:
     """End a process with an exit status, as if by itself. An unknown process id is no error."""
-    end(stage, node, pid, Exit(status))
+    reap(stage, node, pid, ExitStatus(status))
 
 
-def end(stage: Stage, node: str, pid: int, outcome: Exit) -> None:
+def reap(stage: MutableWorld, node: str, pid: int, outcome: ExitStatus) -> None:
     """Remove a process from the table and announce "process-ended" with the process and how it ended."""
     machine = stage.machines[node]
     process = machine.processes.by_pid.get(pid)
@@ -138,10 +138,10 @@ def end(stage: Stage, node: str, pid: int, outcome: Exit) -> None:
         return
     stage.machines[node] = replace(machine, processes=machine.processes.remove(pid))
     told = {"signal": outcome.signal or None, "status": None if outcome.signal else outcome.status}
-    stage.tell("process-ended", node, pid=pid, name=process.name, process=process, outcome=outcome, **told)
+    stage.emit("process-ended", node, pid=pid, name=process.name, process=process, outcome=outcome, **told)
 
 
-def kill(stage: Stage, node: str, pid: int, signal: int = TERM) -> None:
+def kill(stage: MutableWorld, node: str, pid: int, signal: int = TERM) -> None:
     """Send a signal to a process; raises ProcessLookupError for an unknown process id.
 
     KILL ends any process at once. Other signals are announced as "process-signalled" to programs in :data:`GRACEFUL`. A
@@ -152,7 +152,7 @@ def kill(stage: Stage, node: str, pid: int, signal: int = TERM) -> None:
     if process is None:
         raise ProcessLookupError(3, "No such process")
     if signal == KILL:
-        end(stage, node, pid, Exit(signal=KILL))
+        reap(stage, node, pid, ExitStatus(signal=KILL))
     elif signal == CONT:
         _change(stage, node, replace(process, stopped=False, pending=()))
         for waiting in process.pending:
@@ -163,11 +163,11 @@ def kill(stage: Stage, node: str, pid: int, signal: int = TERM) -> None:
     elif signal and process.stopped:
         _change(stage, node, replace(process, pending=(*process.pending, signal)))
     elif signal and process.name in GRACEFUL:
-        stage.tell("process-signalled", node, pid=pid, name=process.name, signal=signal)
+        stage.emit("process-signalled", node, pid=pid, name=process.name, signal=signal)
     elif signal not in _HARMLESS:
-        end(stage, node, pid, Exit(signal=signal))
+        reap(stage, node, pid, ExitStatus(signal=signal))
 
 
-def _change(stage: Stage, node: str, process: Process) -> None:
+def _change(stage: MutableWorld, node: str, process: Process) -> None:
     machine = stage.machines[node]
     stage.machines[node] = replace(machine, processes=machine.processes.add(process))

@@ -10,18 +10,18 @@ import re
 from enum import StrEnum
 from typing import TYPE_CHECKING
 
-from hasim.linux.process import running
-from hasim.linux.services.http_responses import Response, request
+from hasim.linux.process import find_pids
+from hasim.linux.services.http_responses import HttpResponse, request
 
 if TYPE_CHECKING:
-    from hasim.linux.mutable_world import Stage
+    from hasim.linux.mutable_world import MutableWorld
     from hasim.linux.network import Network
 
 SSH = 22
 _SERVICES = {SSH: "ssh", 80: "http", 443: "https"}
 
 
-class NoAnswer(StrEnum):
+class ConnectFailure(StrEnum):
     """Why a connection fails, in the words of connect(2)."""
 
     REFUSED = "Connection refused"
@@ -34,14 +34,14 @@ def is_address(text: str) -> bool:
     return bool(re.fullmatch(r"\d+(\.\d+){3}", text)) and all(int(part) < 256 for part in text.split("."))
 
 
-def resolve(stage: Stage, node: str, host: str) -> str | None:
+def resolve(stage: MutableWorld, node: str, host: str) -> str | None:
     """The address of a host name by the machine's /etc/hosts; None for an unknown name."""
     if is_address(host):
         return host
-    return listed(stage, node, host) or ("127.0.0.1" if host in (node, "localhost") else None)
+    return lookup_hosts_file(stage, node, host) or ("127.0.0.1" if host in (node, "localhost") else None)
 
 
-def listed(stage: Stage, node: str, host: str) -> str | None:
+def lookup_hosts_file(stage: MutableWorld, node: str, host: str) -> str | None:
     """The first address that the machine's /etc/hosts has for a name; None if the name is not in it."""
     files = stage.machines[node].files
     text = files.read("/etc/hosts") if files.is_file("/etc/hosts") else ""
@@ -52,35 +52,35 @@ def listed(stage: Stage, node: str, host: str) -> str | None:
     return None
 
 
-def machine_at(stage: Stage, node: str, address: str) -> str:
+def find_machine(stage: MutableWorld, node: str, address: str) -> str:
     """The running machine that answers ``node`` at this address, which may be ``node`` itself; "" if there is none."""
     if address.startswith("127."):
         return node
     holders = [name for name, machine in stage.machines.items() if machine.on and address in machine.addresses]
     if node in holders:
         return node
-    way = stage.network.way_to(address)
+    way = stage.network.get_link_for(address)
     reachable = (name for name in holders if _linked(stage, node, name, way) and _path_open(stage, node, name, address))
     return next(reachable, "")
 
 
-def _linked(stage: Stage, node: str, other: str, way: Network) -> bool:
-    return stage.machines[node].addresses != () and way.joined(node, other)
+def _linked(stage: MutableWorld, node: str, other: str, way: Network) -> bool:
+    return stage.machines[node].addresses != () and way.is_connected(node, other)
 
 
-def _path_open(stage: Stage, node: str, other: str, address: str) -> bool:
+def _path_open(stage: MutableWorld, node: str, other: str, address: str) -> bool:
     lost = stage.network.unreachable
     return (node, address) not in lost and not any((other, own) in lost for own in stage.machines[node].addresses)
 
 
-def answers_ping(stage: Stage, node: str, address: str) -> bool:
+def can_ping(stage: MutableWorld, node: str, address: str) -> bool:
     """Whether a ping from ``node`` to the address is answered. firewalld does not matter: it allows pings."""
-    if machine_at(stage, node, address):
+    if find_machine(stage, node, address):
         return True
-    return stage.machines[node].addresses != () and stage.network.host_answers(node, address)
+    return stage.machines[node].addresses != () and stage.network.is_host_reachable(node, address)
 
 
-def source_address(stage: Stage, node: str, address: str) -> str:
+def get_source_address(stage: MutableWorld, node: str, address: str) -> str:
     """The source address of a connection from ``node`` to ``address``."""
     if address.startswith("127."):
         return "127.0.0.1"
@@ -88,34 +88,34 @@ def source_address(stage: Stage, node: str, address: str) -> str:
     return address if address in own else (own[0] if own else "")
 
 
-def connect(stage: Stage, node: str, address: str, port: int) -> str | NoAnswer:
+def connect(stage: MutableWorld, node: str, address: str, port: int) -> str | ConnectFailure:
     """The machine that a TCP connection reaches, or why the connection fails.
 
     A port that firewalld blocks fails with "No route to host". Whether a program listens on the port is not looked at.
     """
-    target = machine_at(stage, node, address)
+    target = find_machine(stage, node, address)
     if not target:
         if stage.machines[node].addresses == ():
-            return NoAnswer.UNREACHABLE
-        return NoAnswer.REFUSED if stage.network.host_answers(node, address) else NoAnswer.NO_ROUTE
-    if target != node and stage.machines[target].blocks(_SERVICES.get(port, ""), f"{port}/tcp"):
-        return NoAnswer.NO_ROUTE
+            return ConnectFailure.UNREACHABLE
+        return ConnectFailure.REFUSED if stage.network.is_host_reachable(node, address) else ConnectFailure.NO_ROUTE
+    if target != node and stage.machines[target].is_blocking(_SERVICES.get(port, ""), f"{port}/tcp"):
+        return ConnectFailure.NO_ROUTE
     behind = stage.network.forwards.get((address, port), "")
-    return behind if behind and stage.network.carrier(behind) == target and stage.machines[behind].on else target
+    return behind if behind and stage.network.get_carrier(behind) == target and stage.machines[behind].on else target
 
 
-def reach_ssh(stage: Stage, node: str, address: str) -> str | NoAnswer:
+def connect_ssh(stage: MutableWorld, node: str, address: str) -> str | ConnectFailure:
     """The machine that ssh from ``node`` to an address reaches, or why it fails: sshd has to run there."""
     target = connect(stage, node, address, SSH)
-    if isinstance(target, NoAnswer) or running(stage, target, "sshd"):
+    if isinstance(target, ConnectFailure) or find_pids(stage, target, "sshd"):
         return target
-    return NoAnswer.REFUSED
+    return ConnectFailure.REFUSED
 
 
-def http_get(stage: Stage, node: str, address: str, port: int, path: str) -> Response | NoAnswer:
+def http_get(stage: MutableWorld, node: str, address: str, port: int, path: str) -> HttpResponse | ConnectFailure:
     """The answer to an HTTP GET request from a machine to an address, or why the connection fails."""
     target = connect(stage, node, address, port)
-    if isinstance(target, NoAnswer):
+    if isinstance(target, ConnectFailure):
         return target
-    answer = request(stage, target, address, port, path, source_address(stage, node, address))
-    return answer or NoAnswer.REFUSED
+    answer = request(stage, target, address, port, path, get_source_address(stage, node, address))
+    return answer or ConnectFailure.REFUSED

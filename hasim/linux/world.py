@@ -1,6 +1,6 @@
 """The state of the whole simulation at one moment of simulated time, as a frozen value.
 
-To play an input, a :class:`~hasim.linux.mutable_world.Stage` is made from a world; freezing the stage gives the next world,
+To play an input, a :class:`~hasim.linux.mutable_world.MutableWorld` is made from a world; freezing the stage gives the next world,
 which shares all parts that the input did not change.
 """
 
@@ -12,17 +12,17 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from hasim.cib import Dialect
 from hasim.linux.network import Network
-from hasim.linux.storage.disks import Storage
+from hasim.linux.storage.disks import DiskStorage
 
 if TYPE_CHECKING:
     from hasim.linux.machine import Machine
 
 
-class Event(NamedTuple):
+class ScheduledEvent(NamedTuple):
     """An event on the agenda: at ``time`` (ms since the start) the handlers of ``kind`` are called.
 
     ``number`` identifies the event, for example to cancel it, and orders events of the same millisecond by age. A
-    ``period`` (ms) above 0 marks an event that can be dormant: see :meth:`hasim.linux.mutable_world.Stage.doze`.
+    ``period`` (ms) above 0 marks an event that can be dormant: see :meth:`hasim.linux.mutable_world.MutableWorld.schedule_dormant`.
     """
 
     time: int
@@ -35,7 +35,7 @@ class Event(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Record:
+class EventRecord:
     """Something visible that happened in the cluster, for the history.
 
     ``time`` is in ms since the start, ``node`` is where it happened ("" for the whole cluster), ``text`` is one English
@@ -73,10 +73,10 @@ class World:
     machines: Mapping[str, Machine]
     time: int = 0
     number: int = 0
-    agenda: tuple[Event, ...] = ()
-    dormant: Mapping[int, Event] = field(default_factory=dict)
-    records: tuple[Record, ...] = ()
-    storage: Storage = field(default_factory=Storage)
+    agenda: tuple[ScheduledEvent, ...] = ()
+    dormant: Mapping[int, ScheduledEvent] = field(default_factory=dict)
+    records: tuple[EventRecord, ...] = ()
+    storage: DiskStorage = field(default_factory=DiskStorage)
 
     @property
     def now(self) -> float:

@@ -1,7 +1,7 @@
 """The simulated cluster: Corosync, Pacemaker, and what they do as time passes.
 
 ========= =====================================================================================================
-world     `World`, a frozen cluster with its machines, and `Stage`, the mutable form in which one input is played
+world     `World`, a frozen cluster with its machines, and `MutableCluster`, the mutable form in which one input is played
 stack     what Corosync and each daemon of a node hold in memory
 scheduler a pure function from a CIB and a time to the actions that the cluster needs
 daemons   CIB manager, attribute daemon, executor; the controller with elections, transitions and their results
@@ -20,8 +20,8 @@ from hasim.linux import firewall as _firewall
 from hasim.linux import power as _power
 from hasim.linux.mutable_world import on
 from hasim.linux.network import Network
-from hasim.linux.world import Event, Record
-from hasim.pacemaker.cluster_status import View, running, views
+from hasim.linux.world import EventRecord, ScheduledEvent
+from hasim.pacemaker.cluster_status import ClusterStatus, find_running, read_statuses
 from hasim.pacemaker.corosync import daemon as _corosync
 from hasim.pacemaker.corosync import qnetd_connection as _arbiter
 from hasim.pacemaker.daemons import alerts as _alerts
@@ -37,7 +37,7 @@ from hasim.pacemaker.remote import agent as _remote
 from hasim.pacemaker.sbd import inquisitor as _watch
 from hasim.pacemaker.sbd import watchdog_checks as _demand
 from hasim.pacemaker.settle import settle
-from hasim.pacemaker.world import Stage, World
+from hasim.pacemaker.world import MutableCluster, World
 
 _HANDLERS = (
     *(_alerts, _arbiter, _cleanup, _corosync, _dispatch, _election, _fencer, _fencing, _firewall, _pacemakerd, _power),
@@ -46,15 +46,15 @@ _HANDLERS = (
 """Modules that must be imported because they register event handlers."""
 
 __all__ = [
-    "Event",
+    "ClusterStatus",
+    "EventRecord",
+    "MutableCluster",
     "Network",
-    "Record",
-    "Stage",
-    "View",
+    "ScheduledEvent",
     "World",
     "apply_fault",
+    "find_running",
     "on",
-    "running",
+    "read_statuses",
     "settle",
-    "views",
 ]

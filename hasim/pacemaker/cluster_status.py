@@ -9,25 +9,25 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 
 from hasim.cib import INFINITY, Cib, Element
-from hasim.cib.score import score_text
+from hasim.cib.score import format_score
 from hasim.i18n.display import display_text
-from hasim.linux.time_formats import zone
-from hasim.pacemaker.agents import find, is_running
-from hasim.pacemaker.daemon_state import held
+from hasim.linux.time_formats import get_timezone
+from hasim.pacemaker.agents import find_agent, is_running
+from hasim.pacemaker.daemon_state import list_internal_resources
 from hasim.pacemaker.daemons.attributes import FAIL_COUNT, LAST_FAILURE
-from hasim.pacemaker.primitives import list_instance_parameters, primitives
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.primitives import list_instance_parameters, list_primitives
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from hasim.pacemaker.world import Stage, World
+from hasim.pacemaker.world import MutableCluster, World
 
 Table = dict[str, dict[str, str]]
 
 
 @dataclass(frozen=True, slots=True)
-class View:
+class ClusterStatus:
     """The state of the cluster according to one node's copy of the CIB.
 
     ``nodes`` maps names to "online", "offline", "standby", "maintenance", "unclean" or "pending". ``resources`` maps
@@ -64,35 +64,35 @@ class View:
         for resource, roles in self.resources.items():
             places = ", ".join(f"{role} {node}" for node, role in roles.items()) or "-"
             counts = ", ".join(
-                f"{node}={score_text(count)}" for node, count in self.failcounts.get(resource, {}).items()
+                f"{node}={format_score(count)}" for node, count in self.failcounts.get(resource, {}).items()
             )
             lines.append(f"  {resource}: {places}" + (f" (fail-count {counts})" if counts else ""))
         return "\n".join(lines)
 
 
-def cib(world: World | Stage, node: str) -> Cib | None:
+def get_node_cib(world: World | MutableCluster, node: str) -> Cib | None:
     """The node's copy of the CIB; None if no CIB manager is running."""
     return world.stacks[node].cib if node in world.stacks and world.machines[node].on else None
 
 
-def view(world: World, node: str) -> View | None:
+def read_status(world: World, node: str) -> ClusterStatus | None:
     """The state of the cluster according to a node; None if no CIB manager is running."""
-    copy = cib(world, node)
-    return view_of(copy, int(world.now), world.timezone) if copy is not None else None
+    copy = get_node_cib(world, node)
+    return read_cib_status(copy, int(world.now), world.timezone) if copy is not None else None
 
 
-def view_of(copy: Cib, now: int, timezone: str = "UTC") -> View:
+def read_cib_status(copy: Cib, now: int, timezone: str = "UTC") -> ClusterStatus:
     """The state of the cluster according to a copy of the CIB, at a time in epoch seconds."""
-    return _cached(_Key(copy, now, timezone))
+    return _cached(_CacheKey(copy, now, timezone))
 
 
-def views(world: World) -> dict[str, View]:
+def read_statuses(world: World) -> dict[str, ClusterStatus]:
     """The views of all nodes that have one, by name."""
-    found = {name: view(world, name) for name in sorted(world.nodes)}
+    found = {name: read_status(world, name) for name in sorted(world.nodes)}
     return {name: one for name, one in found.items() if one is not None}
 
 
-class _Key:
+class _CacheKey:
     """A CIB as a cache key, compared by identity: unchanged CIBs are shared."""
 
     __slots__ = ("cib", "now", "timezone")
@@ -104,38 +104,38 @@ class _Key:
         return hash((id(self.cib), self.now))
 
     def __eq__(self, other: object) -> bool:
-        if not isinstance(other, _Key):
+        if not isinstance(other, _CacheKey):
             return False
         return other.cib is self.cib and (other.now, other.timezone) == (self.now, self.timezone)
 
 
 @lru_cache(maxsize=4)
-def _unpacked(key: _Key) -> Cluster:
-    return unpack_cluster(key.cib, key.now, zone=zone(key.timezone))
+def _unpack(key: _CacheKey) -> WorkingSet:
+    return unpack_cluster(key.cib, key.now, zone=get_timezone(key.timezone))
 
 
-def unpacked(copy: Cib, now: int, timezone: str = "UTC") -> Cluster:
+def unpack_cached(copy: Cib, now: int, timezone: str = "UTC") -> WorkingSet:
     """The scheduler's working set from a copy of the CIB, before any decision; it is cached, so do not change it."""
-    return _unpacked(_Key(copy, now, timezone))
+    return _unpack(_CacheKey(copy, now, timezone))
 
 
 @lru_cache(maxsize=64)
-def _cached(key: _Key) -> View:
+def _cached(key: _CacheKey) -> ClusterStatus:
     copy = key.cib
-    cluster = _unpacked(key)
+    cluster = _unpack(key)
     dc = next((node.name for node in cluster.nodes if node.id == copy.root.get("dc-uuid")), None)
     resources: Table = {leaf.configured_id: {} for leaf in cluster.leaves() if leaf.active_on or not leaf.removed}
     for leaf in cluster.leaves():
         if leaf.configured_id in resources:
-            resources[leaf.configured_id] |= _places(leaf)
+            resources[leaf.configured_id] |= _read_roles(leaf)
     attributes, failcounts = _transient(copy)
     nodes = {node.name: _state(node) for node in cluster.nodes}
     busy = [leaf for leaf in cluster.leaves() if leaf.pending_task and leaf.pending_task != "monitor"]
     changing = frozenset((leaf.configured_id, node.name) for leaf in busy for node in leaf.active_on)
-    return View(dc, copy.root.get("have-quorum") == "1", nodes, resources, failcounts, attributes, changing)
+    return ClusterStatus(dc, copy.root.get("have-quorum") == "1", nodes, resources, failcounts, attributes, changing)
 
 
-def _places(leaf: Primitive) -> dict[str, str]:
+def _read_roles(leaf: Primitive) -> dict[str, str]:
     """The roles of a resource by node; a failed resource that waits for its recovery has none."""
     if leaf.failed or leaf.role <= Role.STOPPED:
         return {}
@@ -178,13 +178,13 @@ def _pairs(state: Element) -> tuple[Element, ...]:
     return section.children if section is not None else ()
 
 
-def read_fail_counts(world: World | Stage) -> dict[tuple[str, str], int]:
+def read_fail_counts(world: World | MutableCluster) -> dict[tuple[str, str], int]:
     """Return the non-zero fail counts by (primitive, node), as ``crm_failcount`` reports them on that node.
 
     Copies of the CIB differ during a network partition. For a node without a copy, such as a remote or powered-off
     node, the first node with quorum is asked, or else the first node that has a copy.
     """
-    copies = {name: copy for name in sorted(world.nodes) if (copy := cib(world, name)) is not None}
+    copies = {name: copy for name in sorted(world.nodes) if (copy := get_node_cib(world, name)) is not None}
     fallback = max(copies.values(), key=lambda copy: copy.root.get("have-quorum") == "1", default=None)
     return {
         (resource, node): count
@@ -199,26 +199,26 @@ def read_thresholds(copy: Cib, now: int, timezone: str = "UTC") -> dict[str, int
     """Return the effective ``migration-threshold`` of each primitive that has a finite one."""
     return {
         leaf.configured_id: leaf.migration_threshold
-        for leaf in unpacked(copy, now, timezone).leaves()
+        for leaf in unpack_cached(copy, now, timezone).leaves()
         if 0 < leaf.migration_threshold < INFINITY and not leaf.removed
     }
 
 
-def configuration(world: World | Stage) -> Cib | None:
+def get_current_cib(world: World | MutableCluster) -> Cib | None:
     """The present configuration: the CIB of the first node that has one, else the newest saved one."""
-    live = (cib(world, name) for name in sorted(world.nodes))
+    live = (get_node_cib(world, name) for name in sorted(world.nodes))
     found = next((one for one in live if one is not None), None)
     saved = [stack.disk for stack in world.stacks.values() if stack.disk is not None]
     return found or max(saved, key=lambda one: one.version, default=None)
 
 
-def running(world: World) -> dict[str, list[str]]:
+def find_running(world: World) -> dict[str, list[str]]:
     """All configured primitives and the nodes on which each really runs, whatever the cluster believes."""
-    known = configuration(world)
+    known = get_current_cib(world)
     if known is None:
         return {}
     instances = read_unique_instances(known, int(world.now), world.timezone)
-    return {one.id: _runs_on(world, one, instances.get(one.id, ())) for one in primitives(known)}
+    return {one.id: _is_running_on(world, one, instances.get(one.id, ())) for one in list_primitives(known)}
 
 
 def read_unique_instances(copy: Cib, now: int, timezone: str) -> dict[str, list[str]]:
@@ -229,32 +229,32 @@ def read_unique_instances(copy: Cib, now: int, timezone: str) -> dict[str, list[
     if any(
         one.get("name") in ("globally-unique", "clone-node-max") or one.get("replicas-per-host") for one in elements
     ):
-        for leaf in unpacked(copy, now, timezone).leaves():
+        for leaf in unpack_cached(copy, now, timezone).leaves():
             if leaf.unique and leaf.id != leaf.configured_id:
                 instances.setdefault(leaf.configured_id, []).append(leaf.id)
     return instances
 
 
-def _runs_on(world: World, primitive: Element, instances: Iterable[str]) -> list[str]:
+def _is_running_on(world: World, primitive: Element, instances: Iterable[str]) -> list[str]:
     names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
-    agent = find(*names, world.stand_ins)
+    agent = find_agent(*names, world.stand_ins)
     if agent is None:
         return []
     if agent.in_executor:
-        return sorted(name for name, stack in world.stacks.items() if primitive.id in held(stack))
+        return sorted(name for name, stack in world.stacks.items() if primitive.id in list_internal_resources(stack))
     variants = list_instance_parameters(primitive, instances)
     return sorted(
         name for name, one in world.machines.items() if any(is_running(one, agent, each) for each in variants)
     )
 
 
-def fingerprint(world: World) -> str:
+def compute_fingerprint(world: World) -> str:
     """A checksum of the state that matters to people: which machines are on, what runs where, how often it failed.
 
     The time and the output of tools do not count.
     """
     machines = {name: machine.on for name, machine in world.machines.items()}
-    copies = {name: cib(world, name) for name in world.nodes}
+    copies = {name: get_node_cib(world, name) for name in world.nodes}
     failures = {name: _transient(copy)[1] for name, copy in copies.items() if copy is not None}
-    data = json.dumps([machines, running(world), failures], sort_keys=True)
+    data = json.dumps([machines, find_running(world), failures], sort_keys=True)
     return f"{zlib.crc32(data.encode()):08x}"

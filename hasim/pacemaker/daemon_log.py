@@ -5,51 +5,51 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from hasim.linux.log import append_log, syslog
-from hasim.linux.time_formats import MONTHS, local
+from hasim.linux.time_formats import MONTHS, to_local_time
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.world import Stage
+    from hasim.pacemaker.world import MutableCluster
 
 PACEMAKER_LOG = "/var/log/pacemaker/pacemaker.log"
 
 
-def _stamp(stage: Stage, milliseconds: bool = False) -> str:
-    moment = local(stage.now, stage.timezone)
+def _format_timestamp(stage: MutableCluster, milliseconds: bool = False) -> str:
+    moment = to_local_time(stage.now, stage.timezone)
     text = f"{MONTHS[moment.month - 1]} {moment.day:02d} {moment:%H:%M:%S}"
     return f"{text}.{stage.time % 1000:03d}" if milliseconds else text
 
 
-def corosync_log(stage: Stage, node: str, subsystem: str, text: str, severity: str = "notice") -> None:
+def log_corosync(stage: MutableCluster, node: str, subsystem: str, text: str, severity: str = "notice") -> None:
     """Write a line into corosync's own log file and, unless its configuration forbids it, to syslog."""
     corosync = stage.stacks[node].corosync
     if corosync is None or not stage.logs:
         return
     old = stage.dialect.has_corosync_2
     sender = f"corosync{severity:<6}" if old else f"corosync {severity:<7}"
-    line = f"{_stamp(stage)} [{corosync.pid}] {node} {sender} [{subsystem:<6}] {text}"
+    line = f"{_format_timestamp(stage)} [{corosync.pid}] {node} {sender} [{subsystem:<6}] {text}"
     if corosync.conf.logfile:
         append_log(stage, node, corosync.conf.logfile, line)
     if corosync.conf.tree.first("logging").keys.get("to_syslog", "yes") == "yes":
         syslog(stage, node, "corosync", f"[{subsystem:<6}] {text}", corosync.pid)
 
 
-def pacemaker_log(
-    stage: Stage, node: str, daemon: str, pid: int, function: str, text: str, severity: str = "notice"
+def log_pacemaker(
+    stage: MutableCluster, node: str, daemon: str, pid: int, function: str, text: str, severity: str = "notice"
 ) -> None:
     """Write a log line of a Pacemaker daemon: to corosync's log file in dialect 1.1, else to pacemaker.log."""
     if not stage.logs:
         return
     if stage.dialect.logs_with_corosync:
-        line = f"{_stamp(stage)} [{pid}] {node} {daemon:>10}: {severity:>8}: {function}:\t{text}"
+        line = f"{_format_timestamp(stage)} [{pid}] {node} {daemon:>10}: {severity:>8}: {function}:\t{text}"
         if logfile := _corosync_logfile(stage, node):
             append_log(stage, node, logfile, line)
     else:
-        line = f"{_stamp(stage, True)} {node} {daemon:<20}[{pid}] ({function}) \t{severity}: {text}"
+        line = f"{_format_timestamp(stage, True)} {node} {daemon:<20}[{pid}] ({function}) \t{severity}: {text}"
         append_log(stage, node, PACEMAKER_LOG, line)
     if severity != "info":
         syslog(stage, node, daemon, f" {severity}: {text}", pid)
 
 
-def _corosync_logfile(stage: Stage, node: str) -> str:
+def _corosync_logfile(stage: MutableCluster, node: str) -> str:
     corosync = stage.stacks[node].corosync
     return corosync.conf.logfile if corosync else "/var/log/cluster/corosync.log"

@@ -1,6 +1,6 @@
 """The cluster software of one node as frozen values: what each of its daemons holds in memory.
 
-A daemon's state exists only while its process is alive. All other modules use :func:`change` to replace parts of it on
+A daemon's state exists only while its process is alive. All other modules use :func:`update_stack` to replace parts of it on
 a stage.
 """
 
@@ -17,12 +17,12 @@ from hasim.pacemaker.scheduler.transition import GraphAction, Transition
 if TYPE_CHECKING:
     from hasim.pacemaker.corosync.conf import CorosyncConf
     from hasim.pacemaker.fencing.state import Fencer
-    from hasim.pacemaker.sbd.state import Sbd
-    from hasim.pacemaker.world import Stage
+    from hasim.pacemaker.sbd.state import SbdDaemon
+    from hasim.pacemaker.world import MutableCluster
 
 
 @dataclass(frozen=True, slots=True)
-class Seen:
+class KnownPeer:
     """A node that Corosync has seen: whether it is a member, and how often it has joined."""
 
     name: str
@@ -32,7 +32,7 @@ class Seen:
 
 
 @dataclass(frozen=True, slots=True)
-class Corosync:
+class CorosyncState:
     """A running Corosync; ``members`` are machine names in the order of their node ids.
 
     ``ring`` is (lowest node id, sequence number); ``expected`` and ``highest`` are votequorum's expected and highest
@@ -49,7 +49,7 @@ class Corosync:
     """The local address that it sends from."""
     ring: tuple[int, int] = (0, 0)
     members: tuple[str, ...] = ()
-    seen: Mapping[str, Seen] = field(default_factory=dict)
+    seen: Mapping[str, KnownPeer] = field(default_factory=dict)
     expected: int = 0
     highest: int = 0
     total: int = 0
@@ -67,7 +67,7 @@ class Corosync:
 
 
 @dataclass(frozen=True, slots=True)
-class Launcher:
+class PacemakerdState:
     """A running pacemakerd; ``children`` maps roles to process IDs, ``connected`` says that it has a running Corosync.
 
     ``columns`` has the process ID of a scheduler and the widths of the columns in its log, which only grow.
@@ -83,7 +83,7 @@ class Launcher:
 
 
 @dataclass(frozen=True, slots=True)
-class Request:
+class OperationRequest:
     """An operation that an executor is to run.
 
     ``parameters`` are the agent's (names as in its metadata), ``meta`` the ``CRM_meta_...`` attributes. ``interval``
@@ -110,10 +110,10 @@ class Request:
 
 
 @dataclass(frozen=True, slots=True)
-class Flight:
+class InFlightOperation:
     """An operation in progress since ``begun`` (ms), in ``phase``; ``event`` is the number of its next event."""
 
-    request: Request
+    request: OperationRequest
     begun: int
     event: int
     phase: str = ""
@@ -121,10 +121,10 @@ class Flight:
 
 
 @dataclass(frozen=True, slots=True)
-class Recurring:
+class RecurringMonitor:
     """A recurring operation, its last result and when that run began (ms); ``event`` is the number of its next run."""
 
-    request: Request
+    request: OperationRequest
     event: int = 0
     rc: int = -1
     status: int = 0
@@ -133,7 +133,7 @@ class Recurring:
 
 
 @dataclass(frozen=True, slots=True)
-class Executor:
+class ExecutorState:
     """The local executor: ``flights`` has the operation in progress of each resource, ``queue`` those that wait.
 
     ``devices`` are the fence devices that were started on this node.
@@ -141,16 +141,16 @@ class Executor:
 
     pid: int
     next_call: int = 2
-    flights: Mapping[str, Flight] = field(default_factory=dict)
-    queue: tuple[Request, ...] = ()
-    recurring: Mapping[str, Recurring] = field(default_factory=dict)
+    flights: Mapping[str, InFlightOperation] = field(default_factory=dict)
+    queue: tuple[OperationRequest, ...] = ()
+    recurring: Mapping[str, RecurringMonitor] = field(default_factory=dict)
     devices: frozenset[str] = frozenset()
     alerts: int = 0
     """How many alerts it has run."""
 
 
 @dataclass(frozen=True, slots=True)
-class Remoted:
+class RemotedState:
     """A running pacemaker-remoted, which listens on ``port``; ``client`` is the cluster node that is connected to it.
 
     ``leaving`` says that it was asked to end, and waits until the cluster has stopped everything on its node.
@@ -163,7 +163,7 @@ class Remoted:
 
 
 @dataclass(frozen=True, slots=True)
-class Connection:
+class RemoteConnection:
     """A controller's connection to a Pacemaker Remote node.
 
     ``broken`` says that the other end has closed it. ``awaited`` says that another controller is to take it over,
@@ -176,7 +176,7 @@ class Connection:
 
 
 @dataclass(frozen=True, slots=True)
-class Attribute:
+class TransientAttribute:
     """A transient attribute in the attribute daemon: its dampening in ms and its values by node."""
 
     delay: int = 0
@@ -185,16 +185,16 @@ class Attribute:
 
 
 @dataclass(frozen=True, slots=True)
-class AttributeDaemon:
+class AttrdState:
     """The attribute daemon of one node; ``writer`` says that it was elected to write the values to the CIB."""
 
     pid: int
     writer: bool = False
-    attributes: Mapping[str, Attribute] = field(default_factory=dict)
+    attributes: Mapping[str, TransientAttribute] = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True)
-class Run:
+class ActiveTransition:
     """A transition that the DC is executing; ``aborted`` is the reason to stop it, "" if it goes on.
 
     ``followers`` maps an action to the positions of the synapses that wait for it. ``open`` has the positions of the
@@ -220,18 +220,18 @@ class Run:
         return [self.graph.actions[number] for number in sorted(self.flying)]
 
 
-def new_run(number: int, graph: Transition, source: str) -> Run:
+def create_active_transition(number: int, graph: Transition, source: str) -> ActiveTransition:
     """A transition before its first action."""
     followers: dict[int, list[int]] = {}
     for place, synapse in enumerate(graph.synapses):
         for number_before in synapse.inputs:
             followers.setdefault(number_before, []).append(place)
     firm = {one: tuple(places) for one, places in followers.items()}
-    return Run(number, graph, source, firm, frozenset(range(len(graph.synapses))))
+    return ActiveTransition(number, graph, source, firm, frozenset(range(len(graph.synapses))))
 
 
 @dataclass(frozen=True, slots=True)
-class Controller:
+class ControllerState:
     """A running controller; ``state`` is a state of Pacemaker's state machine, ``dc`` its DC ("" if it has none).
 
     ``history`` has the results of operations on this node, as lrm_resource elements by resource. ``expects`` has the
@@ -258,9 +258,9 @@ class Controller:
     updates: int = 10
     expects: frozenset[str] = frozenset()
     lost: frozenset[str] = frozenset()
-    connections: Mapping[str, Connection] = field(default_factory=dict)
+    connections: Mapping[str, RemoteConnection] = field(default_factory=dict)
 
-    run: Run | None = None
+    run: ActiveTransition | None = None
     transitions: int = 0
     due: int = 0
     recheck: int = 0
@@ -278,62 +278,62 @@ class NodeStack:
     A Pacemaker Remote node has nothing but ``remoted`` and its ``executor``.
     """
 
-    corosync: Corosync | None = None
-    launcher: Launcher | None = None
+    corosync: CorosyncState | None = None
+    launcher: PacemakerdState | None = None
     cib: Cib | None = None
-    executor: Executor | None = None
-    attributes: AttributeDaemon | None = None
-    controller: Controller | None = None
+    executor: ExecutorState | None = None
+    attributes: AttrdState | None = None
+    controller: ControllerState | None = None
     fencer: Fencer | None = None
-    remoted: Remoted | None = None
-    sbd: Sbd | None = None
+    remoted: RemotedState | None = None
+    sbd: SbdDaemon | None = None
     disk: Cib | None = None
     inputs: tuple[Cib, ...] = ()
     ring_sequence: int = 0
     replies: int = 0
 
 
-def held(stack: NodeStack) -> frozenset[str]:
+def list_internal_resources(stack: NodeStack) -> frozenset[str]:
     """The resources that are no processes: started fence devices, and connections to Pacemaker Remote nodes."""
     devices = stack.executor.devices if stack.executor is not None else frozenset()
     connections = stack.controller.connections if stack.controller is not None else {}
     return devices | {name for name, one in connections.items() if not one.taken}
 
 
-def change(stage: Stage, node: str, **changes: Any) -> None:
+def update_stack(stage: MutableCluster, node: str, **changes: Any) -> None:
     """Replace fields of a node's stack."""
     stage.stacks[node] = replace(stage.stacks[node], **changes)
 
 
-def corosync_of(stage: Stage, node: str) -> Corosync:
+def get_corosync(stage: MutableCluster, node: str) -> CorosyncState:
     """The running Corosync of a node; there must be one."""
     found = stage.stacks[node].corosync
     assert found is not None, f"no corosync on {node}"
     return found
 
 
-def controller_of(stage: Stage, node: str) -> Controller:
+def get_controller(stage: MutableCluster, node: str) -> ControllerState:
     """The running controller of a node; there must be one."""
     found = stage.stacks[node].controller
     assert found is not None, f"no controller on {node}"
     return found
 
 
-def set_controller(stage: Stage, node: str, **changes: Any) -> None:
+def set_controller(stage: MutableCluster, node: str, **changes: Any) -> None:
     """Replace fields of a node's controller, if it has one."""
     old = stage.stacks[node].controller
     if old is not None:
-        change(stage, node, controller=replace(old, **changes))
+        update_stack(stage, node, controller=replace(old, **changes))
 
 
-def set_corosync(stage: Stage, node: str, **changes: Any) -> None:
+def set_corosync(stage: MutableCluster, node: str, **changes: Any) -> None:
     """Replace fields of a node's Corosync, if it has one."""
     old = stage.stacks[node].corosync
     if old is not None:
-        change(stage, node, corosync=replace(old, **changes))
+        update_stack(stage, node, corosync=replace(old, **changes))
 
 
-def peers(stage: Stage, node: str) -> list[str]:
+def list_peers(stage: MutableCluster, node: str) -> list[str]:
     """The members of the node's partition according to its Corosync, itself included; [] without Corosync."""
     corosync = stage.stacks[node].corosync
     return list(corosync.members) if corosync else []

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from hasim.cib.score import score_text
-from hasim.i18n import say
-from hasim.linux.world import Record
+from hasim.cib.score import format_score
+from hasim.i18n import translate
+from hasim.linux.world import EventRecord
 
 _Told = tuple[str, Mapping[str, Any]]
 """The key of a message, and values for it in addition to the node and details of the record."""
 
 
-def told(record: Record, lang: str = "en") -> str:
+def describe_record(record: EventRecord, lang: str = "en") -> str:
     """A record as one sentence: in English its own text, else a text made from its details.
 
     A kind without a translated message gets the English text.
@@ -21,18 +21,18 @@ def told(record: Record, lang: str = "en") -> str:
     find = _KINDS.get(record.kind)
     if lang == "en" or find is None:
         return record.text
-    return retold(record, lang)
+    return translate_record(record, lang)
 
 
-def retold(record: Record, lang: str) -> str:
+def translate_record(record: EventRecord, lang: str) -> str:
     """A sentence made from the details of a record, in any language. Raises KeyError for a kind without messages."""
     key, values = _KINDS[record.kind](record, lang)
-    return say(f"event.{key}", lang, **{"node": record.node, **record.details, **values})
+    return translate(f"event.{key}", lang, **{"node": record.node, **record.details, **values})
 
 
-def kind_text(kind: str, lang: str = "en") -> str:
+def describe_kind(kind: str, lang: str = "en") -> str:
     """The name of a kind of record; a kind without messages is returned as it is."""
-    return say(f"kind.{kind}", lang) if kind in _KINDS else kind
+    return translate(f"kind.{kind}", lang) if kind in _KINDS else kind
 
 
 def kinds() -> frozenset[str]:
@@ -40,79 +40,79 @@ def kinds() -> frozenset[str]:
     return frozenset(_KINDS)
 
 
-def _fault(record: Record, lang: str) -> _Told:
+def _fault(record: EventRecord, lang: str) -> _Told:
     return f"fault.{record.details['fault']}", {}
 
 
-def _killed(record: Record, lang: str) -> _Told:
+def _killed(record: EventRecord, lang: str) -> _Told:
     return ("died" if record.details.get("died") else "killed"), {}
 
 
-def _panic(record: Record, lang: str) -> _Told:
+def _panic(record: EventRecord, lang: str) -> _Told:
     if "message" in record.details:
         return "panic.message", {}
     return ("panic.fail-fast" if "process" in record.details else "panic.fenced"), {}
 
 
-def _watchdog(record: Record, lang: str) -> _Told:
+def _watchdog(record: EventRecord, lang: str) -> _Told:
     why = record.details.get("why")
     return (f"watchdog.{why}" if why else "watchdog"), {}
 
 
-def _membership(record: Record, lang: str) -> _Told:
+def _membership(record: EventRecord, lang: str) -> _Told:
     joined, left = record.details["joined"], record.details["left"]
     values = {"members": ", ".join(record.details["members"]), "names": ", ".join(left or joined)}
     return ("membership.left" if left else "membership.joined"), values
 
 
-def _quorum(record: Record, lang: str) -> _Told:
+def _quorum(record: EventRecord, lang: str) -> _Told:
     return ("quorum.gained" if record.details["quorate"] else "quorum.lost"), {}
 
 
-def _lost(record: Record, lang: str) -> _Told:
+def _lost(record: EventRecord, lang: str) -> _Told:
     return ("node-lost.orderly" if record.details["orderly"] else "node-lost.gone"), {}
 
 
-def _operation(record: Record, lang: str) -> _Told:
+def _operation(record: EventRecord, lang: str) -> _Told:
     task = record.details["operation"]
     return "operation", {"task": "probe" if task == "monitor" and not record.details["interval"] else task}
 
 
-def _fail_count(record: Record, lang: str) -> _Told:
+def _fail_count(record: EventRecord, lang: str) -> _Told:
     return ("fail-count.lost" if record.details.get("forgotten") else "fail-count"), {
-        "count": score_text(record.details["value"])
+        "count": format_score(record.details["value"])
     }
 
 
-def _attribute(record: Record, lang: str) -> _Told:
+def _attribute(record: EventRecord, lang: str) -> _Told:
     return ("attribute.deleted" if record.details["value"] is None else "attribute.set"), {}
 
 
-def _fenced(record: Record, lang: str) -> _Told:
+def _fenced(record: EventRecord, lang: str) -> _Told:
     by = record.details["delegate"]
     return ("fenced" if by else "fenced.unknown"), {"by": by}
 
 
-def _transition(record: Record, lang: str) -> _Told:
+def _transition(record: EventRecord, lang: str) -> _Told:
     actions = "; ".join(" ".join(line.split()) for line in record.details["actions"])
     return ("transition" if actions else "transition.quiet"), {"actions": actions}
 
 
-def _client(record: Record, lang: str) -> _Told:
-    seen = ", ".join(say(f"event.client.{word}", lang) for word in record.details["seen"].split(", "))
+def _client(record: EventRecord, lang: str) -> _Told:
+    seen = ", ".join(translate(f"event.client.{word}", lang) for word in record.details["seen"].split(", "))
     servers = " and ".join(record.details["servers"]) if lang == "en" else "、".join(record.details["servers"])
-    return "client", {"seen": seen, "servers": servers or say("event.client.nobody", lang)}
+    return "client", {"seen": seen, "servers": servers or translate("event.client.nobody", lang)}
 
 
-def _pair(record: Record, lang: str) -> _Told:
+def _pair(record: EventRecord, lang: str) -> _Told:
     return record.kind, {"other": next(name for name in record.details["nodes"] if name != record.node)}
 
 
-def _plain(record: Record, lang: str) -> _Told:
+def _plain(record: EventRecord, lang: str) -> _Told:
     return record.kind, {}
 
 
-_KINDS: Mapping[str, Callable[[Record, str], _Told]] = {
+_KINDS: Mapping[str, Callable[[EventRecord, str], _Told]] = {
     "fault": _fault,
     "killed": _killed,
     "panic": _panic,

@@ -15,20 +15,20 @@ from itertools import chain
 
 from hasim.cib import Element
 from hasim.linux.fast_replace import replace
-from hasim.linux.filesystem import Kind
+from hasim.linux.filesystem import FileType
 from hasim.linux.machine import Machine
-from hasim.linux.mount_table import mounts, unmounted
+from hasim.linux.mount_table import list_mounts, remove_mount
 from hasim.linux.process import Process, ProcessTable
-from hasim.pacemaker.agents import find, is_running
-from hasim.pacemaker.primitives import parameters_of
+from hasim.pacemaker.agents import find_agent, is_running
+from hasim.pacemaker.primitives import read_parameters
 from hasim.pacemaker.world import World
-from hasim.tools.quoting import typed
+from hasim.tools.quoting import quote_command
 
 _VOLATILE = ("/run/", "/tmp/", "/var/lib/")
 
 
 @dataclass(frozen=True, slots=True)
-class OwnAddress:
+class AddressTarget:
     """An address that a resource needs, and the interface that has it."""
 
     ip: str
@@ -37,95 +37,95 @@ class OwnAddress:
 
 
 @dataclass(frozen=True, slots=True)
-class StateFile:
+class StateFileTarget:
     """A file that a resource needs."""
 
     path: str
 
 
 @dataclass(frozen=True, slots=True)
-class MountedOn:
+class MountTarget:
     """A mount that a resource needs."""
 
     directory: str
 
 
-Vital = Process | OwnAddress | StateFile | MountedOn
+FaultTarget = Process | AddressTarget | StateFileTarget | MountTarget
 
 
-def vital(world: World, node: str, primitive: Element) -> Vital | None:
+def find_fault_target(world: World, node: str, primitive: Element) -> FaultTarget | None:
     """What the resource needs to run on the node; None if it does not run, or if no single loss would end it."""
     names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
-    agent = find(*names, world.stand_ins)
-    machine, parameters = world.machines[node], parameters_of(primitive)
+    agent = find_agent(*names, world.stand_ins)
+    machine, parameters = world.machines[node], read_parameters(primitive)
     if agent is None or agent.in_executor or not is_running(machine, agent, parameters):
         return None
     if primitive.get("class") in ("systemd", "service"):
         return _main_process(machine, primitive.get("type") or "")
     idle = replace(machine, processes=ProcessTable())
-    processes = () if agent.running(idle, parameters) else _processes(machine)
-    without = chain(processes, _things(machine, parameters))
-    return next((thing for thing, rest in without if not agent.running(rest, parameters)), None)
+    processes = () if agent.is_running(idle, parameters) else _processes(machine)
+    without = chain(processes, _list_candidates(machine, parameters))
+    return next((thing for thing, rest in without if not agent.is_running(rest, parameters)), None)
 
 
 def _main_process(machine: Machine, name: str) -> Process | None:
     state = machine.units.get(name if "." in name else f"{name}.service")
-    return machine.process(state.main_pid) if state is not None else None
+    return machine.find_process(state.main_pid) if state is not None else None
 
 
-def _processes(machine: Machine) -> Iterator[tuple[Vital, Machine]]:
+def _processes(machine: Machine) -> Iterator[tuple[FaultTarget, Machine]]:
     """Each process with a copy of the machine that lacks it."""
     for process in machine.processes.by_pid.values():
         yield process, replace(machine, processes=machine.processes.remove(process.pid))
 
 
-def _things(machine: Machine, parameters: Mapping[str, str]) -> Iterator[tuple[Vital, Machine]]:
+def _list_candidates(machine: Machine, parameters: Mapping[str, str]) -> Iterator[tuple[FaultTarget, Machine]]:
     """Each address, mount and file that a resource might need, with a copy of the machine that lacks it."""
     for interface in machine.interfaces:
         for address in interface.addresses:
             if not address.permanent:
-                yield OwnAddress(address.ip, address.prefix, interface.name), machine.without_address(address.ip)
-    for mount in mounts(machine):
-        yield MountedOn(mount.directory), unmounted(machine, mount)
+                yield AddressTarget(address.ip, address.prefix, interface.name), machine.without_address(address.ip)
+    for mount in list_mounts(machine):
+        yield MountTarget(mount.directory), remove_mount(machine, mount)
     named = set(parameters.values())
     for path, entry in machine.files.entries.items():
-        if entry.kind is Kind.FILE and (path.startswith(_VOLATILE) or path in named):
-            yield StateFile(path), machine.without_file(path)
+        if entry.kind is FileType.FILE and (path.startswith(_VOLATILE) or path in named):
+            yield StateFileTarget(path), machine.without_file(path)
 
 
-def pid_file(machine: Machine, process: Process) -> str:
+def find_pid_file(machine: Machine, process: Process) -> str:
     """The file that contains a process's ID, preferably one named in its command line; "" if there is none."""
     text = str(process.pid)
     words = (word.strip("\"'") for word in process.command.split())
     for path in (*(word for word in words if word.startswith("/")), *sorted(machine.files.entries)):
-        entry = machine.file(path) if "pid" in path.rpartition("/")[2] else None
-        if entry is not None and entry.kind is Kind.FILE and str(entry.content).strip() == text:
+        entry = machine.find_file(path) if "pid" in path.rpartition("/")[2] else None
+        if entry is not None and entry.kind is FileType.FILE and str(entry.content).strip() == text:
             return path
     return ""
 
 
-def break_line(primitive: Element, node: str, world: World) -> str | None:
+def build_break_command(primitive: Element, node: str, world: World) -> str | None:
     """The command that takes from a resource what it lives by on the node; None where there is no such command."""
-    match vital(world, node, primitive):
+    match find_fault_target(world, node, primitive):
         case Process() as process:
-            return signal_line(process, world.machines[node], "9")
-        case OwnAddress(ip, prefix, interface):
-            return typed("ip", "addr", "del", f"{ip}/{prefix}", "dev", interface)
-        case MountedOn(directory):
-            return typed("umount", "-l", directory)
-        case StateFile(path):
-            return typed("rm", "-f", path)
+            return build_signal_command(process, world.machines[node], "9")
+        case AddressTarget(ip, prefix, interface):
+            return quote_command("ip", "addr", "del", f"{ip}/{prefix}", "dev", interface)
+        case MountTarget(directory):
+            return quote_command("umount", "-l", directory)
+        case StateFileTarget(path):
+            return quote_command("rm", "-f", path)
     return None
 
 
-def signal_line(process: Process, machine: Machine, signal: str) -> str:
+def build_signal_command(process: Process, machine: Machine, signal: str) -> str:
     """The command that sends a signal (``9``, ``STOP``) to a process, as a person would name the process."""
-    alike = machine.processes.named(process.name)
-    if path := pid_file(machine, process):
-        return f"kill -{signal} $(cat {typed(path)})"
+    alike = machine.processes.find_by_name(process.name)
+    if path := find_pid_file(machine, process):
+        return f"kill -{signal} $(cat {quote_command(path)})"
     if alike == [process]:
-        return f"kill -{signal} $(pidof {typed(process.name)})"
+        return f"kill -{signal} $(pidof {quote_command(process.name)})"
     if sum(other.command == process.command for other in alike) == 1:
         pattern = re.sub(r"([\\^$*+?()\[\]{}|])", r"\\\1", process.command)
-        return f"pkill -{signal} -f -x {typed(pattern)}"
+        return f"pkill -{signal} -f -x {quote_command(pattern)}"
     return f"kill -{signal} {process.pid}"

@@ -10,17 +10,17 @@ from hasim.linux.network import Network
 from hasim.linux.power import power_off, power_on
 from hasim.linux.storage.disks import SHARED
 from hasim.linux.storage.mounting import save
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.world import MutableCluster
 
 
-def _node(stage: Stage, where: Mapping[str, Any]) -> str:
+def _node(stage: MutableCluster, where: Mapping[str, Any]) -> str:
     name = where.get("node")
     if name not in stage.machines:
         raise ValueError(f"unknown node {name!r}; there are {', '.join(stage.machines)}")
     return str(name)
 
 
-def _between(stage: Stage, where: Mapping[str, Any]) -> tuple[str, str]:
+def _between(stage: MutableCluster, where: Mapping[str, Any]) -> tuple[str, str]:
     pair = where.get("between")
     if not isinstance(pair, Sequence) or isinstance(pair, str) or len(pair) != 2 or pair[0] == pair[1]:
         raise ValueError("between needs the names of two nodes")
@@ -34,23 +34,23 @@ def _host(where: Mapping[str, Any]) -> str:
     return host
 
 
-def _power_off(stage: Stage, where: Mapping[str, Any]) -> None:
+def _power_off(stage: MutableCluster, where: Mapping[str, Any]) -> None:
     node = _node(stage, where)
     stage.record("fault", node, f"{node} loses power", fault="power-off")
     power_off(stage, node)
-    stage.rouse()
+    stage.wake_dormant()
 
 
-def _break(stage: Stage, where: Mapping[str, Any]) -> None:
+def _break_down(stage: MutableCluster, where: Mapping[str, Any]) -> None:
     """A machine fails for good, its management board with it. Until ``power-on`` repairs it, nobody can start it."""
     node = _node(stage, where)
     stage.record("fault", node, f"{node} breaks down", fault="broken")
     power_off(stage, node)
     stage.machines[node] = replace(stage.machines[node], broken=True)
-    stage.rouse()
+    stage.wake_dormant()
 
 
-def _power_on(stage: Stage, where: Mapping[str, Any]) -> None:
+def _power_on(stage: MutableCluster, where: Mapping[str, Any]) -> None:
     node = _node(stage, where)
     stage.record("fault", node, f"{node} is switched on", fault="power-on")
     if stage.machines[node].broken:
@@ -58,10 +58,12 @@ def _power_on(stage: Stage, where: Mapping[str, Any]) -> None:
     power_on(stage, node)
 
 
-def _network(change: Callable[[Network, Stage, Mapping[str, Any]], Network], fault: str) -> Callable[..., None]:
+def _make_network_fault(
+    change: Callable[[Network, MutableCluster, Mapping[str, Any]], Network], fault: str
+) -> Callable[..., None]:
     """Make a fault from a function that only changes the network."""
 
-    def apply(stage: Stage, where: Mapping[str, Any]) -> None:
+    def apply(stage: MutableCluster, where: Mapping[str, Any]) -> None:
         second = stage.network.second
         if where.get("link"):
             if second is None:
@@ -72,53 +74,57 @@ def _network(change: Callable[[Network, Stage, Mapping[str, Any]], Network], fau
         node = str(where.get("node", ""))
         details = ", ".join(f"link {value}" if key == "link" else str(value) for key, value in where.items())
         stage.record("fault", node, f"{fault}: {details}", fault=fault, where=details)
-        stage.tell("network-changed", node)
+        stage.emit("network-changed", node)
 
     return apply
 
 
-def _disk(stage: Stage, where: Mapping[str, Any]) -> tuple[str, str]:
+def _disk(stage: MutableCluster, where: Mapping[str, Any]) -> tuple[str, str]:
     disk = where.get("disk", SHARED[0])
     if disk not in SHARED:
         raise ValueError(f"unknown shared disk {disk!r}; there are {', '.join(SHARED)}")
     return _node(stage, where), str(disk)
 
 
-def _lose_disk(stage: Stage, where: Mapping[str, Any]) -> None:
+def _lose_disk(stage: MutableCluster, where: Mapping[str, Any]) -> None:
     """Cut a machine's path to a shared disk; what it has written until then is on the disk."""
     node, disk = _disk(stage, where)
     for name, directory in stage.storage.attached:
         if name == node:
             save(stage, name, directory)
-    stage.storage = stage.storage.lose(node, disk)
+    stage.storage = stage.storage.disconnect_disk(node, disk)
     stage.record("fault", node, f"{node} no longer reaches {disk}", fault="disk-lost", disk=disk)
 
 
-def _find_disk(stage: Stage, where: Mapping[str, Any]) -> None:
+def _restore_disk(stage: MutableCluster, where: Mapping[str, Any]) -> None:
     node, disk = _disk(stage, where)
-    stage.storage = stage.storage.find(node, disk)
+    stage.storage = stage.storage.reconnect_disk(node, disk)
     stage.record("fault", node, f"{node} reaches {disk} again", fault="disk-found", disk=disk)
 
 
 FAULTS: Mapping[str, Callable[..., None]] = {
     "power-off": _power_off,
     "power-on": _power_on,
-    "broken": _break,
-    "unplug": _network(lambda net, stage, where: net.unplug(_node(stage, where)), "unplug"),
-    "plug": _network(lambda net, stage, where: net.plug(_node(stage, where)), "plug"),
-    "cut": _network(lambda net, stage, where: net.cut(*_between(stage, where)), "cut"),
-    "heal": _network(lambda net, stage, where: net.heal(*_between(stage, where)), "heal"),
-    "unreachable": _network(lambda net, stage, where: net.lose(_node(stage, where), _host(where)), "unreachable"),
-    "reachable": _network(lambda net, stage, where: net.find(_node(stage, where), _host(where)), "reachable"),
-    "host-down": _network(lambda net, stage, where: net.switch_off(_host(where)), "host-down"),
-    "host-up": _network(lambda net, stage, where: net.switch_on(_host(where)), "host-up"),
+    "broken": _break_down,
+    "unplug": _make_network_fault(lambda net, stage, where: net.unplug(_node(stage, where)), "unplug"),
+    "plug": _make_network_fault(lambda net, stage, where: net.plug(_node(stage, where)), "plug"),
+    "cut": _make_network_fault(lambda net, stage, where: net.cut(*_between(stage, where)), "cut"),
+    "heal": _make_network_fault(lambda net, stage, where: net.heal(*_between(stage, where)), "heal"),
+    "unreachable": _make_network_fault(
+        lambda net, stage, where: net.block_address(_node(stage, where), _host(where)), "unreachable"
+    ),
+    "reachable": _make_network_fault(
+        lambda net, stage, where: net.unblock_address(_node(stage, where), _host(where)), "reachable"
+    ),
+    "host-down": _make_network_fault(lambda net, stage, where: net.switch_off(_host(where)), "host-down"),
+    "host-up": _make_network_fault(lambda net, stage, where: net.switch_on(_host(where)), "host-up"),
     "disk-lost": _lose_disk,
-    "disk-found": _find_disk,
+    "disk-found": _restore_disk,
 }
 """All faults by their names in session files."""
 
 
-def apply_fault(stage: Stage, fault: str, where: Mapping[str, Any]) -> None:
+def apply_fault(stage: MutableCluster, fault: str, where: Mapping[str, Any]) -> None:
     """Cause a fault; ``where`` has its ``node``, ``between``, ``host`` or ``disk``. Raises ValueError."""
     if fault not in FAULTS:
         raise ValueError(f"unknown fault {fault!r}; known are {', '.join(FAULTS)}")

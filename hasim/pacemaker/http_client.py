@@ -1,6 +1,6 @@
 """A simulated client that requests the web page from the cluster's floating address once a second.
 
-A new request is made only after something has changed (see :meth:`hasim.linux.mutable_world.Stage.doze`), so an idle cluster
+A new request is made only after something has changed (see :meth:`hasim.linux.mutable_world.MutableWorld.schedule_dormant`), so an idle cluster
 costs nothing. Whenever the answer differs from the one before, a record of kind ``client`` is written; downtime is
 measured from these records. The client keeps using the address that has served it. Another configured address replaces
 it only once that one serves the page and the old one does not.
@@ -15,9 +15,9 @@ from typing import TYPE_CHECKING
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.services.http_responses import request
-from hasim.linux.world import Event, Record
-from hasim.pacemaker.primitives import primitives
-from hasim.pacemaker.world import Stage
+from hasim.linux.world import EventRecord, ScheduledEvent
+from hasim.pacemaker.primitives import list_primitives
+from hasim.pacemaker.world import MutableCluster
 
 if TYPE_CHECKING:
     from hasim.pacemaker.world import World
@@ -32,7 +32,7 @@ AGENTS = ("IPaddr2", "IPaddr")
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class ClientResponse:
     """The answer to a request: ``seen`` is one of the words above, ``servers`` names the nodes with the address."""
 
     address: str
@@ -41,8 +41,8 @@ class Answer:
 
 
 @dataclass(frozen=True, slots=True)
-class Outage:
-    """A period in which the page was not served correctly, in seconds since the start; ``end`` is None if it lasts."""
+class ClientOutage:
+    """A period in which the page was not served correctly, in seconds since the start; ``stop_client`` is None if it lasts."""
 
     start: float
     end: float | None
@@ -50,55 +50,55 @@ class Outage:
     address: str
 
 
-def begin(world: World) -> World:
+def start_client(world: World) -> World:
     """Return the world with a client that sends requests."""
-    stage = Stage(world)
-    address = floating_address(stage)
-    first = asked(stage, address) if address else None
+    stage = MutableCluster(world)
+    address = find_floating_address(stage)
+    first = request_page(stage, address) if address else None
     served = first if first is not None and first.seen == OK else None
-    stage.doze(INTERVAL, "client", "", first=INTERVAL, wide=True, last=served)
+    stage.schedule_dormant(INTERVAL, "client", "", first=INTERVAL, wide=True, last=served)
     return stage.freeze()
 
 
-def end(world: World) -> World:
+def stop_client(world: World) -> World:
     """Return the world without that client, for whoever sees for himself what is served, and has no time to lose."""
     dormant = {number: event for number, event in world.dormant.items() if event.kind != "client"}
     return replace(world, agenda=tuple(one for one in world.agenda if one.kind != "client"), dormant=dormant)
 
 
 @on("client")
-def ask(stage: Stage, event: Event) -> None:
+def poll(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Send one request; a record is written if the answer differs from the last one."""
-    last: Answer | None = event.data["last"]
-    answer = _answer(stage, last)
+    last: ClientResponse | None = event.data["last"]
+    answer = _get_response(stage, last)
     # An address that has never answered is not yet in service, so this is no outage.
     new = answer if answer is not None and (last is not None or answer.seen == OK) else last
     if new is not None and new != last:
-        _note(stage, new)
-    stage.doze(INTERVAL, "client", "", first=INTERVAL, wide=True, last=new)
+        _record_response(stage, new)
+    stage.schedule_dormant(INTERVAL, "client", "", first=INTERVAL, wide=True, last=new)
 
 
-def _answer(stage: Stage, last: Answer | None) -> Answer | None:
-    known = asked(stage, last.address) if last is not None else None
+def _get_response(stage: MutableCluster, last: ClientResponse | None) -> ClientResponse | None:
+    known = request_page(stage, last.address) if last is not None else None
     if known is not None and known.seen == OK:
         return known
-    address = floating_address(stage)
-    found = asked(stage, address) if address else None
+    address = find_floating_address(stage)
+    found = request_page(stage, address) if address else None
     return found if known is None or (found is not None and found.seen == OK) else known
 
 
-def _note(stage: Stage, answer: Answer) -> None:
+def _record_response(stage: MutableCluster, answer: ClientResponse) -> None:
     who = " and ".join(answer.servers) or "nobody"
     text = f"the client asks {answer.address} for the page: {answer.seen} ({who})"
     details = {"address": answer.address, "seen": answer.seen, "servers": list(answer.servers)}
     stage.record("client", "", text, **details)
 
 
-def floating_address(stage: Stage) -> str:
+def find_floating_address(stage: MutableCluster) -> str:
     """The first floating address in any node's CIB; "" if there is none."""
     for node in stage.nodes:
         cib = stage.stacks[node].cib
-        for primitive in primitives(cib) if cib is not None else ():
+        for primitive in list_primitives(cib) if cib is not None else ():
             if primitive.get("type") in AGENTS:
                 found = (p.get("value") for g in primitive.all("instance_attributes") for p in g.all("nvpair")
                          if p.get("name") == "ip")  # fmt: skip
@@ -106,34 +106,34 @@ def floating_address(stage: Stage) -> str:
     return ""
 
 
-def asked(stage: Stage, address: str) -> Answer:
+def request_page(stage: MutableCluster, address: str) -> ClientResponse:
     """Request the page from an address, and return the answer.
 
     If two machines have the address, the client reaches now one and now the other, which counts as an error (DOUBLE).
     """
-    servers = tuple(name for name in stage.nodes if _holds(stage, name, address))
+    servers = tuple(name for name in stage.nodes if _has_address(stage, name, address))
     if len(servers) > 1:
-        return Answer(address, DOUBLE, servers)
+        return ClientResponse(address, DOUBLE, servers)
     if not servers:
-        return Answer(address, TIMEOUT)
-    if stage.machines[servers[0]].blocks("http", f"{PORT}/tcp"):
-        return Answer(address, TIMEOUT, servers)
+        return ClientResponse(address, TIMEOUT)
+    if stage.machines[servers[0]].is_blocking("http", f"{PORT}/tcp"):
+        return ClientResponse(address, TIMEOUT, servers)
     response = request(stage, servers[0], address, PORT, PATH, ADDRESS)
     if response is None:
-        return Answer(address, REFUSED, servers)
+        return ClientResponse(address, REFUSED, servers)
     if response.status == 0:
-        return Answer(address, TIMEOUT, servers)
-    return Answer(address, OK if response.status == 200 else ERROR, servers)
+        return ClientResponse(address, TIMEOUT, servers)
+    return ClientResponse(address, OK if response.status == 200 else ERROR, servers)
 
 
-def _holds(stage: Stage, name: str, address: str) -> bool:
+def _has_address(stage: MutableCluster, name: str, address: str) -> bool:
     machine = stage.machines[name]
     return machine.on and name not in stage.network.unplugged and address in machine.addresses
 
 
-def outages(records: Iterable[Record]) -> list[Outage]:
+def find_client_outages(records: Iterable[EventRecord]) -> list[ClientOutage]:
     """The outages in the records of a session; the different errors of one outage are joined by ", "."""
-    found: list[Outage] = []
+    found: list[ClientOutage] = []
     for record in records:
         if record.kind != "client":
             continue
@@ -142,7 +142,7 @@ def outages(records: Iterable[Record]) -> list[Outage]:
         if lasting is not None:
             words = lasting.seen.split(", ")
             joined = lasting.seen if seen == OK or seen in words else f"{lasting.seen}, {seen}"
-            found[-1] = Outage(lasting.start, now if seen == OK else None, joined, lasting.address)
+            found[-1] = ClientOutage(lasting.start, now if seen == OK else None, joined, lasting.address)
         elif seen != OK:
-            found.append(Outage(now, None, seen, address))
+            found.append(ClientOutage(now, None, seen, address))
     return found

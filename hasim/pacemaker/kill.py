@@ -9,23 +9,23 @@ from typing import NamedTuple
 from hasim.cib import Element
 from hasim.linux import drbd
 from hasim.linux.machine import Machine
-from hasim.linux.mount_table import mounts
+from hasim.linux.mount_table import list_mounts
 from hasim.linux.process import Process
-from hasim.linux.storage.device_paths import mapper_path, resolved
-from hasim.pacemaker.agents import find, is_running
+from hasim.linux.storage.device_paths import get_mapper_path, resolve_device
+from hasim.pacemaker.agents import find_agent, is_running
 from hasim.pacemaker.agents.drbd import Drbd
-from hasim.pacemaker.agents.storage.iscsi import Iscsi
+from hasim.pacemaker.agents.storage.iscsi import IscsiAgent
 from hasim.pacemaker.agents.storage.lvm_activate import LvmActivate
 from hasim.pacemaker.agents.storage.nfs import Exportfs, NfsServer
-from hasim.pacemaker.agents.stub import StandIn
+from hasim.pacemaker.agents.stub import StubAgent
 from hasim.pacemaker.agents.systemd import SystemdUnit
-from hasim.pacemaker.daemon_state import held
-from hasim.pacemaker.fault_targets import break_line, pid_file, signal_line, vital
-from hasim.pacemaker.primitives import parameters_of
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.daemon_state import list_internal_resources
+from hasim.pacemaker.fault_targets import build_break_command, build_signal_command, find_fault_target, find_pid_file
+from hasim.pacemaker.primitives import read_parameters
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.resource import Bundle, Primitive, Resource
 from hasim.pacemaker.world import World
-from hasim.tools.quoting import typed
+from hasim.tools.quoting import quote_command
 
 
 class KillTarget(NamedTuple):
@@ -44,7 +44,7 @@ def _get_agent_id(primitive: Primitive) -> str:
     return primitive.id if primitive.unique else primitive.configured_id
 
 
-def index_resources(cluster: Cluster) -> dict[str, Resource]:
+def index_resources(cluster: WorkingSet) -> dict[str, Resource]:
     """Map resource ids to resources; the first instance of a clone represents all of them."""
     resources: dict[str, Resource] = {}
     for top in cluster.resources:
@@ -67,75 +67,82 @@ def find_kill_targets(world: World, resource: Resource, nodes: Sequence[str] = (
 def can_kill(world: World, target: KillTarget) -> bool:
     """Return whether the target is running and is not a fence device."""
     primitive, node = target
-    agent = find(primitive.agent_class, primitive.provider, primitive.type, world.stand_ins)
+    agent = find_agent(primitive.agent_class, primitive.provider, primitive.type, world.stand_ins)
     if agent is None or primitive.is_fence_device:
         return False
     if primitive.is_remote_connection:
-        return primitive.id in held(world.stacks[node]) and _find_remote_daemon(world, primitive.id) is not None
-    return is_running(world.machines[node], agent, parameters_of(target.element))
+        return (
+            primitive.id in list_internal_resources(world.stacks[node])
+            and _find_remote_daemon(world, primitive.id) is not None
+        )
+    return is_running(world.machines[node], agent, read_parameters(target.element))
 
 
 def build_kill_command(world: World, target: KillTarget) -> tuple[str, str]:
     """Return the machine and the command line that take a target down without notifying Pacemaker."""
     name = target.primitive.id
     if target.primitive.is_remote_connection and (daemon := _find_remote_daemon(world, name)):
-        return name, signal_line(daemon, world.machines[name], "9")
-    force_stop = typed("crm_resource", "--force-stop", "--resource", target.primitive.configured_id)
+        return name, build_signal_command(daemon, world.machines[name], "9")
+    force_stop = quote_command("crm_resource", "--force-stop", "--resource", target.primitive.configured_id)
     return target.node, _build_native_command(world, target) or force_stop
 
 
 def _find_remote_daemon(world: World, node: str) -> Process | None:
     daemon = world.stacks[node].remoted if node in world.stacks else None
-    return world.machines[node].process(daemon.pid) if daemon else None
+    return world.machines[node].find_process(daemon.pid) if daemon else None
 
 
 def _build_native_command(world: World, target: KillTarget) -> str | None:
     """Return an operating system command that stops the target, or None if only its agent can."""
     primitive, node = target
-    machine, parameters = world.machines[node], parameters_of(target.element)
-    agent = find(primitive.agent_class, primitive.provider, primitive.type, world.stand_ins)
+    machine, parameters = world.machines[node], read_parameters(target.element)
+    agent = find_agent(primitive.agent_class, primitive.provider, primitive.type, world.stand_ins)
     match agent:
         case Drbd():
             name = parameters.get("drbd_resource", "")
-            device = re.escape(drbd.device_of(machine, name) or "")
-            return _prepend_unmount(machine, device, typed("drbdadm", "down", name))
+            device = re.escape(drbd.get_device(machine, name) or "")
+            return _prepend_unmount(machine, device, quote_command("drbdadm", "down", name))
         case LvmActivate():
             group, volume = parameters.get("vgname", ""), parameters.get("lvname", "")
-            command = typed("lvchange", "-an", f"{group}/{volume}") if volume else typed("vgchange", "-an", group)
-            devices = re.escape(mapper_path(group, volume)) + ("" if volume else "[^-].*")
+            command = (
+                quote_command("lvchange", "-an", f"{group}/{volume}")
+                if volume
+                else quote_command("vgchange", "-an", group)
+            )
+            devices = re.escape(get_mapper_path(group, volume)) + ("" if volume else "[^-].*")
             return _prepend_unmount(machine, devices, command)
-        case Exportfs() | Iscsi() | NfsServer():
+        case Exportfs() | IscsiAgent() | NfsServer():
             return None  # kernel state, not a process
-        case StandIn():
+        case StubAgent():
             owned = (
                 process
                 for process in machine.processes.by_pid.values()
                 if str(process.data.get("resource", "")).partition(":")[0] == primitive.configured_id
             )
             return _join(_build_tree_kill(machine, process) for process in owned)
-    if isinstance(process := vital(world, node, target.element), Process):
+    if isinstance(process := find_fault_target(world, node, target.element), Process):
         return _build_tree_kill(machine, process)
     if isinstance(agent, SystemdUnit):
-        return typed("systemctl", "stop", primitive.type)
-    return break_line(target.element, node, world)
+        return quote_command("systemctl", "stop", primitive.type)
+    return build_break_command(target.element, node, world)
 
 
 def _build_tree_kill(machine: Machine, process: Process) -> str:
     """Return a command that kills a process and its workers, which would otherwise keep serving."""
     workers = {one.pid for one in machine.processes.by_pid.values() if one.parent == process.pid}
     if not workers:
-        return signal_line(process, machine, "9")
-    if {one.pid for one in machine.processes.named(process.name)} == {process.pid, *workers}:
-        return typed("pkill", "-9", "-x", process.name)
-    path = pid_file(machine, process)
-    pid = f"$(cat {typed(path)})" if path else str(process.pid)
+        return build_signal_command(process, machine, "9")
+    if {one.pid for one in machine.processes.find_by_name(process.name)} == {process.pid, *workers}:
+        return quote_command("pkill", "-9", "-x", process.name)
+    path = find_pid_file(machine, process)
+    pid = f"$(cat {quote_command(path)})" if path else str(process.pid)
     return f"kill -9 {pid} $(pgrep -P {pid})"
 
 
 def _prepend_unmount(machine: Machine, pattern: str, command: str) -> str:
     """Unmount the matching devices before `command`, because a mounted device cannot be deactivated."""
-    busy = (one for one in reversed(mounts(machine)) if re.fullmatch(pattern, resolved(machine, one.device)))
-    return _join([*(typed("umount", "-l", one.directory) for one in busy), command])
+    busy = (one for one in reversed(list_mounts(machine)) if re.fullmatch(pattern, resolve_device(machine, one.device)))
+    return _join([*(quote_command("umount", "-l", one.directory) for one in busy), command])
 
 
 def _join(commands: Iterable[str]) -> str:

@@ -8,18 +8,18 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Cib
-from hasim.pacemaker.corosync.totem import stalled
-from hasim.pacemaker.daemon_state import change
+from hasim.pacemaker.corosync.totem import get_delivery_delay
+from hasim.pacemaker.daemon_state import update_stack
 from hasim.pacemaker.daemons import attributes, status_edits
-from hasim.pacemaker.daemons.cibstore import cib_of, update_configuration, update_status
+from hasim.pacemaker.daemons.cibstore import get_cib, update_configuration, update_status
 from hasim.pacemaker.daemons.cleanup import request_delete, request_failure, request_reprobe
-from hasim.pacemaker.daemons.controller import dc_of
-from hasim.pacemaker.daemons.dispatch import clear_counts
-from hasim.pacemaker.fencing.client import FencingAccess
-from hasim.pacemaker.primitives import reference_of
-from hasim.pacemaker.remote.router_node import keeper
-from hasim.pacemaker.unsupported import refuse_unsimulated
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.daemons.controller import find_dc
+from hasim.pacemaker.daemons.dispatch import clear_fail_counts
+from hasim.pacemaker.fencing.client import FencerClient
+from hasim.pacemaker.primitives import find_primitive_reference
+from hasim.pacemaker.remote.router_node import find_router_node
+from hasim.pacemaker.unsupported import reject_unsupported
+from hasim.pacemaker.world import MutableCluster
 
 REFUSED = "Connection refused"
 NOT_THERE = "Transport endpoint is not connected"
@@ -27,7 +27,7 @@ RUNNING = "Pacemaker is running"
 STOPPING = "Pacemaker is shutting down"
 
 
-class Unreachable(Exception):
+class DaemonUnreachableError(Exception):
     """A daemon does not answer.
 
     `service` is its role ("pacemakerd", "cib", "attrd", "controld", "corosync"), `reason` the system's error text.
@@ -39,7 +39,7 @@ class Unreachable(Exception):
         self.reason = reason
 
 
-def _changed_again(before: Cib, after: Cib, present: Cib) -> Cib:
+def _rebase_change(before: Cib, after: Cib, present: Cib) -> Cib:
     """Repeat on the present CIB a change that was made to an older one, by whole sections."""
     for old, new in ((before.configuration, after.configuration), (before.status, after.status)):
         if new is not old:
@@ -47,28 +47,28 @@ def _changed_again(before: Cib, after: Cib, present: Cib) -> Cib:
     return present
 
 
-class LiveCluster(FencingAccess):
+class LiveCluster(FencerClient):
     """The cluster as seen from a machine. Every method raises ``error`` if the daemon that it needs is not running.
 
     On a Pacemaker Remote node (``local``), requests go to the daemons of the cluster ``node`` that is connected to it.
     """
 
     live = True
-    error: Callable[[str, str], Exception] = Unreachable
+    error: Callable[[str, str], Exception] = DaemonUnreachableError
     """Creates the exception to raise, from a daemon's role and the system's error text."""
 
-    def __init__(self, stage: Stage, node: str) -> None:
+    def __init__(self, stage: MutableCluster, node: str) -> None:
         self.stage = stage
         self.local = node
 
     @property
     def node(self) -> str:  # type: ignore[override]
         """The node whose daemons answer."""
-        return keeper(self.stage, self.local) or self.local
+        return find_router_node(self.stage, self.local) or self.local
 
     # -- the CIB manager ---------------------------------------------------------------------------------------
 
-    def _need_cib(self) -> None:
+    def _require_cib(self) -> None:
         stack = self.stage.stacks[self.node]
         if stack.launcher is None and stack.cib is None:
             raise self.error("pacemakerd", REFUSED)
@@ -77,101 +77,101 @@ class LiveCluster(FencingAccess):
 
     def query(self) -> Cib:
         """The node's copy of the CIB."""
-        self._need_cib()
-        return cib_of(self.stage, self.node)
+        self._require_cib()
+        return get_cib(self.stage, self.node)
 
     def replace(self, cib: Cib, client: str = "cibadmin", user: str = "root") -> None:
         """Store a changed CIB; `update_configuration` sets its version and who changed it.
 
         Every change goes through Corosync, even on the local node, so it waits while the ring has lost its token.
         """
-        self._need_cib()
-        if cib.configuration is not cib_of(self.stage, self.node).configuration:
-            refuse_unsimulated(cib, self.stage.machines[self.node], self.stage.stand_ins)
-        if wait := stalled(self.stage, self.node):
-            before = cib_of(self.stage, self.node)
+        self._require_cib()
+        if cib.configuration is not get_cib(self.stage, self.node).configuration:
+            reject_unsupported(cib, self.stage.machines[self.node], self.stage.stand_ins)
+        if wait := get_delivery_delay(self.stage, self.node):
+            before = get_cib(self.stage, self.node)
             self.stage.wait(wait)
-            self._need_cib()
-            cib = _changed_again(before, cib, cib_of(self.stage, self.node))
+            self._require_cib()
+            cib = _rebase_change(before, cib, get_cib(self.stage, self.node))
         update_configuration(self.stage, self.node, cib, client, user)
 
     # -- the attribute daemon ----------------------------------------------------------------------------------
 
-    def _need_attributes(self) -> None:
+    def _require_attrd(self) -> None:
         if self.stage.stacks[self.node].attributes is None:
-            self._need_cib()
+            self._require_cib()
             raise self.error("attrd", NOT_THERE)
 
     def update_attribute(
         self, node: str, name: str, value: str | None, *, delay_ms: int | None = None, update_delay: bool = False
     ) -> None:
         """Set a transient attribute; the value None deletes it."""
-        self._need_attributes()
+        self._require_attrd()
         host = node or self.local
         attributes.update(self.stage, self.node, host, name, value, delay=delay_ms, set_delay=update_delay)
 
     def update_attribute_delay(self, name: str, delay_ms: int) -> None:
         """Change an attribute's dampening but not its value."""
-        self._need_attributes()
-        host, old = self.local, attributes.value(self.stage, self.node, self.local, name)
+        self._require_attrd()
+        host, old = self.local, attributes.get_value(self.stage, self.node, self.local, name)
         attributes.update(self.stage, self.node, host, name, old, delay=delay_ms, set_delay=True)
 
     def attribute_values(self, name: str) -> dict[str, str]:
         """The attribute's values by node, as the attribute daemon holds them."""
-        self._need_attributes()
+        self._require_attrd()
         daemon = self.stage.stacks[self.node].attributes
         found = daemon.attributes.get(name) if daemon else None
         return dict(sorted(found.values.items())) if found else {}
 
     def refresh_attributes(self) -> None:
         """Have all attributes written to the CIB again."""
-        self._need_attributes()
+        self._require_attrd()
         attributes.write_all(self.stage, self.node)
 
     def clear_failures(
         self, resource: str | None, node: str | None, operation: str | None = None, interval_ms: int | None = None
     ) -> None:
         """Delete the fail counts and last failures that match; None matches all."""
-        self._need_attributes()
+        self._require_attrd()
         task = f"{operation}_{interval_ms or 0}" if operation else ""
-        for host in [node] if node else attributes.daemons(self.stage, self.node):
-            clear_counts(self.stage, self.node, host, resource, task)
+        for host in [node] if node else attributes.list_attrd_nodes(self.stage, self.node):
+            clear_fail_counts(self.stage, self.node, host, resource, task)
 
     # -- the controller ----------------------------------------------------------------------------------------
 
-    def _need_controller(self) -> None:
+    def _require_controller(self) -> None:
         controller = self.stage.stacks[self.node].controller
         if controller is None:
-            self._need_cib()
+            self._require_cib()
             raise self.error("controld", NOT_THERE)
 
     def delete_history(self, resource: str, node: str) -> None:
         """Ask a node's controller to delete the history of a resource; one reply follows."""
-        self._need_controller()
+        self._require_controller()
         request_delete(self.stage, self.node, resource, node)
 
     def fail_resource(self, resource: str, node: str) -> None:
         """Ask a node's controller to record a failure of a resource; one reply follows."""
-        self._need_controller()
-        reference = reference_of(cib_of(self.stage, self.node), resource)
+        self._require_controller()
+        reference = find_primitive_reference(get_cib(self.stage, self.node), resource)
         if reference is not None:
             request_failure(self.stage, self.node, reference, node)
 
     def refresh_all(self, node: str | None) -> None:
         """Ask the controllers of one node, or of all, to delete all histories and probe again; one reply follows."""
-        self._need_controller()
+        self._require_controller()
         request_reprobe(self.stage, self.node, node)
 
     def replies(self) -> int:
         """Return how many replies have arrived since the last call."""
         count = self.stage.stacks[self.node].replies
-        change(self.stage, self.node, replies=0)
+        update_stack(self.stage, self.node, replies=0)
         return count
 
     def remove_node(self, name: str) -> None:
         """Remove a node that has left the cluster: its state in the CIB and its transient attributes."""
-        self._need_controller()
-        cib = cib_of(self.stage, self.node)
+        self._require_controller()
+        cib = get_cib(self.stage, self.node)
         state = next((one for one in cib.status.children if one.get("uname") == name), None)
         attributes.forget_host(self.stage, self.node, name)
         if state is not None:
@@ -179,12 +179,12 @@ class LiveCluster(FencingAccess):
 
     def designated_controller(self) -> str:
         """The DC as the local controller knows it; "" if there is none."""
-        self._need_controller()
-        return dc_of(self.stage, self.node)
+        self._require_controller()
+        return find_dc(self.stage, self.node)
 
     def controller_state(self, node: str) -> str:
         """The state of a node's controller, such as S_IDLE."""
-        self._need_controller()
+        self._require_controller()
         controller = self.stage.stacks[node].controller if node in self._partition() else None
         if controller is None:
             raise self.error("controld", "No such device or address")
@@ -203,7 +203,7 @@ class LiveCluster(FencingAccess):
         corosync = self.stage.stacks[self.node].corosync
         return list(corosync.members) if corosync else []
 
-    def seen(self) -> list[tuple[int, str, bool]]:
+    def list_known_peers(self) -> list[tuple[int, str, bool]]:
         """Every node that Corosync has seen, as (node id, name, whether it is a member), sorted by id."""
         corosync = self.stage.stacks[self.node].corosync
         if corosync is None:

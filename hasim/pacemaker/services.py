@@ -14,11 +14,11 @@ from typing import Final, NamedTuple
 from hasim.cib import Cib, Element
 from hasim.linux.machine import Machine
 from hasim.linux.network import Network
-from hasim.pacemaker.agents import find
-from hasim.pacemaker.agents.base import Agent
+from hasim.pacemaker.agents import find_agent
+from hasim.pacemaker.agents.base import ResourceAgent
 from hasim.pacemaker.agents.filesystem import CLUSTER_AWARE
-from hasim.pacemaker.cluster_status import configuration, read_unique_instances, unpacked
-from hasim.pacemaker.primitives import list_instance_parameters, primitives
+from hasim.pacemaker.cluster_status import get_current_cib, read_unique_instances, unpack_cached
+from hasim.pacemaker.primitives import list_instance_parameters, list_primitives
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.world import World
 
@@ -38,7 +38,7 @@ DATABASES: Final = ("mysql", "mariadb", "pgsql", "postgresql", "oracle", "db2", 
 """How the types of agents begin whose programs write data of their own."""
 
 
-class Kind(StrEnum):
+class PartKind(StrEnum):
     """What it is that runs on two machines: data that both write, an address that both answer for, or a program."""
 
     DATA = "data"
@@ -47,18 +47,18 @@ class Kind(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class ServicePart:
     """A primitive of a service, with the parameters of each instance that its agent can tell apart."""
 
     id: str
-    agent: Agent
+    agent: ResourceAgent
     instances: tuple[Mapping[str, str], ...]
-    kind: Kind
+    kind: PartKind
     has_clients: bool = True
 
     def is_running(self, machine: Machine) -> bool:
         """Return whether any instance is running on the machine."""
-        return any(self.agent.running(machine, parameters) for parameters in self.instances)
+        return any(self.agent.is_running(machine, parameters) for parameters in self.instances)
 
     def is_serving(self, machine: Machine) -> bool:
         """Return whether any instance is serving on the machine."""
@@ -66,7 +66,7 @@ class Part:
 
     def is_promoted(self, machine: Machine) -> bool:
         """Return whether any instance is promoted on the machine."""
-        return any(self.agent.promoted(machine, parameters) for parameters in self.instances)
+        return any(self.agent.is_promoted(machine, parameters) for parameters in self.instances)
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,49 +74,51 @@ class Service:
     """A service with the parts that it needs. A clone runs on several machines, `promoted` on so many of them."""
 
     name: str
-    parts: tuple[Part, ...]
+    parts: tuple[ServicePart, ...]
     clone: bool = False
     promoted: int = 0
 
 
 @dataclass(frozen=True, slots=True)
-class Served:
+class ServiceState:
     """Who serves a service at a moment: the machines where users find it, and what runs on more of them than may be."""
 
     by: tuple[str, ...] = ()
-    twice: Kind | None = None
+    twice: PartKind | None = None
     holders: tuple[str, ...] = ()
 
     @property
-    def well(self) -> bool:
+    def is_available(self) -> bool:
         """Whether users get what they ask for."""
-        return bool(self.by) and self.twice not in (Kind.ADDRESS, Kind.DATA)
+        return bool(self.by) and self.twice not in (PartKind.ADDRESS, PartKind.DATA)
 
 
-def services(world: World) -> tuple[Service, ...]:
+def find_services(world: World) -> tuple[Service, ...]:
     """The services that are served now, each with the parts that run."""
-    known = configuration(world)
+    known = get_current_cib(world)
     found = [_service(world, element, known) for element in known.resources.children] if known is not None else []
     return tuple(each for each in found if each is not None)
 
 
-def silent(world: World) -> tuple[str, ...]:
+def find_unserved(world: World) -> tuple[str, ...]:
     """The names of those that are configured and served by nobody now, unless somebody has stopped them."""
-    known, served = configuration(world), {each.name for each in services(world)}
+    known, served = get_current_cib(world), {each.name for each in find_services(world)}
     if known is None:
         return ()
-    served |= stopped(known, int(world.now), world.timezone)
+    served |= find_stopped_ids(known, int(world.now), world.timezone)
     return tuple(one.id for one in known.resources.children if one.id not in served and _parts(world, one, known))
 
 
-def stopped(known: Cib, now: int, timezone: str = "UTC") -> set[str]:
+def find_stopped_ids(known: Cib, now: int, timezone: str = "UTC") -> set[str]:
     """What somebody has stopped (target-role), by its ids."""
-    return {one.configured_id for one in unpacked(known, now, timezone).resources if one.target_role is Role.STOPPED}
+    return {
+        one.configured_id for one in unpack_cached(known, now, timezone).resources if one.target_role is Role.STOPPED
+    }
 
 
 def _service(world: World, element: Element, known: Cib) -> Service | None:
     machines = [one for one in world.machines.values() if one.on]
-    parts = [part for part in _parts(world, element, known) if _runs(part, machines)]
+    parts = [part for part in _parts(world, element, known) if _is_running(part, machines)]
     if not parts:
         return None
     clone = element.tag in ("clone", "master", "bundle")
@@ -124,34 +126,36 @@ def _service(world: World, element: Element, known: Cib) -> Service | None:
     return Service(element.id, tuple(parts), clone, promoted)
 
 
-def _runs(part: Part, machines: Collection[Machine]) -> bool:
+def _is_running(part: ServicePart, machines: Collection[Machine]) -> bool:
     return any(part.is_running(machine) for machine in machines)
 
 
-def _parts(world: World, element: Element, known: Cib) -> list[Part]:
+def _parts(world: World, element: Element, known: Cib) -> list[ServicePart]:
     inside = {one.id for one in element.walk() if one.tag == "primitive"}
     unique = read_unique_instances(known, int(world.now), world.timezone)
-    parts = (read_part(one, world.stand_ins, unique.get(one.id, ())) for one in primitives(known) if one.id in inside)
+    parts = (
+        read_part(one, world.stand_ins, unique.get(one.id, ())) for one in list_primitives(known) if one.id in inside
+    )
     return [part for part in parts if part is not None and part.has_clients]
 
 
-def read_part(primitive: Element, stand_ins: Collection[str], instances: Iterable[str]) -> Part | None:
+def read_part(primitive: Element, stand_ins: Collection[str], instances: Iterable[str]) -> ServicePart | None:
     """Look up the agent and parameters of a primitive. Return None if the agent is not installed."""
     standard, provider, type_ = (primitive.get(name) or "" for name in ("class", "provider", "type"))
-    agent, parameters = find(standard, provider, type_, stand_ins), list_instance_parameters(primitive, instances)
+    agent, parameters = find_agent(standard, provider, type_, stand_ins), list_instance_parameters(primitive, instances)
     if agent is None:
         return None
     has_clients = standard != "stonith" and type_ not in WATCHERS and not agent.in_executor
-    return Part(primitive.id, agent, parameters, _kind(type_, parameters[0]), has_clients)
+    return ServicePart(primitive.id, agent, parameters, _kind(type_, parameters[0]), has_clients)
 
 
-def _kind(type_: str, parameters: Mapping[str, str]) -> Kind:
+def _kind(type_: str, parameters: Mapping[str, str]) -> PartKind:
     if type_ in ADDRESSES:
-        return Kind.ADDRESS
+        return PartKind.ADDRESS
     shared = type_ == "Filesystem" and parameters.get("fstype") in CLUSTER_AWARE
     if (type_ in STORAGE and not shared) or type_.lower().startswith(DATABASES):
-        return Kind.DATA
-    return Kind.PROGRAM
+        return PartKind.DATA
+    return PartKind.PROGRAM
 
 
 class MachineActivity(NamedTuple):
@@ -161,7 +165,7 @@ class MachineActivity(NamedTuple):
     promoted: frozenset[str] = frozenset()
 
 
-def read_activity(machine: Machine, parts: Iterable[Part]) -> MachineActivity:
+def read_activity(machine: Machine, parts: Iterable[ServicePart]) -> MachineActivity:
     """Inspect a machine, regardless of what the cluster believes about it."""
     if not machine.on:
         return MachineActivity()
@@ -170,28 +174,32 @@ def read_activity(machine: Machine, parts: Iterable[Part]) -> MachineActivity:
     return MachineActivity(frozenset(part.id for part in serving), frozenset(promoted))
 
 
-def assess_service(service: Service, activity: Mapping[str, MachineActivity], unplugged: Collection[str]) -> Served:
+def assess_service(
+    service: Service, activity: Mapping[str, MachineActivity], unplugged: Collection[str]
+) -> ServiceState:
     """Determine which machines provide a service.
 
     A machine provides it if it is connected to the network and runs all of its parts or, for a promotable clone, a
-    promoted instance. The service is up (`Served.well`) if there is such a machine, unless two machines hold the same
+    promoted instance. The service is up (`ServiceState.well`) if there is such a machine, unless two machines hold the same
     address or write the same data.
     """
     needed = {part.id for part in service.parts}
     connected = tuple(name for name in activity if name not in unplugged)
     if service.promoted:
         promoted = tuple(name for name, state in activity.items() if needed & state.promoted)
-        conflict = Kind.DATA if len(promoted) > service.promoted else None
-        return Served(tuple(name for name in promoted if name in connected), conflict, promoted if conflict else ())
+        conflict = PartKind.DATA if len(promoted) > service.promoted else None
+        return ServiceState(
+            tuple(name for name in promoted if name in connected), conflict, promoted if conflict else ()
+        )
     providers = tuple(name for name in connected if needed and needed <= activity[name].serving)
-    for kind in () if service.clone else Kind:
+    for kind in () if service.clone else PartKind:
         # An unplugged machine can still write to a shared disk.
-        candidates = tuple(activity) if kind is Kind.DATA else connected
+        candidates = tuple(activity) if kind is PartKind.DATA else connected
         for part in (part for part in service.parts if part.kind is kind):
             holders = tuple(name for name in candidates if part.id in activity[name].serving)
             if len(holders) > 1:
-                return Served(providers, kind, holders)
-    return Served(providers)
+                return ServiceState(providers, kind, holders)
+    return ServiceState(providers)
 
 
 def has_same_resources(old: Machine, new: Machine) -> bool:
@@ -201,11 +209,11 @@ def has_same_resources(old: Machine, new: Machine) -> bool:
         and old.processes is new.processes
         and old.interfaces is new.interfaces
         and old.units is new.units
-        and old.files.alike(new.files, *ASIDE)
+        and old.files.has_same_entries(new.files, *ASIDE)
     )
 
 
-class Watcher:
+class ServiceMonitor:
     """Assess a fixed set of services repeatedly, inspecting only the machines that have changed."""
 
     def __init__(self, known: Collection[Service]) -> None:
@@ -214,9 +222,9 @@ class Watcher:
         self._machines: dict[str, Machine] = {}
         self._activity: dict[str, MachineActivity] = {}
         self._network: Network | None = None
-        self._last: tuple[Served, ...] = ()
+        self._last: tuple[ServiceState, ...] = ()
 
-    def look(self, machines: Mapping[str, Machine], network: Network) -> tuple[Served, ...]:
+    def assess(self, machines: Mapping[str, Machine], network: Network) -> tuple[ServiceState, ...]:
         """Return the state of each service; the identical tuple as long as nothing has changed."""
         changed = network is not self._network
         for name, machine in machines.items():

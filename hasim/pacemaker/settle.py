@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from hasim.linux.services.systemd import busy
-from hasim.pacemaker.remote.router_node import keeper
-from hasim.pacemaker.world import Stage
+from hasim.linux.services.systemd import is_busy as busy
+from hasim.pacemaker.remote.router_node import find_router_node
+from hasim.pacemaker.world import MutableCluster
 
 LIMIT = 600_000
 """The maximum duration in ms."""
@@ -15,18 +15,18 @@ BACKGROUND = frozenset(
 """Kinds of events that do not count as activity; all others do."""
 
 
-def settle(stage: Stage) -> bool:
+def settle(stage: MutableCluster) -> bool:
     """Run until there is no activity and every recurring monitor has run once; return False at the time limit.
 
     Activity means booting machines, unit jobs, agents, membership changes, elections, joins, transitions and dampened
     attributes, but not expiring failures, rechecks and clients.
     """
     begun = stage.time
-    while (busy_now := under_way(stage)) or _unseen(stage, begun):
+    while (busy_now := is_busy(stage)) or _has_pending_monitor(stage, begun):
         if not busy_now:
             # Wake all recurring operations, as one that ran shortly before may be asleep.
-            stage.rouse()
-        due = stage.next_time()
+            stage.wake_dormant()
+        due = stage.peek_time()
         if due is None:
             return True
         if due > begun + LIMIT:
@@ -36,15 +36,15 @@ def settle(stage: Stage) -> bool:
     return True
 
 
-def under_way(stage: Stage) -> bool:
+def is_busy(stage: MutableCluster) -> bool:
     """Whether there is any activity that will end by itself soon."""
-    return stage.awaits(BACKGROUND) or any(busy(stage, node) for node in stage.machines)
+    return stage.has_pending(BACKGROUND) or any(busy(stage, node) for node in stage.machines)
 
 
-def _unseen(stage: Stage, begun: int) -> bool:
+def _has_pending_monitor(stage: MutableCluster, begun: int) -> bool:
     """Whether a recurring operation has not run since the time ``begun``."""
     for node in stage.machines:
-        executor, host = stage.stacks[node].executor, keeper(stage, node)
+        executor, host = stage.stacks[node].executor, find_router_node(stage, node)
         served = host and stage.stacks[host].controller
         if executor and served and any(one.ran < begun for one in executor.recurring.values()):
             return True

@@ -6,49 +6,51 @@ from collections.abc import Collection, Iterator
 
 from hasim.cib import Cib, Element, Unsupported
 from hasim.linux.machine import Machine
-from hasim.pacemaker.agents import find
-from hasim.pacemaker.primitives import primitives
+from hasim.pacemaker.agents import find_agent
+from hasim.pacemaker.primitives import list_primitives
 
-MOST_COPIES = 100
-MOST_INSTANCES = 500
-MOST_INSIDE = 24
+MAX_CLONE_INSTANCES = 100
+MAX_INSTANCES = 500
+MAX_GUESTS = 24
 """Machines that run within others: virtual machines that are nodes, and containers of bundles."""
 
 
-def refuse_unsimulated(cib: Cib, machine: Machine, stand_ins: Collection[str] = ()) -> None:
+def reject_unsupported(cib: Cib, machine: Machine, stand_ins: Collection[str] = ()) -> None:
     """Raise Unsupported for features and resource agents that hasim does not model in a running cluster.
 
     An agent in ``stand_ins`` is allowed, as its stand-in acts for it. So is an agent that is not installed on
     ``machine``: as in a real cluster, its operations will fail.
     """
-    for found in unsimulated(cib):
+    for found in find_unsupported_features(cib):
         raise found
-    for primitive in primitives(cib):
+    for primitive in list_primitives(cib):
         names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
-        if find(*names, stand_ins) is None and _installed(primitive, machine):
+        if find_agent(*names, stand_ins) is None and _is_installed(primitive, machine):
             full = ":".join(name for name in names if name)
             raise Unsupported(f"the resource agent {full} in a running cluster", "primitive", primitive.id)
 
 
-def unsimulated(cib: Cib) -> Iterator[Unsupported]:
+def find_unsupported_features(cib: Cib) -> Iterator[Unsupported]:
     """The features that the scheduler supports but no running cluster does."""
-    yield from _crowd(cib)
+    yield from _check_instance_count(cib)
 
 
-def _crowd(cib: Cib) -> Iterator[Unsupported]:
+def _check_instance_count(cib: Cib) -> Iterator[Unsupported]:
     """Too many instances: the scheduler would need minutes for each decision."""
     for clone in (one for one in cib.resources.walk() if one.tag in ("clone", "master")):
-        if _copies(cib, clone) > MOST_COPIES:
-            yield Unsupported(f"more than {MOST_COPIES} instances of a clone in a running cluster", clone.tag, clone.id)
+        if _get_clone_max(cib, clone) > MAX_CLONE_INSTANCES:
+            yield Unsupported(
+                f"more than {MAX_CLONE_INSTANCES} instances of a clone in a running cluster", clone.tag, clone.id
+            )
     clones = [one for one in cib.resources.children if one.tag in ("clone", "master")]
     single = sum(1 for one in cib.resources.children if one.tag not in ("clone", "master") for _ in _members(one))
-    if single + sum(_copies(cib, clone) * len(list(_members(clone))) for clone in clones) > MOST_INSTANCES:
-        yield Unsupported(f"more than {MOST_INSTANCES} instances of resources in a running cluster")
-    if _inside(cib) > MOST_INSIDE:
-        yield Unsupported(f"more than {MOST_INSIDE} instances of bundles and virtual machines in a running cluster")
+    if single + sum(_get_clone_max(cib, clone) * len(list(_members(clone))) for clone in clones) > MAX_INSTANCES:
+        yield Unsupported(f"more than {MAX_INSTANCES} instances of resources in a running cluster")
+    if _count_guests(cib) > MAX_GUESTS:
+        yield Unsupported(f"more than {MAX_GUESTS} instances of bundles and virtual machines in a running cluster")
 
 
-def _inside(cib: Cib) -> int:
+def _count_guests(cib: Cib) -> int:
     """How many machines the configuration may start within others."""
     given = [one.get("replicas") or one.get("promoted-max") or "" for bundle in cib.resources.all("bundle")
              for one in bundle.children if one.get("image") is not None]  # fmt: skip
@@ -60,7 +62,7 @@ def _members(resource: Element) -> Iterator[Element]:
     return (one for one in resource.walk() if one.tag == "primitive")
 
 
-def _copies(cib: Cib, clone: Element) -> int:
+def _get_clone_max(cib: Cib, clone: Element) -> int:
     """The highest clone-max that may apply to a clone; by default the number of nodes."""
     places = [cib.configuration.first("rsc_defaults"), clone]
     pairs = (pair for place in places if place is not None for pair in place.walk() if pair.get("name") == "clone-max")
@@ -75,8 +77,8 @@ def agent_file(agent_class: str, provider: str, type_: str) -> str | None:
     return f"/etc/init.d/{type_}" if agent_class == "lsb" else None
 
 
-def _installed(primitive: Element, machine: Machine) -> bool:
+def _is_installed(primitive: Element, machine: Machine) -> bool:
     """Whether a real cluster would find the agent; those that are not files are assumed to be installed."""
     names = (primitive.get(name) or "" for name in ("class", "provider", "type"))
     path = agent_file(*names)
-    return path is None or machine.file(path) is not None
+    return path is None or machine.find_file(path) is not None

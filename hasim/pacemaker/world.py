@@ -12,11 +12,11 @@ from typing import Any
 
 from hasim.linux import mutable_world, world
 from hasim.pacemaker.daemon_state import NodeStack
-from hasim.pacemaker.sbd.disk import Disk
+from hasim.pacemaker.sbd.disk import SbdDisk
 
 
 @dataclass(frozen=True, slots=True)
-class Failure:
+class ImportedFailure:
     """A failure in an operation's history: exit status, execution status, exit reason and duration."""
 
     rc: int
@@ -26,21 +26,21 @@ class Failure:
 
 
 @dataclass(frozen=True, slots=True)
-class Brought:
+class ImportedStatus:
     """Facts about real machines from a recorded status that the simulation cannot find out; a clean-up removes them.
 
     ``failures`` has operations, as (node, resource, operation), that fail each time; ``promotion`` has each resource's
     promotion scores by node.
     """
 
-    failures: Mapping[tuple[str, str, str], Failure] = field(default_factory=dict)
+    failures: Mapping[tuple[str, str, str], ImportedFailure] = field(default_factory=dict)
     promotion: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
 
-    def without(self, node: str, resource: str) -> Brought:
+    def without(self, node: str, resource: str) -> ImportedStatus:
         """Return the facts without those about a resource on a node, after its clean-up."""
         failures = {key: one for key, one in self.failures.items() if key[:2] != (node, resource)}
         scores = {name: text for name, text in self.promotion.get(resource, {}).items() if name != node}
-        return Brought(failures, {**self.promotion, resource: scores})
+        return ImportedStatus(failures, {**self.promotion, resource: scores})
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -55,12 +55,12 @@ class World(world.World):
 
     stacks: Mapping[str, NodeStack] = field(default_factory=dict)
     stand_ins: frozenset[str] = frozenset()
-    brought: Brought = Brought()
-    disks: Mapping[str, Disk] = field(default_factory=dict)
-    setup_transitions: tuple[world.Record, ...] = ()
+    brought: ImportedStatus = ImportedStatus()
+    disks: Mapping[str, SbdDisk] = field(default_factory=dict)
+    setup_transitions: tuple[world.EventRecord, ...] = ()
 
 
-class Stage(mutable_world.Stage):
+class MutableCluster(mutable_world.MutableWorld):
     """The mutable form of a world with cluster software."""
 
     def __init__(self, world: World) -> None:
@@ -69,7 +69,7 @@ class Stage(mutable_world.Stage):
         self.stand_ins = world.stand_ins
         self.brought = world.brought
         self.stacks: dict[str, NodeStack] = dict(world.stacks)
-        self.disks: dict[str, Disk] = dict(world.disks)
+        self.disks: dict[str, SbdDisk] = dict(world.disks)
 
     def freeze(self, **more: Any) -> World:
         """The present state as a frozen world."""

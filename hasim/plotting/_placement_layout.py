@@ -8,7 +8,7 @@ from math import ceil
 from typing import Final
 
 from hasim.cib import INFINITY
-from hasim.i18n import say
+from hasim.i18n import translate
 from hasim.plotting._axes import measure_text, shorten_text
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
 
@@ -105,7 +105,7 @@ class PlacementLayout:
         if any("✖" in entry.badge and entry.state != "threshold" for entry in entries):
             used.add("failures")
         self.legend = {
-            state: f"{symbol} {say(f'placement.legend.{state}', lang)}".strip()
+            state: f"{symbol} {translate(f'placement.legend.{state}', lang)}".strip()
             for state, symbol in SYMBOLS.items()
             if state in used
         }
@@ -116,19 +116,19 @@ class PlacementLayout:
 
     def _list_notes(self, node: NodeView) -> Iterator[str]:
         lang = self.lang
-        yield say(f"node.{node.state}", lang)
+        yield translate(f"node.{node.state}", lang)
         if node.dc:
-            yield say("placement.dc", lang)
+            yield translate("placement.dc", lang)
         if node.fencing:
-            yield say("placement.fencing", lang)
+            yield translate("placement.fencing", lang)
         if node.host:
-            yield say("placement.guest_on", lang, host=node.host)
+            yield translate("placement.guest_on", lang, host=node.host)
         elif node.kind:
-            yield say(f"placement.{node.kind}", lang)
+            yield translate(f"placement.{node.kind}", lang)
         if node.partition:
-            yield say("placement.side", lang, side=node.partition)
+            yield translate("placement.side", lang, side=node.partition)
         if node.quorate is False or (node.quorate and node.partition):
-            yield say("placement.quorate" if node.quorate else "placement.inquorate", lang)
+            yield translate("placement.quorate" if node.quorate else "placement.inquorate", lang)
         peers = [host for name, host in self.view.unreachable if name == node.name]
         peers += [b if a == node.name else a for a, b in self.view.cut_within_partitions if node.name in (a, b)]
         if peers and node.state != "off":
@@ -141,7 +141,7 @@ class PlacementLayout:
             note = resource.pending[node]
         elif state:
             if resource.orphan or not resource.managed:
-                note = say("placement.orphan" if resource.orphan else "placement.unmanaged", self.lang)
+                note = translate("placement.orphan" if resource.orphan else "placement.unmanaged", self.lang)
             state = role if role and state == "running" else state
         elif resource.has_reached_threshold(node):
             state = "threshold"
@@ -212,17 +212,17 @@ class PlacementLayout:
             rows.append(CardRow(row, offsets, header, header + body + PADDING))
         footer = self._list_stopped(0.9 * width, 4 if captions else 1) if self.stopped else []
         if not self.view.resources:
-            footer.append(say("placement.empty", self.lang))
+            footer.append(translate("placement.empty", self.lang))
         if len(cards) < len(self.cards):
-            footer.append(say("placement.more_nodes", self.lang, count=len(self.cards) - len(cards)))
+            footer.append(translate("placement.more_nodes", self.lang, count=len(self.cards) - len(cards)))
         labels = sorted((measure_text(label, SMALL) + 2.4 for label in self.legend.values()), reverse=True)
         across = max((n for n in range(1, len(labels) + 1) if sum(labels[:n]) <= width), default=1)
         return CardGrid(rows, card_width, captions, footer, across, 1.2 * ceil(len(labels) / across))
 
     def _list_stopped(self, width: float, max_lines: int) -> list[str]:
-        words = [say("placement.stopped", self.lang, resources=self.stopped[0]), *self.stopped[1:]]
+        words = [translate("placement.stopped", self.lang, resources=self.stopped[0]), *self.stopped[1:]]
         for count in range(min(len(words), 6 * max_lines), 0, -1):
-            more = [say("placement.more", self.lang, count=len(words) - count)] if words[count:] else []
+            more = [translate("placement.more", self.lang, count=len(words) - count)] if words[count:] else []
             if len(lines := _wrap(words[:count] + more, width)) <= max_lines:
                 break
         return lines

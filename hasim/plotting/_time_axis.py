@@ -9,7 +9,7 @@ from matplotlib.lines import Line2D
 from matplotlib.ticker import MaxNLocator
 from matplotlib.transforms import ScaledTranslation
 
-from hasim.i18n import LANGUAGES, say
+from hasim.i18n import LANGUAGES, translate
 from hasim.plotting._axes import blend, get_font_size, get_palette, get_size, measure_text
 from hasim.session import Session
 from hasim.session.errors import check_name
@@ -45,7 +45,7 @@ def set_time_axis(ax: Axes, timeline: Timeline, lang: str, margin: float = 6) ->
     label_width = measure_text(f"{right:.0f}000", get_font_size(mpl.rcParams["xtick.labelsize"]))
     ax.xaxis.set_major_locator(MaxNLocator(max(2, min(7, int(width / label_width))), steps=[1, 2, 5, 10]))
     ax.xaxis.set_major_formatter("{x:.0f}")
-    ax.set_xlabel(say("plot.time", lang))
+    ax.set_xlabel(translate("plot.time", lang))
     ax.spines[["top", "right"]].set_visible(False)
 
 

@@ -8,8 +8,8 @@ from typing import Any, Final, NamedTuple
 import networkx as nx
 from matplotlib.axes import Axes
 
-from hasim.cib.score import score_text
-from hasim.i18n import join, say
+from hasim.cib.score import format_score
+from hasim.i18n import format_list, translate
 from hasim.plotting import _diagram
 from hasim.plotting._axes import check_axes, create_axes, show_message
 from hasim.plotting._diagram import BoxLine, GraphDiagram, add_box, wrap_text
@@ -74,10 +74,10 @@ def plot_constraints(source: SchedulerSource, *, ax: Axes | None = None, lang: s
     lang = lang or get_language(source)
     graph = build_constraint_graph(source)
     ax = create_axes(suggest_size(source, lang=lang)) if ax is None else check_axes(ax)
-    title = say("constraints.title", lang)
+    title = translate("constraints.title", lang)
     if not _list_top_level(graph):
         key = "constraints.none" if graph.graph["available"] else "picture.no_cluster"
-        return show_message(ax, title, say(key, lang))
+        return show_message(ax, title, translate(key, lang))
     return _diagram.draw_graph(ax, _fit(graph, _diagram.get_room(ax), lang), title, _describe(graph, lang))
 
 
@@ -124,13 +124,15 @@ def _fit(graph: nx.MultiDiGraph[str], room: tuple[float, float], lang: str) -> G
     def arrange(limit: int, *, compact: bool) -> GraphDiagram:
         shown = edges[:limit]
         kinds = {edge.data["kind"] for edge in shown}
-        legend = [say(f"constraints.legend.{kind}", lang) for kind in STYLES if kind in kinds and not compact]
-        notes = legend if edges else [say("constraints.none", lang)]
+        legend = [translate(f"constraints.legend.{kind}", lang) for kind in STYLES if kind in kinds and not compact]
+        notes = legend if edges else [translate("constraints.none", lang)]
         if hidden := {edge.data["id"] for edge in edges[limit:]}:
-            notes.append(say("constraints.omitted", lang, count=len(hidden)))
+            notes.append(translate("constraints.omitted", lang, count=len(hidden)))
         isolated = [] if compact or len(unconstrained) > MAX_NAMES else unconstrained
         if unconstrained and not isolated:
-            notes.append(say("constraints.unconstrained", lang, resources=abbreviate_list(unconstrained, 4, lang)))
+            notes.append(
+                translate("constraints.unconstrained", lang, resources=abbreviate_list(unconstrained, 4, lang))
+            )
         return _diagram.arrange_graph(_build_boxes(graph, shown, isolated, lang, compact=compact), notes, room)
 
     limits = _diagram.generate_limits(min(len(edges), MAX_CONSTRAINTS))
@@ -146,9 +148,12 @@ def _build_boxes(
         data = graph.nodes[key]
         lines = [BoxLine(data["name"], heading=True)]
         if not compact:
-            lines += [BoxLine(say(f"constraints.kind.{data['kind']}", lang), "muted"), *_list_members(graph, key, lang)]
+            lines += [
+                BoxLine(translate(f"constraints.kind.{data['kind']}", lang), "muted"),
+                *_list_members(graph, key, lang),
+            ]
         if "state" in data:
-            lines.append(BoxLine(say(f"constraints.ticket.{data['state']}", lang)))
+            lines.append(BoxLine(translate(f"constraints.ticket.{data['state']}", lang)))
         color = {"node": "accent", "ticket": "warning"}.get(data["kind"], "muted")
         add_box(boxes, key, lines, color, fill=0.16, rounding=0.35 if "parent" in data else 0)
     for index, edge in enumerate(edges):
@@ -176,7 +181,7 @@ def _merge_cluster_nodes(graph: nx.MultiDiGraph[str], boxes: nx.DiGraph[Any], la
     for keys in groups.values():
         if len(keys) >= MAX_NAMES:
             names = wrap_text(", ".join(graph.nodes[key]["name"] for key in keys), max_lines=6)
-            heading = BoxLine(say("constraints.nodes", lang, count=len(keys)), heading=True)
+            heading = BoxLine(translate("constraints.nodes", lang, count=len(keys)), heading=True)
             add_box(boxes, keys[0], [heading, *map(BoxLine, names)], "accent")
             boxes.remove_nodes_from(keys[1:])
 
@@ -187,13 +192,13 @@ def _list_members(graph: nx.MultiDiGraph[str], key: str, lang: str) -> Iterator[
         yield BoxLine(f"{position}. {child}" if graph.nodes[key]["kind"] == "group" else child)
         yield from _list_members(graph, child, lang)
     if len(children) > MAX_NAMES:
-        yield BoxLine(say("picture.more", lang, count=len(children) - MAX_NAMES), "muted")
+        yield BoxLine(translate("picture.more", lang, count=len(children) - MAX_NAMES), "muted")
 
 
 def _label_constraint(
     graph: nx.MultiDiGraph[str], edge: _Hyperedge, color: str, lang: str, *, compact: bool
 ) -> Iterator[BoxLine]:
-    kind = say(f"constraints.kind.{edge.data['kind']}", lang)
+    kind = translate(f"constraints.kind.{edge.data['kind']}", lang)
     yield BoxLine(f"{kind} {_format_strength(edge.data)}".strip(), color)
     details = _list_options(edge.data)
     if any(graph.nodes[key].get("parent") for key in (*edge.sources, *edge.targets)):
@@ -201,13 +206,13 @@ def _label_constraint(
         details.insert(0, " → ".join(", ".join(side) for side in sides))
     yield from (BoxLine(line) for detail in details for line in wrap_text(detail, max_lines=4))
     if not edge.targets:
-        yield BoxLine(say("constraints.unmatched", lang), "warning")
+        yield BoxLine(translate("constraints.unmatched", lang), "warning")
     if not compact:
         yield BoxLine(edge.data["id"], "muted")
 
 
 def _format_strength(data: dict[str, Any]) -> str:
-    return str(data.get("order_kind", "")) if data.get("score") is None else score_text(data["score"])
+    return str(data.get("order_kind", "")) if data.get("score") is None else format_score(data["score"])
 
 
 def _list_options(data: dict[str, Any]) -> list[str]:
@@ -222,18 +227,18 @@ def _list_options(data: dict[str, Any]) -> list[str]:
 
 def _describe(graph: nx.MultiDiGraph[str], lang: str) -> str:
     edges = _group_edges(graph)
-    sentences = [] if edges else [say("constraints.none", lang)]
+    sentences = [] if edges else [translate("constraints.none", lang)]
     for sources, targets, data in edges:
         details = [_format_strength(data), *_list_options(data)]
         if data["kind"] == "ticket":
-            details.append(say(f"constraints.ticket.{graph.nodes[targets[0]]['state']}", lang))
+            details.append(translate(f"constraints.ticket.{graph.nodes[targets[0]]['state']}", lang))
         fields = {
             "id": data["id"],
-            "sources": join(sources, lang),
-            "targets": join([graph.nodes[key]["name"] for key in targets], lang),
+            "sources": format_list(sources, lang),
+            "targets": format_list([graph.nodes[key]["name"] for key in targets], lang),
             "details": ", ".join(filter(None, details)),
         }
-        sentences.append(say(f"constraints.alt.{data['kind'] if targets else 'unmatched'}", lang, **fields))
+        sentences.append(translate(f"constraints.alt.{data['kind'] if targets else 'unmatched'}", lang, **fields))
     if unconstrained := _list_unconstrained(graph, edges):
-        sentences.append(say("constraints.unconstrained", lang, resources=join(unconstrained, lang)))
+        sentences.append(translate("constraints.unconstrained", lang, resources=format_list(unconstrained, lang)))
     return " ".join(sentences)

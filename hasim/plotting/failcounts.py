@@ -14,7 +14,7 @@ from matplotlib.patches import Patch
 from matplotlib.ticker import MaxNLocator
 
 from hasim.cib import INFINITY
-from hasim.i18n import say
+from hasim.i18n import translate
 from hasim.plotting._axes import (
     check_axes,
     create_axes,
@@ -105,7 +105,7 @@ def plot_failcounts(
     _draw_thresholds(ax, timeline, thresholds, resources, levels, unit)
     draw_actions(ax, timeline, lang, top, labels=label_actions)
     _draw_legend(ax, lines, draw_outages(ax, timeline, lang, top), columns, rows, lang)
-    return finish_axes(ax, say("plot.failcounts.title", lang), describe_failcounts(timeline, lang))
+    return finish_axes(ax, translate("plot.failcounts.title", lang), describe_failcounts(timeline, lang))
 
 
 def _assign_levels(counts: set[int], thresholds: set[int]) -> tuple[int, dict[int, float]]:
@@ -122,7 +122,7 @@ def _set_count_axis(ax: Axes, linear_max: int, levels: Mapping[int, float], unit
     ticks = {float(value): f"{value:.0f}" for value in values if 0 <= value <= linear_max}
     ticks |= {level: "INFINITY" if value >= INFINITY else str(value) for value, level in levels.items()}
     ax.set_yticks(list(ticks), list(ticks.values()))
-    ax.set_ylabel(say("plot.failcounts.axis", lang))
+    ax.set_ylabel(translate("plot.failcounts.axis", lang))
     if levels:
         x, y, step = 3 / get_size(ax)[0], 1.3 * linear_max, 1.2 / unit
         slashes = [[(-x, y + shift - step), (x, y + shift + step)] for shift in (-step, step)]
@@ -133,7 +133,7 @@ def _set_count_axis(ax: Axes, linear_max: int, levels: Mapping[int, float], unit
 
 def _draw_series(ax: Axes, timeline: Timeline, series: _Series, levels: Mapping[int, float], lang: str) -> list[Line2D]:
     if not series:
-        label = say("plot.failcounts.empty", lang)
+        label = translate("plot.failcounts.empty", lang)
         return ax.plot([timeline.start, timeline.end], [0, 0], color=get_palette(ax).ok, label=label)
     colors = get_node_colors(ax, timeline)
     lines = []
@@ -147,7 +147,7 @@ def _draw_series(ax: Axes, timeline: Timeline, series: _Series, levels: Mapping[
             marker=_MARKERS[index % len(_MARKERS)],
             markersize=4,
             markevery=[position for position, (_, count) in enumerate(points[:-1]) if count],
-            label=say("plot.failcounts.series", lang, resource=resource, node=node),
+            label=translate("plot.failcounts.series", lang, resource=resource, node=node),
             gid=f"failcount:{resource}@{node}",
         )
     return lines
@@ -202,7 +202,7 @@ def _draw_legend(ax: Axes, lines: list[Line2D], bands: Sequence[Artist], columns
     room, size = columns * rows - len(bands), get_font_size("small")
     if len(lines) > room:
         highest = sorted(lines, key=lambda line: -line.get_path().get_extents().y1)[: room - 1]
-        handles = [*highest, Patch(visible=False, label=say("plot.more", lang, count=len(lines) - len(highest)))]
+        handles = [*highest, Patch(visible=False, label=translate("plot.more", lang, count=len(lines) - len(highest)))]
     handles += bands
     ax.legend(
         handles,

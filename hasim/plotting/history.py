@@ -9,7 +9,7 @@ import matplotlib as mpl
 from matplotlib.axes import Axes
 from matplotlib.collections import PolyCollection
 
-from hasim.i18n import say
+from hasim.i18n import translate
 from hasim.plotting._axes import (
     blend,
     check_axes,
@@ -84,9 +84,9 @@ def plot_history(
     """
     timeline, lang = resolve_source(source, lang, LEAD_IN)
     ax = create_axes(suggest_size(timeline)) if ax is None else check_axes(ax)
-    title = say("plot.history.title", lang)
+    title = translate("plot.history.title", lang)
     if not timeline.primitives:
-        return show_message(ax, title, say("plot.history.empty", lang))
+        return show_message(ax, title, translate("plot.history.empty", lang))
     (width, height), size, palette = get_size(ax), get_font_size("small"), get_palette(ax)
     tick_size = get_font_size(mpl.rcParams["ytick.labelsize"])
     legend = legend and bool(timeline.select_outages(timeline.services))
@@ -106,7 +106,7 @@ def plot_history(
         color = None if lane.segments[-1].nodes else palette.error
         ax.text(timeline.end + gap, y, label, size=size, va="center", color=color, gid=f"current:{lane.resources[0]}")
     if hidden:
-        note = say("plot.history.hidden", lang, count=hidden)
+        note = translate("plot.history.hidden", lang, count=hidden)
         ax.text(timeline.start + gap, rows - 1, note, size=size, va="center", color=palette.muted)
     bands = draw_outages(ax, timeline, lang, top)
     draw_actions(ax, timeline, lang, top)
@@ -154,12 +154,12 @@ def _format_lane(lane: _Lane, size: float) -> str:
 
 def _format_segment(segment: PlacementSegment, width: float, size: float, lang: str, *, force: bool = False) -> str:
     """Return the most detailed label that fits in `width` points. If none does, elide with `force` or return ""."""
-    labels = [", ".join(segment.nodes) or say("plot.history.stopped", lang)]
+    labels = [", ".join(segment.nodes) or translate("plot.history.stopped", lang)]
     if segment.promoted:
-        promoted = say("plot.history.promoted", lang, nodes=" + ".join(segment.promoted))
+        promoted = translate("plot.history.promoted", lang, nodes=" + ".join(segment.promoted))
         others = [node for node in segment.nodes if node not in segment.promoted]
         labels = [", ".join([promoted, *others]), f"{promoted}, +{len(others)}" if others else promoted]
     elif len(segment.nodes) > 1:
-        labels.append(say("plot.history.nodes", lang, count=len(segment.nodes)))
+        labels.append(translate("plot.history.nodes", lang, count=len(segment.nodes)))
     fitting = next((label for label in labels if measure_text(label, size) <= width), "")
     return fitting or (shorten_text(labels[-1], width, size) if force else "")

@@ -10,7 +10,7 @@ from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 
 from hasim.cib import INFINITY
-from hasim.i18n import say
+from hasim.i18n import translate
 from hasim.plotting import placement
 from hasim.plotting._axes import DescribedFigure, create_figure, finish_axes, get_font_size, measure_text
 from hasim.plotting._time_axis import get_action_height, resolve_source
@@ -115,7 +115,7 @@ def plot_timelines(
     plot_history(timeline, ax=upper, lang=lang, legend=False)
     plot_failcounts(timeline, ax=lower, lang=lang, label_actions=not timeline.primitives)
     upper.xaxis.set_visible(False)
-    upper.set_ylabel(say("plot.history.axis", lang))
+    upper.set_ylabel(translate("plot.history.axis", lang))
     for ax in (upper, lower):
         ax.yaxis.set_label_coords((get_font_size(mpl.rcParams["axes.labelsize"]) + 3 - left) / (width - left), 0.45)
         finish_axes(ax, "", str(ax.get_label()))

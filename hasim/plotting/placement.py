@@ -11,7 +11,7 @@ from matplotlib.axes import Axes
 from matplotlib.patches import FancyBboxPatch, Patch
 from matplotlib.transforms import TransformedPatchPath
 
-from hasim.i18n import say
+from hasim.i18n import translate
 from hasim.plotting._axes import (
     blend,
     check_axes,
@@ -112,9 +112,9 @@ def plot_placement(
         box = (_MARGIN * x, _MARGIN * y, 1 - 2 * _MARGIN * x, 1 - (_MARGIN + _TITLE_HEIGHT) * y)
         ax = create_figure(size, layout="none").add_axes(box)
     check_axes(ax)
-    title = say("placement.title", lang)
+    title = translate("placement.title", lang)
     if not view.nodes:
-        return show_message(ax, title, say("placement.no_nodes", lang))
+        return show_message(ax, title, translate("placement.no_nodes", lang))
     ax.set_axis_off()
     _PlacementPainter(ax, PlacementLayout(view, lang), selections).draw()
     return finish_axes(ax, title, describe_placement(view, lang))
@@ -176,7 +176,7 @@ class _PlacementPainter:
             note_color = self.palette.error if "✂" in note else muted if color == self.palette.border else color
             self._add_text(center, y + TITLE + LINE * (index + 0.4), note, width, ha="center", color=note_color)
         if card.omitted:
-            text = say("placement.more", self.layout.lang, count=card.omitted)
+            text = translate("placement.more", self.layout.lang, count=card.omitted)
             self._add_text(center, y + height - PADDING - 0.4, text, width, ha="center", color=muted)
         if any(item.kind in ("node", "link") and node.name in item.names for item in self.highlight):
             self._outline(x, y, width, height, node.name)

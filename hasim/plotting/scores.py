@@ -9,9 +9,9 @@ from matplotlib.axes import Axes
 from matplotlib.patches import Rectangle
 
 from hasim.cib import INFINITY
-from hasim.cib.score import score_text
+from hasim.cib.score import format_score
 from hasim.cib.values import natural_key
-from hasim.i18n import join, say
+from hasim.i18n import format_list, translate
 from hasim.plotting import _diagram
 from hasim.plotting._axes import blend, check_axes, create_axes, get_palette, measure_text, shorten_text, show_message
 from hasim.plotting._diagram import LABEL_WIDTH, SMALL, BoxLine, Diagram, draw_text
@@ -58,9 +58,9 @@ def plot_scores(source: SchedulerSource, *, ax: Axes | None = None, lang: str | 
     lang = lang or get_language(source)
     matrix = build_score_matrix(source)
     ax = create_axes(suggest_size(source, lang=lang)) if ax is None else check_axes(ax)
-    title = say("scores.title", lang)
+    title = translate("scores.title", lang)
     if matrix is None or not matrix.scores:
-        return show_message(ax, title, say("scores.none" if matrix else "picture.no_cluster", lang))
+        return show_message(ax, title, translate("scores.none" if matrix else "picture.no_cluster", lang))
     ax.set_axis_off()
     grid = _fit(matrix, _diagram.get_room(ax), lang)
     _draw_labels(ax, matrix, grid, lang)
@@ -85,17 +85,19 @@ def _fit(matrix: ScoreMatrix, room: tuple[float, float], lang: str) -> _ScoreGri
         resources = list(matrix.scores)[:limit]
         values = [_format_score(score) for name in resources for score in matrix.scores[name].values()]
         left, cell = _measure_column(resources), _measure_column([*matrix.nodes, *values, "00000"])
-        right = _measure_column([*matrix.nodes, say("scores.assigned", lang), say("scores.unassigned", lang)])
+        right = _measure_column(
+            [*matrix.nodes, translate("scores.assigned", lang), translate("scores.unassigned", lang)]
+        )
         columns = max(1, min(MAX_NODES, int((room[0] / _diagram.get_min_scale() - left - right - 0.4) / cell)))
         assigned = [node for name in resources if (node := matrix.assignments[name])]
         by_priority = list(dict.fromkeys([*assigned, *sorted(matrix.nodes, key=natural_key)]))
         nodes = sorted(by_priority[:columns], key=natural_key)
         cell = max(cell, min(8, (min(room[0] - 1, 42) - left - right) / max(1, len(nodes))))
-        notes = [say("scores.legend", lang)]
+        notes = [translate("scores.legend", lang)]
         if matrix.dc:
-            notes.append(say("scores.source", lang, node=matrix.dc))
+            notes.append(translate("scores.source", lang, node=matrix.dc))
         omitted = {"resources": len(matrix.scores) - limit, "nodes": len(matrix.nodes) - len(nodes)}
-        notes += [say(f"scores.omitted.{kind}", lang, count=count) for kind, count in omitted.items() if count]
+        notes += [translate(f"scores.omitted.{kind}", lang, count=count) for kind, count in omitted.items() if count]
         body = (left + cell * len(nodes) + right, ROW_HEIGHT * (limit + 1))
         return _ScoreGrid(body, [" ".join(notes)], resources, nodes, left, cell)
 
@@ -109,13 +111,13 @@ def _draw_labels(ax: Axes, matrix: ScoreMatrix, grid: _ScoreGrid, lang: str) -> 
     right = grid.label_width + grid.cell_width * len(grid.nodes) + 0.6
     for column, node in enumerate(grid.nodes):
         draw(grid.label_width + grid.cell_width * (column + 0.5), 0, node, "center")
-    draw(right, 0, say("scores.assigned", lang), "left", "muted")
+    draw(right, 0, translate("scores.assigned", lang), "left", "muted")
     for row, resource in enumerate(grid.resources, 1):
         draw(0, row, resource, "left")
         if assigned := matrix.assignments[resource]:
             draw(right, row, assigned, "left")
         else:  # A spare clone instance is not a problem.
-            draw(right, row, say("scores.unassigned", lang), "left", "muted" if ":" in resource else "error")
+            draw(right, row, translate("scores.unassigned", lang), "left", "muted" if ":" in resource else "error")
 
 
 def _draw_cells(ax: Axes, matrix: ScoreMatrix, grid: _ScoreGrid) -> None:
@@ -138,15 +140,17 @@ def _draw_cells(ax: Axes, matrix: ScoreMatrix, grid: _ScoreGrid) -> None:
 
 
 def _format_score(score: int | None) -> str:
-    return "·" if score is None else score_text(score).replace("INFINITY", "INF").replace("-", "−")
+    return "·" if score is None else format_score(score).replace("INFINITY", "INF").replace("-", "−")
 
 
 def _describe(matrix: ScoreMatrix, lang: str) -> str:
     sentences = []
     for resource, row in matrix.scores.items():
-        scores = [say("scores.alt.score", lang, node=n, score=score_text(row[n])) for n in matrix.nodes if n in row]
+        scores = [
+            translate("scores.alt.score", lang, node=n, score=format_score(row[n])) for n in matrix.nodes if n in row
+        ]
         node = matrix.assignments[resource]
         key = "scores.alt.assigned" if node else "scores.alt.unassigned"
-        details = join(scores, lang) or say("scores.alt.no_candidates", lang)
-        sentences.append(say(key, lang, resource=resource, node=node, scores=details))
+        details = format_list(scores, lang) or translate("scores.alt.no_candidates", lang)
+        sentences.append(translate(key, lang, resource=resource, node=node, scores=details))
     return " ".join(sentences)

@@ -8,7 +8,7 @@ import networkx as nx
 from matplotlib.axes import Axes
 
 from hasim.cib.values import natural_key
-from hasim.i18n import join, say
+from hasim.i18n import format_list, translate
 from hasim.plotting import _diagram
 from hasim.plotting._axes import check_axes, create_axes, show_message
 from hasim.plotting._diagram import BoxLine, GraphDiagram, add_box, wrap_text
@@ -70,9 +70,9 @@ def plot_transition(
     ax = create_axes(_compute_size(graph, lang)) if ax is None else check_axes(ax)
     time = graph.graph["time"] or 0
     status = "startup" if time < 0 else graph.graph["status"]
-    title = say(f"transition.title.{status}", lang, number=graph.graph["number"], time=round(time))
+    title = translate(f"transition.title.{status}", lang, number=graph.graph["number"], time=round(time))
     if status == "unavailable":
-        return show_message(ax, title, say("picture.no_cluster", lang))
+        return show_message(ax, title, translate("picture.no_cluster", lang))
     return _diagram.draw_graph(ax, _fit(graph, _diagram.get_room(ax), lang), title, _describe(graph, title, lang))
 
 
@@ -134,7 +134,7 @@ def _add_action(boxes: nx.DiGraph[int], action: int, data: dict[str, Any], lang:
     if data["monitors"]:
         lines.append(BoxLine("+ monitor", "muted"))
     if state and not compact:
-        lines.append(BoxLine(symbol + say(f"transition.state.{state}", lang), state_color))
+        lines.append(BoxLine(symbol + translate(f"transition.state.{state}", lang), state_color))
     fill = 0.16 if state in ("failed", "in-flight") else 0
     add_box(boxes, action, lines, color, fill=fill, linestyle="--" if state and not symbol else "-")
 
@@ -148,27 +148,29 @@ def _format_operation(data: dict[str, Any]) -> str:
 
 
 def _format_action(data: dict[str, Any], lang: str) -> str:
-    resources = join(data.get("resources", [data["resource"]]), lang)
+    resources = format_list(data.get("resources", [data["resource"]]), lang)
     key = "transition.action.on_node" if resources and data["node"] else "transition.action"
-    text = say(key, lang, operation=_format_operation(data), target=resources or data["node"], node=data["node"])
+    text = translate(key, lang, operation=_format_operation(data), target=resources or data["node"], node=data["node"])
     return f"{text} ({data['reason']})" if data.get("reason") else text
 
 
 def _list_notes(graph: nx.DiGraph[int], hidden: list[dict[str, Any]], lang: str, *, compact: bool) -> list[str]:
-    notes = [] if graph else [say("transition.empty", lang)]
+    notes = [] if graph else [translate("transition.empty", lang)]
     if graph and not compact:
         applicable = {
             "dc": graph.graph["dc"],
             "arrow": graph.edges,
             "junction": any(data["junction"] for data in graph.nodes.values()),
         }
-        notes.append(" ".join(say(f"transition.legend.{k}", lang, **graph.graph) for k, v in applicable.items() if v))
+        notes.append(
+            " ".join(translate(f"transition.legend.{k}", lang, **graph.graph) for k, v in applicable.items() if v)
+        )
     if hidden := [data for data in hidden if not data["junction"]]:
         count = sum(len(data["actions"]) + len(data["monitors"]) for data in hidden)
         operations = abbreviate_list(list(dict.fromkeys(map(_format_operation, hidden))), 3, lang)
-        notes.append(say("transition.omitted", lang, count=count, operations=operations))
+        notes.append(translate("transition.omitted", lang, count=count, operations=operations))
     if blocked := [_format_action(data, lang) for data in graph.graph["blocked"]]:
-        notes.append(say("transition.blocked", lang, actions=abbreviate_list(blocked, 1 if compact else 4, lang)))
+        notes.append(translate("transition.blocked", lang, actions=abbreviate_list(blocked, 1 if compact else 4, lang)))
     return notes
 
 
@@ -180,7 +182,7 @@ def _describe(graph: nx.DiGraph[int], title: str, lang: str) -> str:
     sentences = [f"{title}:"]
     for action, label in labels.items():
         inputs = abbreviate_list([labels[first] for first in graph.pred[action]], 3, lang)
-        state = say(f"transition.state.{graph.nodes[action]['state']}", lang)
+        state = translate(f"transition.state.{graph.nodes[action]['state']}", lang)
         key = "transition.alt.after" if inputs else "transition.alt"
-        sentences.append(say(key, lang, action=label, inputs=inputs, state=state))
+        sentences.append(translate(key, lang, action=label, inputs=inputs, state=state))
     return " ".join([*sentences, *_list_notes(graph, [], lang, compact=False)]).strip()

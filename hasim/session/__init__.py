@@ -7,11 +7,20 @@ has the history with undo, fork and files, `scenarios` creates the world in whic
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from hasim.session.session import Difference, Session, SessionError, UnknownNameError, Unplayable, VerbError
+    from hasim.session.session import ReplayError, ReplayMismatch, Session, SessionError, UnknownNameError, VerbError
     from hasim.session.steps import Step
-    from hasim.tools.shell_runner import Result
+    from hasim.tools.shell_runner import CommandResult
 
-__all__ = ["Difference", "Result", "Session", "SessionError", "Step", "UnknownNameError", "Unplayable", "VerbError"]
+__all__ = [
+    "CommandResult",
+    "ReplayError",
+    "ReplayMismatch",
+    "Session",
+    "SessionError",
+    "Step",
+    "UnknownNameError",
+    "VerbError",
+]
 
 
 def __dir__() -> list[str]:

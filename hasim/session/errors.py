@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from difflib import get_close_matches
 
-from hasim.i18n import say
+from hasim.i18n import translate
 from hasim.session.inputs import SessionError
 
 MAX_CHOICES = 16
@@ -27,11 +27,11 @@ def check_name(kind: str, name: object, known: Iterable[object], lang: str) -> N
     choices = list(known)
     if name in choices:
         return
-    message = say("session.unknown", lang, kind=say(f"session.kind.{kind}", lang), name=name)
+    message = translate("session.unknown", lang, kind=translate(f"session.kind.{kind}", lang), name=name)
     by_lowercase = {str(choice).lower(): choice for choice in choices}
     if matches := get_close_matches(str(name).lower(), by_lowercase, n=1):
-        message += say("session.suggestion", lang, name=by_lowercase[matches[0]])
+        message += translate("session.suggestion", lang, name=by_lowercase[matches[0]])
     if choices:
         names = ", ".join(map(str, choices[:MAX_CHOICES])) + (", …" if len(choices) > MAX_CHOICES else "")
-        message += say("session.choices", lang, names=names)
+        message += translate("session.choices", lang, names=names)
     raise UnknownNameError(message)

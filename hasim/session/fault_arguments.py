@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from hasim.i18n import say
+from hasim.i18n import translate
 from hasim.linux.storage.disks import SHARED
 from hasim.pacemaker import World
 from hasim.session import inputs
 from hasim.session.errors import check_name
-from hasim.session.inputs import Fault, SessionError
+from hasim.session.inputs import FaultAction, SessionError
 
 _KEYWORDS: dict[str, tuple[str, ...]] = {
     **dict.fromkeys(inputs.NODE_FAULTS, ("node",)),
@@ -22,7 +22,7 @@ _KEYWORDS: dict[str, tuple[str, ...]] = {
 }
 
 
-def build_fault(world: World, kind: str, where: Mapping[str, Any], lang: str) -> Fault:
+def build_fault(world: World, kind: str, where: Mapping[str, Any], lang: str) -> FaultAction:
     """Return a validated fault; unlike a line of a session file, it cannot have extra keys."""
     check_name("fault", kind, _KEYWORDS, lang)
     for keyword in where:
@@ -30,19 +30,19 @@ def build_fault(world: World, kind: str, where: Mapping[str, Any], lang: str) ->
     choices = {"node": world.machines, "host": _list_hosts(world, kind), "disk": SHARED, "link": (0, 1)}
     for keyword in _KEYWORDS[kind]:
         if keyword not in where and keyword != "link":
-            raise SessionError(say("session.missing_keyword", lang, fault=kind, name=keyword))
+            raise SessionError(translate("session.missing_keyword", lang, fault=kind, name=keyword))
         if keyword in where and keyword in choices:
             check_name(keyword, where[keyword], choices[keyword], lang)
     if where.get("link") and world.network.second is None:
-        raise SessionError(say("session.single_link", lang))
+        raise SessionError(translate("session.single_link", lang))
     if "between" not in where:
-        return Fault(kind, where)
+        return FaultAction(kind, where)
     pair = where["between"]
     if not isinstance(pair, list | tuple) or len(pair) != 2 or pair[0] == pair[1]:
-        raise SessionError(say("session.between", lang))
+        raise SessionError(translate("session.between", lang))
     for node in pair:
         check_name("node", node, world.machines, lang)
-    return Fault(kind, {**where, "between": list(pair)})
+    return FaultAction(kind, {**where, "between": list(pair)})
 
 
 def _list_hosts(world: World, kind: str) -> list[str]:

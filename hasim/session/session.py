@@ -15,80 +15,88 @@ from typing import TYPE_CHECKING, Any, Self, overload
 
 from hasim import __version__
 from hasim.cib import Cib
-from hasim.cib.secrets import masked, without_secrets
-from hasim.explain.observed import witness
-from hasim.i18n import LANGUAGES, say
+from hasim.cib.secrets import mask_cib, mask_text
+from hasim.explain.runtime_facts import collect_runtime_facts
+from hasim.i18n import LANGUAGES, translate
 from hasim.i18n.display import display_text
-from hasim.linux.execution_budget import Interrupted, limited, spend
-from hasim.linux.time_formats import zone
-from hasim.pacemaker import Stage, World
-from hasim.pacemaker.cluster_status import View, cib, fingerprint, running, unpacked, view, views
-from hasim.pacemaker.event_text import told
+from hasim.linux.execution_budget import BudgetExceeded, limit_execution, spend
+from hasim.linux.time_formats import get_timezone
+from hasim.pacemaker import MutableCluster, World
+from hasim.pacemaker.cluster_status import (
+    ClusterStatus,
+    compute_fingerprint,
+    find_running,
+    get_node_cib,
+    read_status,
+    read_statuses,
+    unpack_cached,
+)
+from hasim.pacemaker.event_text import describe_record
 from hasim.pacemaker.kill import index_resources
 from hasim.session.dataframes import build_frame
 from hasim.session.errors import UnknownNameError, VerbError, check_name
 from hasim.session.fault_arguments import build_fault
 from hasim.session.inputs import (
-    KEPT,
+    AUTOSAVE_KEY,
     Action,
-    Input,
-    Run,
+    RunAction,
     SessionError,
-    Settle,
-    Wait,
-    Write,
-    read_input,
-    read_lines,
-    write_lines,
+    SessionInput,
+    SettleAction,
+    WaitAction,
+    WriteAction,
+    format_session_file,
+    parse_input,
+    parse_session_file,
 )
-from hasim.session.scenarios import start_world
-from hasim.session.setup_steps import prepared
-from hasim.session.share_link import pack, unpack
-from hasim.session.steps import Step, count_joined, find_last_group, play
-from hasim.session.storage import storage
+from hasim.session.scenarios import build_initial_world
+from hasim.session.setup_steps import run_setup_steps
+from hasim.session.share_link import decode_link, encode_link
+from hasim.session.steps import Step, count_joined, find_last_group, run_step
+from hasim.session.storage import get_storage
 from hasim.session.verbs import VerbMixin
-from hasim.tools.shell_runner import Result
+from hasim.tools.shell_runner import CommandResult
 
 if TYPE_CHECKING:
     import networkx as nx
     import pandas as pd
 
-    from hasim.explain import Receipt
-    from hasim.explain.explanation import Answer, Remedy
-    from hasim.linux.world import Record
+    from hasim.explain import ScoreBreakdown
+    from hasim.explain.explanation import Explanation, Remedy
+    from hasim.linux.world import EventRecord
     from hasim.plotting.accessor import PlotAccessor
     from hasim.session.timeline import Timeline, TimelineBuilder
 
 __all__ = [
-    "Difference",
-    "Result",
+    "ClusterStatus",
+    "CommandResult",
+    "ReplayError",
+    "ReplayMismatch",
     "Session",
     "SessionError",
     "Step",
     "UnknownNameError",
-    "Unplayable",
     "VerbError",
-    "View",
 ]
 
 
-_INPUTS = 20
+_REPLAY_BUDGET_INPUTS = 20
 
 
 @dataclass(frozen=True, slots=True)
-class Difference:
+class ReplayMismatch:
     """A session that ends differently than when hasim `version` saved it; noticed first after so many `inputs`."""
 
-    inputs: int
+    input_count: int
     version: str
 
 
-class Unplayable(SessionError):
+class ReplayError(SessionError):
     """Raised for a line of a session file that cannot be played; `beginning` is the session up to that line."""
 
     def __init__(self, text: str, beginning: Session) -> None:
         super().__init__(text)
-        self.beginning = beginning
+        self.partial_session = beginning
 
 
 class Session(VerbMixin):
@@ -100,11 +108,11 @@ class Session(VerbMixin):
     ----------
     scenario : {"tutorial", "two-servers", "bare", "own"}, default "tutorial"
         The initial state: a running web cluster, a running cluster without resources, servers without cluster
-        software, or machines built to fit `cib` (see `from_config`).
+        software, or machines built to fit `get_node_cib` (see `from_config`).
     dialect : {"1.1", "2.1", "3.0"}, default "2.1"
         Pacemaker version whose syntax and output the tools use. It does not affect scheduling.
     nodes : list of str, optional
-        Names of 1 to 16 cluster nodes. By default, those in `cib`, or node1 and node2.
+        Names of 1 to 16 cluster nodes. By default, those in `get_node_cib`, or node1 and node2.
     remotes : list of str, optional
         Additional machines that can become Pacemaker Remote nodes.
     cib : str, optional
@@ -133,7 +141,7 @@ class Session(VerbMixin):
     ['node2']
     """
 
-    differs: Difference | None = None
+    replay_mismatch: ReplayMismatch | None = None
     """The first difference from the time when the session was saved; None if there is none."""
 
     def __init__(
@@ -155,7 +163,7 @@ class Session(VerbMixin):
         given |= {"remotes": remotes, "links": links}
         given |= {"cib": cib, "configure": configure}
         head = {"hasim": 1, "scenario": scenario, **{name: value for name, value in given.items() if value is not None}}
-        self._begin(head)
+        self._initialize(head)
 
     @classmethod
     def from_config(
@@ -194,7 +202,7 @@ class Session(VerbMixin):
 
         Raises
         ------
-        hasim.importers.IntakeError
+        hasim.importers.ConfigImportError
             If `source` is invalid, too large to simulate, or conflicts with `nodes`.
         hasim.cib.Unsupported
             If it uses a feature that is not simulated.
@@ -218,7 +226,7 @@ class Session(VerbMixin):
         return cls("own", cib=taken.cib.text(), dialect=dialect or str(taken.dialect), lang=lang, **options)
 
     @classmethod
-    def start(cls, head: Mapping[str, Any]) -> Session:
+    def from_header(cls, head: Mapping[str, Any]) -> Session:
         """Create a session from the header of a session file.
 
         Parameters
@@ -237,19 +245,19 @@ class Session(VerbMixin):
             If the header is invalid.
         """
         session = object.__new__(cls)
-        session._begin(head)
+        session._initialize(head)
         return session
 
-    def _begin(self, head: Mapping[str, Any]) -> None:
-        self.head = _without_secrets(head)
+    def _initialize(self, head: Mapping[str, Any]) -> None:
+        self.header = _mask_secrets(head)
         self.name = ""
-        self._scene = start_world(self.head)
-        self._earlier = prepared(self._scene, self.head)
-        self._origin = self._earlier[-1].world if self._earlier else self._scene
+        self._scenario_world = build_initial_world(self.header)
+        self._setup_steps = run_setup_steps(self._scenario_world, self.header)
+        self._initial_world = self._setup_steps[-1].world if self._setup_steps else self._scenario_world
         self._steps: list[Step] = []
         self._undone: list[Step] = []
-        self._watchers: list[Callable[[], None]] = []
-        self._begun: int | None = None
+        self._listeners: list[Callable[[], None]] = []
+        self._group_start: int | None = None
         self._timeline: TimelineBuilder | None = None
 
     _repr_pretty_ = display_text
@@ -262,21 +270,25 @@ class Session(VerbMixin):
         return "\n".join([repr(self), *(f"  {name}: {', '.join(on) or '-'}" for name, on in self.running().items())])
 
     def __getstate__(self) -> dict[str, Any]:
-        inputs = (step.input for step in (*self._steps, *self.future))
-        return {"text": write_lines(self.head, inputs), "position": len(self._steps), "name": self.name}
+        inputs = (step.input for step in (*self._steps, *self.redo_stack))
+        return {"text": format_session_file(self.header, inputs), "position": len(self._steps), "name": self.name}
 
     def __setstate__(self, state: dict[str, Any]) -> None:
         # A pickle is trusted, so the work limit of `loads` does not apply.
-        head, rows = read_lines(state["text"])
-        self._begin(head)
+        head, rows = parse_session_file(state["text"])
+        self._initialize(head)
         self.name = state["name"]
         for _, data in rows:
-            self.input(data)
-        self.travel(state["position"])
+            self.apply(data)
+        self.seek(state["position"])
 
     def __copy__(self) -> Self:
         twin = self.fork(self.name)
-        twin.head, twin._undone, twin.differs = deepcopy(self.head), list(self._undone), self.differs
+        twin.header, twin._undone, twin.replay_mismatch = (
+            deepcopy(self.header),
+            list(self._undone),
+            self.replay_mismatch,
+        )
         return twin
 
     def __deepcopy__(self, memo: dict[int, object]) -> Self:
@@ -287,22 +299,22 @@ class Session(VerbMixin):
     @property
     def world(self) -> World:
         """The present world."""
-        return self._steps[-1].world if self._steps else self._origin
+        return self._steps[-1].world if self._steps else self._initial_world
 
     @property
-    def origin(self) -> World:
+    def initial_world(self) -> World:
         """The world before the first input."""
-        return self._origin
+        return self._initial_world
 
     @property
-    def scene(self) -> World:
+    def scenario_world(self) -> World:
         """The world of the scenario, in which the steps that are `earlier` than the origin were done."""
-        return self._scene
+        return self._scenario_world
 
     @property
-    def earlier(self) -> tuple[Step, ...]:
+    def setup_steps(self) -> tuple[Step, ...]:
         """The steps that led to the origin, such as the fault in an exercise; nothing goes back to them."""
-        return self._earlier
+        return self._setup_steps
 
     @property
     def history(self) -> tuple[Step, ...]:
@@ -310,19 +322,19 @@ class Session(VerbMixin):
         return tuple(self._steps)
 
     @property
-    def future(self) -> tuple[Step, ...]:
+    def redo_stack(self) -> tuple[Step, ...]:
         """The inputs that were taken back and can be redone, the next one first."""
         return tuple(reversed(self._undone))
 
     @property
     def scenario(self) -> str:
         """The name of the scenario that the session started from."""
-        return str(self.head.get("scenario", "tutorial"))
+        return str(self.header.get("scenario", "tutorial"))
 
     @property
     def lang(self) -> str:
         """The language of hasim's own messages: ``en`` or ``ja``."""
-        return str(self.head.get("lang", "en"))
+        return str(self.header.get("lang", "en"))
 
     @property
     def dialect(self) -> str:
@@ -344,11 +356,11 @@ class Session(VerbMixin):
         """Simulated seconds since the start."""
         return self.world.time / 1000
 
-    def clock(self) -> float:
+    def timestamp(self) -> float:
         """Return the simulated wall-clock time in seconds since the epoch."""
         return self.world.now
 
-    def view(self, node: str | None = None) -> View | None:
+    def view(self, node: str | None = None) -> ClusterStatus | None:
         """Return the cluster status as one node sees it.
 
         Parameters
@@ -373,8 +385,8 @@ class Session(VerbMixin):
         """
         if node is not None:
             self._check_node(node)
-            return view(self.world, node)
-        return next(iter(views(self.world).values()), None)
+            return read_status(self.world, node)
+        return next(iter(read_statuses(self.world).values()), None)
 
     def cib(self, node: str | None = None) -> Cib | None:
         """Return one node's copy of the Cluster Information Base.
@@ -401,8 +413,8 @@ class Session(VerbMixin):
         """
         if node is not None:
             self._check_node(node)
-        names = [node] if node is not None else list(views(self.world))
-        return cib(self.world, names[0]) if names else None
+        names = [node] if node is not None else list(read_statuses(self.world))
+        return get_node_cib(self.world, names[0]) if names else None
 
     def running(self) -> dict[str, list[str]]:
         """Return where each primitive actually runs, which can differ from what Pacemaker reports.
@@ -417,7 +429,7 @@ class Session(VerbMixin):
         >>> Session("tutorial").running()["ping"]
         ['node1', 'node2']
         """
-        return running(self.world)
+        return find_running(self.world)
 
     def constraint_graph(self) -> nx.MultiDiGraph[str]:
         """Return the constraints as a graph, with resource sets, tags and patterns expanded.
@@ -496,7 +508,7 @@ class Session(VerbMixin):
 
     # -- inputs -------------------------------------------------------------------------------------------------------
 
-    def run(self, node: str, line: str) -> Result:
+    def run(self, node: str, line: str) -> CommandResult:
         r"""Run a command line in a node's simulated root shell.
 
         Time passes only until the command exits. Call `settle` to let the cluster react.
@@ -524,9 +536,9 @@ class Session(VerbMixin):
         'node1\n'
         """
         self._check_node(node)
-        return self.do(Run(node, line)).result
+        return self.do(RunAction(node, line)).result
 
-    def write(self, node: str, path: str, text: str) -> Result:
+    def write(self, node: str, path: str, text: str) -> CommandResult:
         """Create or overwrite a file on a simulated node.
 
         Parameters
@@ -554,7 +566,7 @@ class Session(VerbMixin):
         0
         """
         self._check_node(node)
-        return self.do(Write(node, path, text)).result
+        return self.do(WriteAction(node, path, text)).result
 
     def fault(self, kind: str, **where: Any) -> Step:
         """Inject or repair a power, network or disk fault.
@@ -619,7 +631,7 @@ class Session(VerbMixin):
         >>> Session("bare").wait(30)
         <Step wait=30, time=30.0s>
         """
-        return self.input({"wait": seconds})
+        return self.apply({"wait": seconds})
 
     def settle(self) -> bool:
         """Advance the simulated time until the cluster is idle, by at most 600 seconds.
@@ -634,7 +646,7 @@ class Session(VerbMixin):
         >>> Session("tutorial").settle()
         True
         """
-        return self.do(Settle()).settled
+        return self.do(SettleAction()).settled
 
     def step(self, limit: float = 600) -> Step | None:
         """Advance the simulated time to the next event.
@@ -654,16 +666,16 @@ class Session(VerbMixin):
         >>> Session("tutorial").step() is None
         True
         """
-        stage = Stage(self.world)
+        stage = MutableCluster(self.world)
         end = stage.time + int(limit * 1000)
         while not stage.records:
-            due = stage.next_time()
+            due = stage.peek_time()
             if due is None or due > end:
                 return None
             stage.step()
-        return self.do(Wait((stage.time - self.world.time) / 1000))
+        return self.do(WaitAction((stage.time - self.world.time) / 1000))
 
-    def input(self, data: Mapping[str, Any]) -> Step:
+    def apply(self, data: Mapping[str, Any]) -> Step:
         """Play one input in the format of a session file.
 
         Parameters
@@ -681,11 +693,13 @@ class Session(VerbMixin):
         SessionError
             If the input is invalid.
         """
-        given = read_input(dict(data), self.machines)
-        return self._append(given if self._begun is None else given.join(len(self._steps) > self._begun))
+        given = parse_input(dict(data), self.machines)
+        return self._append(
+            given if self._group_start is None else given.with_joined(len(self._steps) > self._group_start)
+        )
 
     @contextmanager
-    def together(self) -> Iterator[None]:
+    def undo_group(self) -> Iterator[None]:
         """Group the inputs of a ``with`` block into one undo step.
 
         Examples
@@ -697,22 +711,22 @@ class Session(VerbMixin):
         >>> session.undo(), session.history
         (True, ())
         """
-        outer = self._begun
-        self._begun = len(self._steps) if outer is None else outer
+        outer = self._group_start
+        self._group_start = len(self._steps) if outer is None else outer
         try:
             yield
         finally:
-            self._begun = outer
+            self._group_start = outer
 
     @contextmanager
     def _open_transaction(self) -> Iterator[Self]:
         draft = self.fork()
-        draft._begun = self._begun
-        with draft.together():
+        draft._group_start = self._group_start
+        with draft.undo_group():
             yield draft
         self._steps = draft._steps
         self._undone.clear()
-        self._changed()
+        self._notify_listeners()
 
     def do(self, action: Action) -> Step:
         """Play an action and add it to the history.
@@ -732,21 +746,21 @@ class Session(VerbMixin):
         SessionError
             If the action is invalid.
         """
-        return self.input(Input(action).to_json())
+        return self.apply(SessionInput(action).to_json())
 
-    def _append(self, given: Input) -> Step:
-        step = play(self.world, given)
-        end = f"{__version__} {fingerprint(step.world)}"
-        version, _, seen = given.end.rpartition(" ")
-        if seen and seen != end.rpartition(" ")[2] and self.differs is None:
-            self.differs = Difference(len(self._steps) + 1, version)
-        step = replace(step, input=replace(given, end=end))
+    def _append(self, given: SessionInput) -> Step:
+        step = run_step(self.world, given)
+        end = f"{__version__} {compute_fingerprint(step.world)}"
+        version, _, seen = given.checksum.rpartition(" ")
+        if seen and seen != end.rpartition(" ")[2] and self.replay_mismatch is None:
+            self.replay_mismatch = ReplayMismatch(len(self._steps) + 1, version)
+        step = replace(step, input=replace(given, checksum=end))
         self._steps.append(step)
         self._undone.clear()
-        self._changed()
+        self._notify_listeners()
         return step
 
-    def remark(self, name: str, value: Any) -> None:
+    def set_metadata(self, name: str, value: Any) -> None:
         """Store metadata in the header of the session.
 
         Parameters
@@ -756,10 +770,10 @@ class Session(VerbMixin):
         value : object
             A JSON-serializable value. A false value removes the key.
         """
-        self.head = {key: text for key, text in self.head.items() if key != name} | ({name: value} if value else {})
-        self._changed()
+        self.header = {key: text for key, text in self.header.items() if key != name} | ({name: value} if value else {})
+        self._notify_listeners()
 
-    def watch(self, changed: Callable[[], None]) -> None:
+    def add_listener(self, changed: Callable[[], None]) -> None:
         """Register a callback for changes to the history or the header.
 
         Parameters
@@ -767,9 +781,9 @@ class Session(VerbMixin):
         changed : callable
             Called without arguments after each change.
         """
-        self._watchers.append(changed)
+        self._listeners.append(changed)
 
-    def unwatch(self, changed: Callable[[], None]) -> None:
+    def remove_listener(self, changed: Callable[[], None]) -> None:
         """Remove a callback, if it is registered.
 
         Parameters
@@ -777,10 +791,10 @@ class Session(VerbMixin):
         changed : callable
             The callback that was passed to `watch`.
         """
-        self._watchers = [each for each in self._watchers if each != changed]
+        self._listeners = [each for each in self._listeners if each != changed]
 
-    def _changed(self) -> None:
-        for each in tuple(self._watchers):
+    def _notify_listeners(self) -> None:
+        for each in tuple(self._listeners):
             each()
 
     # -- time travel ------------------------------------------------------------------------------------------------
@@ -813,7 +827,7 @@ class Session(VerbMixin):
         (True, {})
         """
         before = len(self._steps)
-        self.travel(find_last_group(self._steps))
+        self.seek(find_last_group(self._steps))
         return len(self._steps) < before
 
     def redo(self) -> bool:
@@ -825,10 +839,10 @@ class Session(VerbMixin):
             False if there is nothing to redo. A new input discards everything that was undone.
         """
         before = len(self._steps)
-        self.travel(before + 1 + count_joined(self.future[1:]))
+        self.seek(before + 1 + count_joined(self.redo_stack[1:]))
         return len(self._steps) > before
 
-    def travel(self, moment: int) -> None:
+    def seek(self, moment: int) -> None:
         """Move backward or forward in the history.
 
         Parameters
@@ -842,11 +856,11 @@ class Session(VerbMixin):
         while len(self._steps) < moment and self._undone:
             self._steps.append(self._undone.pop())
         if len(self._steps) != before:
-            self._changed()
+            self._notify_listeners()
 
     def reset(self) -> None:
         """Undo all inputs; `redo` and `travel` can restore them."""
-        self.travel(0)
+        self.seek(0)
 
     def fork(self, name: str = "") -> Self:
         """Return an independent session with the same history.
@@ -869,13 +883,17 @@ class Session(VerbMixin):
         ['node1']
         """
         twin = object.__new__(type(self))
-        twin.head = dict(self.head)
+        twin.header = dict(self.header)
         twin.name = name
-        twin._scene, twin._earlier, twin._origin = self._scene, self._earlier, self._origin
+        twin._scenario_world, twin._setup_steps, twin._initial_world = (
+            self._scenario_world,
+            self._setup_steps,
+            self._initial_world,
+        )
         twin._steps = list(self._steps)
         twin._undone = []
-        twin._watchers = []
-        twin._begun = None
+        twin._listeners = []
+        twin._group_start = None
         twin._timeline = self._timeline.copy() if self._timeline else None
         return twin
 
@@ -889,7 +907,7 @@ class Session(VerbMixin):
         str
             JSON Lines: the header, then one input per line. Undone inputs are omitted.
         """
-        return write_lines(self.head, (step.input for step in self._steps))
+        return format_session_file(self.header, (step.input for step in self._steps))
 
     def save(self, path: str | PathLike[str]) -> None:
         """Write the session to a file in the format of `dumps`.
@@ -904,7 +922,7 @@ class Session(VerbMixin):
         OSError
             If writing fails. An existing file is then unchanged.
         """
-        storage().write(str(path), self.dumps())
+        get_storage().write(str(path), self.dumps())
 
     @classmethod
     def loads(cls, text: str, progress: Callable[[int, int], None] | None = None) -> Session:
@@ -936,26 +954,26 @@ class Session(VerbMixin):
         >>> Session.loads(Session("bare").dumps()).scenario
         'bare'
         """
-        head, rows = read_lines(text)
-        with limited(_INPUTS):
+        head, rows = parse_session_file(text)
+        with limit_execution(_REPLAY_BUDGET_INPUTS):
             try:
-                session = cls.start({name: value for name, value in head.items() if name != KEPT})
-            except Interrupted:
+                session = cls.from_header({name: value for name, value in head.items() if name != AUTOSAVE_KEY})
+            except BudgetExceeded:
                 raise SessionError("its configuration is more work than a session may be") from None
             for played, (number, data) in enumerate(rows, 1):
                 try:
-                    session.input(data)
+                    session.apply(data)
                     spend()
                 except SessionError as error:
-                    raise Unplayable(f"line {number}: {error}", session) from None
-                except Interrupted:
+                    raise ReplayError(f"line {number}: {error}", session) from None
+                except BudgetExceeded:
                     reason = "up to here it is more work than a session may be"
-                    raise Unplayable(f"line {number}: {reason}", session) from None
+                    raise ReplayError(f"line {number}: {reason}", session) from None
                 if progress is not None:
                     progress(played, len(rows))
         return session
 
-    def link(self) -> str:
+    def to_link(self) -> str:
         """Encode the session for a URL or an email.
 
         Returns
@@ -973,7 +991,7 @@ class Session(VerbMixin):
         >>> Session.from_link(Session("bare").link()).scenario
         'bare'
         """
-        return pack(self.dumps())
+        return encode_link(self.dumps())
 
     @classmethod
     def from_link(cls, text: str) -> Session:
@@ -994,7 +1012,7 @@ class Session(VerbMixin):
         SessionError
             If the text contains no valid session.
         """
-        return cls.loads(unpack(text))
+        return cls.loads(decode_link(text))
 
     @classmethod
     def load(cls, path: str | PathLike[str]) -> Session:
@@ -1017,11 +1035,11 @@ class Session(VerbMixin):
         SessionError
             If its content is invalid.
         """
-        return cls.loads(storage().read(str(path)))
+        return cls.loads(get_storage().read(str(path)))
 
     # -- tables and explanations --------------------------------------------------------------------------------------
 
-    def records(self) -> list[Record]:
+    def records(self) -> list[EventRecord]:
         """Return the raw event records, including those that prepared an exercise.
 
         Returns
@@ -1029,7 +1047,7 @@ class Session(VerbMixin):
         list of Record
             Oldest first. ``time`` is in simulated milliseconds.
         """
-        return [record for step in (*self._earlier, *self._steps) for record in step.records]
+        return [record for step in (*self._setup_steps, *self._steps) for record in step.records]
 
     def timeline(self) -> Timeline:
         """Return the data behind `placement`, `failcounts`, `downtime` and the time plots, without using pandas.
@@ -1047,7 +1065,7 @@ class Session(VerbMixin):
         from hasim.session.timeline import TimelineBuilder
 
         self._timeline = self._timeline or TimelineBuilder()
-        return self._timeline.build(self._scene, self._earlier, self._steps)
+        return self._timeline.build(self._scenario_world, self._setup_steps, self._steps)
 
     @property
     def plot(self) -> PlotAccessor:
@@ -1074,7 +1092,9 @@ class Session(VerbMixin):
         ['node1']
         """
         records = (record for step in self._steps for record in step.records)
-        rows = [(record.time / 1000, record.node, record.kind, told(record, self.lang)) for record in records]
+        rows = [
+            (record.time / 1000, record.node, record.kind, describe_record(record, self.lang)) for record in records
+        ]
         return build_frame(rows, {"time": float, "node": str, "kind": str, "text": str})
 
     def placement(self) -> pd.DataFrame:
@@ -1085,7 +1105,7 @@ class Session(VerbMixin):
         pandas.DataFrame
             One row per period, ordered by start. The columns are ``resource``, ``node``, ``role`` ("Started",
             "Promoted" or "Unpromoted"), ``start`` and ``end`` (float, simulated seconds). ``end`` is NaN while the
-            resource still runs, so those rows equal `running`.
+            resource still runs, so those rows equal `find_running`.
 
         Examples
         --------
@@ -1186,21 +1206,25 @@ class Session(VerbMixin):
         >>> int(scores.query("resource == 'httpd' and node == 'node2'")["score"].iloc[-1])
         -1000000
         """
-        from hasim.explain import score_rows
+        from hasim.explain import list_scores
 
         found = self.cib(node)
-        rows = score_rows(found, int(self.clock()), zone=zone(self.world.timezone)) if found is not None else []
+        rows = (
+            list_scores(found, int(self.timestamp()), zone=get_timezone(self.world.timezone))
+            if found is not None
+            else []
+        )
         return build_frame(rows, {"step": str, "resource": str, "node": str, "score": "int64"})
 
     @overload
-    def why(self, resource: str, *, moment: int | None = None, lang: str = "") -> Answer: ...
+    def why(self, resource: str, *, moment: int | None = None, lang: str = "") -> Explanation: ...
 
     @overload
-    def why(self, resource: str, node: str, *, moment: int | None = None, lang: str = "") -> Receipt: ...
+    def why(self, resource: str, node: str, *, moment: int | None = None, lang: str = "") -> ScoreBreakdown: ...
 
     def why(
         self, resource: str, node: str | None = None, *, moment: int | None = None, lang: str = ""
-    ) -> Answer | Receipt:
+    ) -> Explanation | ScoreBreakdown:
         """Explain the state of a resource or node, or the score of a resource on a node.
 
         Parameters
@@ -1231,21 +1255,23 @@ class Session(VerbMixin):
         >>> Session("tutorial").why("httpd").places
         ('node1',)
         """
-        from hasim.explain import receipt
-        from hasim.explain.live_cluster import answer
+        from hasim.explain import break_down_score
+        from hasim.explain.live_cluster import explain_subject
 
         lang = self._choose_language(lang)
         if moment is not None and abs(moment) > len(self._steps):
-            raise SessionError(say("session.moment", lang, moment=moment, count=len(self._steps)))
+            raise SessionError(translate("session.moment", lang, moment=moment, count=len(self._steps)))
         steps = self._steps[:moment]
-        world = steps[-1].world if steps else self._origin
+        world = steps[-1].world if steps else self._initial_world
         copy = _require_subject(world, resource, node, lang)
         if node is not None:
-            return replace(receipt(copy, int(world.now), resource, node, zone=zone(world.timezone)), lang=lang)
-        records = [record for step in (*self._earlier, *steps) for record in step.records]
-        return answer(world, records, resource, lang)
+            return replace(
+                break_down_score(copy, int(world.now), resource, node, zone=get_timezone(world.timezone)), lang=lang
+            )
+        records = [record for step in (*self._setup_steps, *steps) for record in step.records]
+        return explain_subject(world, records, resource, lang)
 
-    def troubles(self, *, lang: str = "") -> list[Answer]:
+    def diagnose(self, *, lang: str = "") -> list[Explanation]:
         """Explain every resource and node that is not in its expected state.
 
         Parameters
@@ -1263,9 +1289,9 @@ class Session(VerbMixin):
         >>> Session("tutorial").troubles()
         []
         """
-        from hasim.explain.live_cluster import troubles
+        from hasim.explain.live_cluster import explain_problems
 
-        return troubles(self.world, self.records(), self._choose_language(lang))
+        return explain_problems(self.world, self.records(), self._choose_language(lang))
 
     def remedies(self, resource: str, node: str | None = None, *, lang: str = "") -> list[Remedy]:
         """Suggest changes that would let a resource run.
@@ -1296,13 +1322,13 @@ class Session(VerbMixin):
         >>> session.remedies("httpd")[0].commands
         ('crm resource meta web set target-role Started',)
         """
-        from hasim.explain.resource import remedies
+        from hasim.explain.resource import suggest_remedies
 
         if node is None:
             return list(self.why(resource, lang=lang).remedies)
-        known, where = witness(self.world), zone(self.world.timezone)
-        now, lang = int(self.clock()), self._choose_language(lang)
-        return remedies(
+        known, where = collect_runtime_facts(self.world), get_timezone(self.world.timezone)
+        now, lang = int(self.timestamp()), self._choose_language(lang)
+        return suggest_remedies(
             _require_subject(self.world, resource, node, lang),
             now,
             resource,
@@ -1319,10 +1345,10 @@ class Session(VerbMixin):
 
 def _require_subject(world: World, name: str, node: str | None, lang: str) -> Cib:
     """Return the CIB that explanations use, after checking the names against it."""
-    copy = cib(world, next(iter(views(world)), ""))
+    copy = get_node_cib(world, next(iter(read_statuses(world)), ""))
     if copy is None:
-        raise UnknownNameError(say("session.cluster_down", lang))
-    cluster = unpacked(copy, int(world.now), world.timezone)
+        raise UnknownNameError(translate("session.cluster_down", lang))
+    cluster = unpack_cached(copy, int(world.now), world.timezone)
     if cluster.resource(name) is None:
         kind, nodes = ("subject", world.nodes) if node is None else ("resource", ())
         check_name(kind, name, [*index_resources(cluster), *nodes], lang)
@@ -1331,14 +1357,14 @@ def _require_subject(world: World, name: str, node: str | None, lang: str) -> Ci
     return copy
 
 
-def _without_secrets(head: Mapping[str, Any]) -> dict[str, Any]:
-    """Remove the passwords of a user's own cluster from a head, in `cib` as well as in `configure`."""
+def _mask_secrets(head: Mapping[str, Any]) -> dict[str, Any]:
+    """Remove the passwords of a user's own cluster from a head, in `get_node_cib` as well as in `configure`."""
     cleaned = dict(head)
     if cleaned.get("scenario") != "own":
         return cleaned  # the other scenarios have fence devices that need their passwords
     if isinstance(cleaned.get("cib"), str):
-        cib, found = masked(Cib.parse(cleaned["cib"]))
+        cib, found = mask_cib(Cib.parse(cleaned["cib"]))
         cleaned |= {"cib": cib.text()} if found else {}
     if isinstance(cleaned.get("configure"), str):
-        cleaned["configure"] = without_secrets(cleaned["configure"])
+        cleaned["configure"] = mask_text(cleaned["configure"])
     return cleaned

@@ -12,12 +12,12 @@ import zlib
 from base64 import urlsafe_b64decode, urlsafe_b64encode
 from typing import Final
 
-from hasim.session.inputs import END, SessionError, read_lines
+from hasim.session.inputs import CHECKSUM_KEY, SessionError, parse_session_file
 
 VERSION: Final = 1
-MOST_CHARACTERS: Final = 8_000
+MAX_CHARACTERS: Final = 8_000
 """The maximum length of a link; longer ones do not work in every browser and mail program."""
-MOST_BYTES: Final = 512 * 1024
+MAX_BYTES: Final = 512 * 1024
 """The maximum size of a decompressed session, as a protection against malicious links."""
 
 _DICTIONARY: Final = (
@@ -39,8 +39,8 @@ _DICTIONARY: Final = (
     b'{"at":"node1","run":"crm resource cleanup httpd"}\n{"settle":true}\n{"at":"node1","run":"crm '
 )
 
-_TEXT: Final = re.compile(r"hasim(\d+)\.([\w-]+)\.([\w-]{6})(?![\w-])", re.ASCII)
-_BEGINNING: Final = re.compile(r"hasim\d+\.", re.ASCII)
+_LINK_PATTERN: Final = re.compile(r"hasim(\d+)\.([\w-]+)\.([\w-]{6})(?![\w-])", re.ASCII)
+_PREFIX_PATTERN: Final = re.compile(r"hasim\d+\.", re.ASCII)
 
 
 class LinkError(SessionError):
@@ -49,65 +49,65 @@ class LinkError(SessionError):
 
 def is_link(text: str) -> bool:
     """Whether a text looks like a session link, valid or not: the text itself, or the part after ``#``, begins so."""
-    return _BEGINNING.match(text.strip().rpartition("#")[2]) is not None
+    return _PREFIX_PATTERN.match(text.strip().rpartition("#")[2]) is not None
 
 
-def pack(session_file: str) -> str:
+def encode_link(session_file: str) -> str:
     """Return the short text for a session file. Raises LinkError if it would be too long."""
-    head, rows = read_lines(session_file)
+    head, rows = parse_session_file(session_file)
     last = len(rows) - 1  # only the last input keeps its END remark, to save space
-    inputs = [{k: v for k, v in data.items() if k != END or n == last} for n, (_, data) in enumerate(rows)]
+    inputs = [{k: v for k, v in data.items() if k != CHECKSUM_KEY or n == last} for n, (_, data) in enumerate(rows)]
     lines = [head, *inputs]
     dense = "".join(json.dumps(line, ensure_ascii=False, separators=(",", ":")) + "\n" for line in lines).encode()
     packer = zlib.compressobj(9, zlib.DEFLATED, -zlib.MAX_WBITS, 9, zdict=_DICTIONARY)
     data = packer.compress(dense) + packer.flush()
-    text = f"hasim{VERSION}.{_encode(data)}.{_check(data)}"
-    if len(text) > MOST_CHARACTERS or len(dense) > MOST_BYTES:
+    text = f"hasim{VERSION}.{_encode_base64(data)}.{_compute_checksum(data)}"
+    if len(text) > MAX_CHARACTERS or len(dense) > MAX_BYTES:
         raise LinkError(
-            f"this session is too large for a link: it would have {len(text)} characters, at most {MOST_CHARACTERS} "
+            f"this session is too large for a link: it would have {len(text)} characters, at most {MAX_CHARACTERS} "
             "are allowed; pass on the session file instead"
         )
     return text
 
 
-def unpack(text: str) -> str:
+def decode_link(text: str) -> str:
     """Return the session file from a short text, which may be part of a link or a mail. Raises LinkError."""
-    dense = re.sub(r"\s+", "", text[: 4 * MOST_CHARACTERS])
-    found = _TEXT.search(text) or _TEXT.search(dense)
+    dense = re.sub(r"\s+", "", text[: 4 * MAX_CHARACTERS])
+    found = _LINK_PATTERN.search(text) or _LINK_PATTERN.search(dense)
     if found is None:
-        if _BEGINNING.search(text):
+        if _PREFIX_PATTERN.search(text):
             raise LinkError("the link is cut off: its end is missing")
         raise LinkError('this is no link to a session: it has no part such as "hasim1.DATA.CHECK"')
-    data = _data(found)
-    if data is None and _TEXT.search(dense):  # a mail program may have wrapped it
-        data = _data(_TEXT.search(dense) or found)
+    data = _decode_payload(found)
+    if data is None and _LINK_PATTERN.search(dense):  # a mail program may have wrapped it
+        data = _decode_payload(_LINK_PATTERN.search(dense) or found)
     if data is None:
         raise LinkError("the link was changed or cut off on its way: its check sum is wrong")
     return _inflate(data)
 
 
-def _data(found: re.Match[str]) -> bytes | None:
+def _decode_payload(found: re.Match[str]) -> bytes | None:
     """The decoded data; None if the checksum is wrong. Raises LinkError for another version or a too long text."""
     version, body, check = found.groups()
     if version != str(VERSION):
         raise LinkError(f"the link has version {version[:9]}, this hasim reads version {VERSION}")
-    if len(found[0]) > MOST_CHARACTERS:
-        raise LinkError(f"the link is longer than {MOST_CHARACTERS} characters")
+    if len(found[0]) > MAX_CHARACTERS:
+        raise LinkError(f"the link is longer than {MAX_CHARACTERS} characters")
     try:
         data = urlsafe_b64decode(body + "=" * (-len(body) % 4))
     except ValueError:
         return None
-    return data if _check(data) == check else None
+    return data if _compute_checksum(data) == check else None
 
 
 def _inflate(data: bytes) -> str:
     unpacker = zlib.decompressobj(-zlib.MAX_WBITS, zdict=_DICTIONARY)
     try:
-        dense = unpacker.decompress(data, MOST_BYTES)
+        dense = unpacker.decompress(data, MAX_BYTES)
     except zlib.error:
         raise LinkError("the link's content is damaged") from None
     if not unpacker.eof:
-        size = f"more than {MOST_BYTES // 1024} KiB" if unpacker.unconsumed_tail else "an incomplete text"
+        size = f"more than {MAX_BYTES // 1024} KiB" if unpacker.unconsumed_tail else "an incomplete text"
         raise LinkError(f"the link unpacks to {size}: refused")
     try:
         return dense.decode()
@@ -115,9 +115,9 @@ def _inflate(data: bytes) -> str:
         raise LinkError("the link's content is no text") from None
 
 
-def _encode(data: bytes) -> str:
+def _encode_base64(data: bytes) -> str:
     return urlsafe_b64encode(data).decode().rstrip("=")
 
 
-def _check(data: bytes) -> str:
-    return _encode(zlib.crc32(data).to_bytes(4, "big"))
+def _compute_checksum(data: bytes) -> str:
+    return _encode_base64(zlib.crc32(data).to_bytes(4, "big"))

@@ -12,31 +12,31 @@ from dataclasses import dataclass, field, replace
 from itertools import takewhile
 
 from hasim.cib import Cib, Element
-from hasim.linux.execution_budget import Interrupted, limited, paused
+from hasim.linux.execution_budget import BudgetExceeded, BudgetPause, limit_execution
 from hasim.linux.machine import Machine
-from hasim.pacemaker import Stage, World
+from hasim.pacemaker import MutableCluster, World
 from hasim.pacemaker.cluster_status import (
-    configuration,
+    get_current_cib,
     read_fail_counts,
     read_thresholds,
     read_unique_instances,
-    unpacked,
+    unpack_cached,
 )
-from hasim.pacemaker.daemon_state import held
-from hasim.pacemaker.primitives import primitives
+from hasim.pacemaker.daemon_state import list_internal_resources
+from hasim.pacemaker.primitives import list_primitives
 from hasim.pacemaker.scheduler.resource import Bundle, Clone
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.services import (
     MachineActivity,
-    Part,
-    Served,
     Service,
+    ServicePart,
+    ServiceState,
     assess_service,
     has_same_resources,
     read_activity,
     read_part,
 )
-from hasim.session.inputs import Run
+from hasim.session.inputs import RunAction
 from hasim.session.steps import Step, apply_input
 
 _RESOURCE_TAGS = ("primitive", "group", "clone", "master", "bundle")
@@ -51,7 +51,7 @@ class ResourceCatalog:
     """
 
     primitives: tuple[str, ...] = ()
-    parts: tuple[Part, ...] = ()
+    parts: tuple[ServicePart, ...] = ()
     resources: Mapping[str, Service] = field(default_factory=dict)
     services: tuple[str, ...] = ()
     disabled: frozenset[str] = frozenset()
@@ -84,7 +84,7 @@ class StateSampler:
         self._assessed: object = None
         self._down: dict[str, str] = {}
 
-    def sample(self, world: World | Stage) -> StateSample:
+    def sample(self, world: World | MutableCluster) -> StateSample:
         """Return the current state."""
         self._update_catalog(world)
         catalog = self._catalog
@@ -92,7 +92,7 @@ class StateSampler:
         activity, roles = {}, {}
         for node, machine in world.machines.items():
             state, running = self._inspect(machine)
-            devices = in_executor & held(world.stacks[node]) if node in world.stacks else frozenset()
+            devices = in_executor & list_internal_resources(world.stacks[node]) if node in world.stacks else frozenset()
             activity[node] = MachineActivity(state.serving | devices, state.promoted)
             for name in sorted(running | devices):
                 role = "Promoted" if name in state.promoted else "Unpromoted"
@@ -103,14 +103,14 @@ class StateSampler:
             self._down = {
                 name: _explain_outage(service, served, activity)
                 for name, service in catalog.resources.items()
-                if not (served := assess_service(service, activity, unplugged)).well
+                if not (served := assess_service(service, activity, unplugged)).is_available
             }
         return StateSample(world.time / 1000, catalog, roles, read_fail_counts(world), self._down)
 
     def sample_step(self, before: World, step: Step) -> tuple[list[StateSample], bool]:
         """Return the distinct states during a step, and whether the step is a command that changed the cluster."""
-        stage = _SampledStage(before, self, is_command=isinstance(step.input.action, Run))
-        with suppress(Interrupted), limited():
+        stage = _SampledWorld(before, self, is_command=isinstance(step.input.action, RunAction))
+        with suppress(BudgetExceeded), limit_execution():
             apply_input(stage, step.input)
         stage.detect_intervention()
         self._machines.clear()  # The final state does not rely on the shortcut for unchanged machines.
@@ -118,8 +118,8 @@ class StateSampler:
         samples = [sample for sample in stage.samples if sample.time < last.time]
         return samples if samples[-1:] == [last] else [*samples, last], stage.has_intervened
 
-    def _update_catalog(self, world: World | Stage) -> None:
-        cib = configuration(world)
+    def _update_catalog(self, world: World | MutableCluster) -> None:
+        cib = get_current_cib(world)
         section = cib.configuration if cib is not None else None
         if section is self._configuration and not self._has_date_rules:
             return
@@ -143,7 +143,7 @@ class StateSampler:
         return activity, running
 
 
-def _explain_outage(service: Service, served: Served, activity: Mapping[str, MachineActivity]) -> str:
+def _explain_outage(service: Service, served: ServiceState, activity: Mapping[str, MachineActivity]) -> str:
     if served.by:
         return "multiple active"
     if assess_service(service, activity, ()).by:
@@ -151,10 +151,10 @@ def _explain_outage(service: Service, served: Served, activity: Mapping[str, Mac
     return "not promoted" if assess_service(replace(service, promoted=0), activity, ()).by else "not running"
 
 
-def _read_catalog(cib: Cib, world: World | Stage) -> ResourceCatalog:
-    cluster = unpacked(cib, int(world.now), world.timezone)
+def _read_catalog(cib: Cib, world: World | MutableCluster) -> ResourceCatalog:
+    cluster = unpack_cached(cib, int(world.now), world.timezone)
     unique = read_unique_instances(cib, int(world.now), world.timezone)
-    parts = {one.id: read_part(one, world.stand_ins, unique.get(one.id, ())) for one in primitives(cib)}
+    parts = {one.id: read_part(one, world.stand_ins, unique.get(one.id, ())) for one in list_primitives(cib)}
     configured = tuple(parts)
     enabled = {leaf.configured_id for leaf in cluster.leaves() if leaf.target_role is not Role.STOPPED}
     for bundle in cluster.resources:
@@ -201,7 +201,7 @@ def _list_members(resource: Element) -> list[str]:
     return members or ([resource.id] if resource.tag == "bundle" else [])
 
 
-def _select_parts(members: Iterable[Part | None]) -> tuple[Part, ...]:
+def _select_parts(members: Iterable[ServicePart | None]) -> tuple[ServicePart, ...]:
     """Return the parts that must run; none, so that the resource is never up, if an agent is not installed."""
     members = tuple(members)
     installed = tuple(filter(None, members))
@@ -210,7 +210,7 @@ def _select_parts(members: Iterable[Part | None]) -> tuple[Part, ...]:
     return tuple(part for part in installed if part.has_clients) or installed
 
 
-class _SampledStage(Stage):
+class _SampledWorld(MutableCluster):
     """A stage that takes a sample whenever its clock is about to advance."""
 
     def __init__(self, world: World, sampler: StateSampler, *, is_command: bool) -> None:
@@ -228,7 +228,7 @@ class _SampledStage(Stage):
     @time.setter
     def time(self, value: int) -> None:
         if value != self._time:
-            with paused():
+            with BudgetPause():
                 sample = self._sampler.sample(self)
             if self.samples[-1:] != [sample]:
                 self.samples.append(sample)
@@ -247,5 +247,5 @@ class _SampledStage(Stage):
             self.has_intervened, self._baseline = True, None
 
     def _capture(self) -> object:
-        with paused():
+        with BudgetPause():
             return self._number, self.network, dict(self.stacks), self._sampler.sample(self)

@@ -25,12 +25,12 @@ class Storage(Protocol):
 _current: list[Storage] = []
 
 
-def install(storage: Storage) -> None:
+def set_storage(storage: Storage) -> None:
     """Use this storage from now on."""
     _current[:] = [storage]
 
 
-def storage() -> Storage:
+def get_storage() -> Storage:
     """The storage in use. Raises OSError if none is installed."""
     if not _current:
         raise OSError("no storage is installed here: sessions cannot be saved or loaded")

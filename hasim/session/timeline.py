@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import NamedTuple, TypeVar
 
 from hasim.pacemaker import World
-from hasim.session.inputs import Fault, Run
+from hasim.session.inputs import FaultAction, RunAction
 from hasim.session.state_sampling import StateSample, StateSampler
 from hasim.session.steps import Step
 
@@ -227,12 +227,12 @@ def _diff_fail_counts(previous: StateSample, samples: Iterable[StateSample], ste
 
 def _find_actions(before: World, step: Step, has_intervened: bool, has_stopped: bool) -> Iterator[ActionMarker]:
     action, time = step.input.action, before.time / 1000
-    if isinstance(action, Fault):
-        yield ActionMarker(time, action.fault)
-    elif isinstance(action, Run) and has_intervened:
-        words = ["kill" if word in ("pkill", "killall") else word for word in re.findall(r"\w[\w./=-]*", action.run)]
+    if isinstance(action, FaultAction):
+        yield ActionMarker(time, action.kind)
+    elif isinstance(action, RunAction) and has_intervened:
+        words = ["kill" if word in ("pkill", "killall") else word for word in re.findall(r"\w[\w./=-]*", action.line)]
         # Never label with an argument or an assignment, which could be a password.
-        program = re.match(r"\s*(?:\S*/)?([\w-]+)", action.run)
+        program = re.match(r"\s*(?:\S*/)?([\w-]+)", action.line)
         default = "kill" if has_stopped else program[1] if program else "sh"
         yield ActionMarker(time, next((word for word in words if word in _COMMAND_VERBS), default), is_command=True)
     yield from (ActionMarker(record.time / 1000, "fenced") for record in step.records if record.kind == "fenced")

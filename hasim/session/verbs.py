@@ -7,24 +7,24 @@ from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from typing import Self
 
-from hasim.i18n import say
+from hasim.i18n import translate
 from hasim.pacemaker import World
-from hasim.pacemaker.cluster_status import cib, configuration, unpacked
+from hasim.pacemaker.cluster_status import get_current_cib, get_node_cib, unpack_cached
 from hasim.pacemaker.kill import build_kill_command, can_kill, find_kill_targets, index_resources
 from hasim.pacemaker.scheduler.resource import Resource
 from hasim.session.errors import VerbError, check_name
-from hasim.session.inputs import Action, Fault, Run, SessionError, Settle
+from hasim.session.inputs import Action, FaultAction, RunAction, SessionError, SettleAction
 from hasim.session.steps import Step
-from hasim.tools.equivalents.verbs import CRM, LOW, NODE, PCS, PROMOTABLE, RESOURCE, Command, line
+from hasim.tools.equivalents.verbs import CRM, LOW, NODE_VERBS, PCS, PROMOTABLE_VERBS, RESOURCE_VERBS, Verb, format_verb
 
 
 def find_admin_node(world: World) -> str | None:
     """Return the first node of the quorate, or else the largest, partition; None if the cluster is down."""
-    copies = {node: copy for node in world.nodes if (copy := cib(world, node)) is not None}
+    copies = {node: copy for node in world.nodes if (copy := get_node_cib(world, node)) is not None}
 
     def rank(node: str) -> tuple[bool, int]:
         # A node that was just cut off still reports quorum, so count its reachable peers too.
-        peers = sum(any(link.joined(node, peer) for link in world.network.links) for peer in copies)
+        peers = sum(any(link.is_connected(node, peer) for link in world.network.links) for peer in copies)
         return copies[node].root.get("have-quorum") == "1", peers
 
     return max(copies, key=rank, default=None)
@@ -34,15 +34,15 @@ def require_admin_node(world: World, lang: str) -> str:
     """Return the node on which to run cluster commands. Raises VerbError if the cluster is down."""
     node = find_admin_node(world)
     if node is None:
-        raise VerbError(say("session.cluster_down", lang))
+        raise VerbError(translate("session.cluster_down", lang))
     return node
 
 
 def read_resources(world: World) -> dict[str, Resource]:
     """Return all resources by id, from the saved configuration if the cluster is down."""
     node = find_admin_node(world)
-    copy = cib(world, node) if node else configuration(world)
-    return index_resources(unpacked(copy, int(world.now), world.timezone)) if copy is not None else {}
+    copy = get_node_cib(world, node) if node else get_current_cib(world)
+    return index_resources(unpack_cached(copy, int(world.now), world.timezone)) if copy is not None else {}
 
 
 class VerbMixin(ABC):
@@ -101,13 +101,13 @@ class VerbMixin(ABC):
         targets = list(find_kill_targets(self.world, found))
         if node is not None:
             self._check_node(node)
-            carrier = self.world.network.carrier
+            carrier = self.world.network.get_carrier
             targets = [one for one in targets if one.node == node or (found.bundle and carrier(one.node) == node)]
         if not targets:
             key = "not_running" if node is None else "not_running_on"
             if {leaf.is_fence_device for leaf in found.leaves()} == {True}:
                 key = "fence_device"
-            raise VerbError(say(f"session.{key}", self.lang, resource=resource, node=node))
+            raise VerbError(translate(f"session.{key}", self.lang, resource=resource, node=node))
         with self._record(settle) as draft:
             for target in targets:
                 if can_kill(draft.world, target):  # it may have gone down with an earlier target
@@ -146,7 +146,7 @@ class VerbMixin(ABC):
         self._get_resource(resource)
         if node is not None:
             self._check_node(node)
-        self._administer(RESOURCE, "cleanup", settle, tools, target=resource, node=node or "")
+        self._administer(RESOURCE_VERBS, "cleanup", settle, tools, target=resource, node=node or "")
 
     def move(self, resource: str, node: str, force: bool = False, *, settle: bool = True, tools: str = CRM) -> None:
         """Add a location constraint that moves a resource to a node.
@@ -186,7 +186,7 @@ class VerbMixin(ABC):
         """
         found = self._get_movable(resource)
         self._check_node(node)
-        table = PROMOTABLE if found.promotable else RESOURCE
+        table = PROMOTABLE_VERBS if found.promotable else RESOURCE_VERBS
         self._administer(table, "force" if force else "move", settle, tools, target=found.id, node=node)
 
     def unmove(self, resource: str, *, settle: bool = True, tools: str = CRM) -> None:
@@ -217,7 +217,7 @@ class VerbMixin(ABC):
         >>> session.cib().by_id("cli-prefer-web") is None
         True
         """
-        self._administer(RESOURCE, "clear", settle, tools, target=self._get_movable(resource).id)
+        self._administer(RESOURCE_VERBS, "clear", settle, tools, target=self._get_movable(resource).id)
 
     def standby(self, node: str, *, settle: bool = True, tools: str = CRM) -> None:
         """Put a node into standby mode, in which it keeps its vote but runs no resources.
@@ -247,7 +247,7 @@ class VerbMixin(ABC):
         ['node2']
         """
         self._check_node(node)
-        self._administer(NODE, "standby", settle, tools, target=node)
+        self._administer(NODE_VERBS, "standby", settle, tools, target=node)
 
     def online(self, node: str, *, settle: bool = True, tools: str = CRM) -> None:
         """Take a node out of standby mode.
@@ -278,7 +278,7 @@ class VerbMixin(ABC):
         'online'
         """
         self._check_node(node)
-        self._administer(NODE, "online", settle, tools, target=node)
+        self._administer(NODE_VERBS, "online", settle, tools, target=node)
 
     def power(self, node: str, on: bool, *, settle: bool = True) -> None:
         """Switch a machine on, or cut its power without a shutdown.
@@ -309,9 +309,9 @@ class VerbMixin(ABC):
         """
         self._check_node(node)
         if on not in (True, False):  # "off" is truthy
-            raise SessionError(say("session.boolean", self.lang, name="on", value=on))
+            raise SessionError(translate("session.boolean", self.lang, name="on", value=on))
         with self._record(settle) as draft:
-            draft.do(Fault("power-on" if on else "power-off", {"node": node}))
+            draft.do(FaultAction("power-on" if on else "power-off", {"node": node}))
 
     def _check_node(self, node: str) -> None:
         check_name("node", node, self.world.machines, self.lang)
@@ -330,20 +330,24 @@ class VerbMixin(ABC):
         with self._open_transaction() as draft:
             yield draft
             if settle:
-                draft.do(Settle())
+                draft.do(SettleAction())
 
-    def _administer(self, table: Sequence[Command], key: str, settle: bool, tools: str, **words: str) -> None:
+    def _administer(self, table: Sequence[Verb], key: str, settle: bool, tools: str, **words: str) -> None:
         """Run a cluster command, with Pacemaker's own tools if the requested shell is not installed."""
         check_name("tools", tools, (CRM, PCS, LOW), self.lang)
         node = require_admin_node(self.world, self.lang)
-        installed = any(self.world.machines[node].file(f"/usr/{folder}/{tools}") for folder in ("sbin", "bin"))
+        installed = any(self.world.machines[node].find_file(f"/usr/{folder}/{tools}") for folder in ("sbin", "bin"))
         with self._record(settle) as draft:
-            draft._run_checked(node, line(tools if installed else LOW, table, key, str(self.world.dialect), **words))
+            draft._run_checked(
+                node, format_verb(tools if installed else LOW, table, key, str(self.world.dialect), **words)
+            )
 
     def _run_checked(self, node: str, command: str) -> None:
-        result = self.do(Run(node, command)).result
+        result = self.do(RunAction(node, command)).result
         if result.exit:
             output = (result.stderr or result.stdout).strip()
             raise VerbError(
-                say("session.command_failed", self.lang, command=command, node=node, status=result.exit, output=output)
+                translate(
+                    "session.command_failed", self.lang, command=command, node=node, status=result.exit, output=output
+                )
             )

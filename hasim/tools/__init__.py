@@ -3,7 +3,7 @@
 Importing this package registers the name of every tool, so that a simulated shell finds the module behind it.
 """
 
-from hasim.linux.programs.registry import provide
+from hasim.linux.programs.registry import register_module
 
 PROGRAMS = {
     "attrd_updater": "hasim.tools.low_level.attrd_updater",
@@ -35,4 +35,4 @@ PROGRAMS = {
 """Name of a tool -> the module that implements it."""
 
 for _name, _module in PROGRAMS.items():
-    provide(_module, [_name])
+    register_module(_module, [_name])

@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.cib import Cib, Element
-from hasim.cib.connection import Launcher, Member, NotConnected
+from hasim.cib.connection import ClusterMember, NotConnectedError, PacemakerdStatus
 
-__all__ = ["CibFile", "MemoryFiles", "next_version"]
+__all__ = ["CibFile", "MemoryFiles", "bump_version"]
 
 
 class MemoryFiles:
@@ -63,13 +63,13 @@ class MemoryFiles:
         self.changed.add(path)
 
 
-def next_version(old: Cib, new: Cib) -> Cib:
+def bump_version(old: Cib, new: Cib) -> Cib:
     """`new` with the version that the CIB manager gives it when it replaces `old`; `old` itself if they are equal.
 
     A change of the configuration raises epoch and sets num_updates to 0; a change of status alone raises num_updates.
     If `new` already has a higher version than that, it keeps its own.
     """
-    if _content(old.root) == _content(new.root):
+    if _get_content(old.root) == _get_content(new.root):
         return old
     admin_epoch, epoch, num_updates = old.version
     configured = old.root.first("configuration") != new.root.first("configuration")
@@ -80,7 +80,7 @@ def next_version(old: Cib, new: Cib) -> Cib:
     return new.with_root_attributes({name: str(value) for name, value in zip(names, raised, strict=True)})
 
 
-def _content(root: Element) -> tuple[tuple[tuple[str, str], ...], tuple[Element, ...]]:
+def _get_content(root: Element) -> tuple[tuple[tuple[str, str], ...], tuple[Element, ...]]:
     return tuple(root.attributes.items()), root.children
 
 
@@ -109,7 +109,7 @@ class CibFile:
 
     def replace(self, cib: Cib, client: str = "cibadmin", user: str = "root") -> None:
         """Store a changed CIB; see ClusterAccess."""
-        stored = next_version(self._cib, cib)
+        stored = bump_version(self._cib, cib)
         self.changed = self.changed or stored is not self._cib
         self._cib = stored
 
@@ -117,68 +117,68 @@ class CibFile:
         self, node: str, name: str, value: str | None, *, delay_ms: int | None = None, update_delay: bool = False
     ) -> None:
         """There is no attribute daemon."""
-        raise NotConnected("attrd")
+        raise NotConnectedError("attrd")
 
     def update_attribute_delay(self, name: str, delay_ms: int) -> None:
         """There is no attribute daemon."""
-        raise NotConnected("attrd")
+        raise NotConnectedError("attrd")
 
     def attribute_values(self, name: str) -> dict[str, str]:
         """There is no attribute daemon."""
-        raise NotConnected("attrd")
+        raise NotConnectedError("attrd")
 
     def refresh_attributes(self) -> None:
         """There is no attribute daemon."""
-        raise NotConnected("attrd")
+        raise NotConnectedError("attrd")
 
     def clear_failures(
         self, resource: str | None, node: str | None, operation: str | None = None, interval_ms: int | None = None
     ) -> None:
         """There is no attribute daemon."""
-        raise NotConnected("attrd")
+        raise NotConnectedError("attrd")
 
     def delete_history(self, resource: str, node: str) -> None:
         """There is no controller."""
-        raise NotConnected("controld")
+        raise NotConnectedError("controld")
 
     def fail_resource(self, resource: str, node: str) -> None:
         """There is no controller."""
-        raise NotConnected("controld")
+        raise NotConnectedError("controld")
 
     def refresh_all(self, node: str | None) -> None:
         """There is no controller."""
-        raise NotConnected("controld")
+        raise NotConnectedError("controld")
 
     def replies(self) -> int:
         """There is no controller."""
-        raise NotConnected("controld")
+        raise NotConnectedError("controld")
 
     def remove_node(self, name: str) -> None:
         """There is no controller."""
-        raise NotConnected("controld")
+        raise NotConnectedError("controld")
 
-    def launcher(self) -> Launcher:
+    def launcher(self) -> PacemakerdStatus:
         """There is no pacemakerd."""
-        raise NotConnected("pacemakerd")
+        raise NotConnectedError("pacemakerd")
 
     def designated_controller(self) -> str:
         """There is no controller."""
-        raise NotConnected("controld")
+        raise NotConnectedError("controld")
 
     def controller_state(self, node: str) -> str:
         """There is no controller."""
-        raise NotConnected("controld")
+        raise NotConnectedError("controld")
 
-    def members(self) -> list[Member]:
+    def members(self) -> list[ClusterMember]:
         """There is no membership layer."""
-        raise NotConnected("corosync")
+        raise NotConnectedError("corosync")
 
     def quorate(self) -> bool:
         """There is no membership layer."""
-        raise NotConnected("corosync")
+        raise NotConnectedError("corosync")
 
 
-class NoCluster(CibFile):
+class DisconnectedAccess(CibFile):
     """`ClusterAccess` on a host where no cluster runs and no CIB file is named: every method raises NotConnected."""
 
     live = True
@@ -188,12 +188,12 @@ class NoCluster(CibFile):
 
     def query(self) -> Cib:
         """Raise NotConnected: the connection is refused."""
-        raise NotConnected("pacemakerd", "Connection refused")
+        raise NotConnectedError("pacemakerd", "Connection refused")
 
     def replace(self, cib: Cib, client: str = "cibadmin", user: str = "root") -> None:
         """Raise NotConnected: the connection is refused."""
-        raise NotConnected("pacemakerd", "Connection refused")
+        raise NotConnectedError("pacemakerd", "Connection refused")
 
-    def launcher(self) -> Launcher:
+    def launcher(self) -> PacemakerdStatus:
         """Raise NotConnected: the connection is refused."""
-        raise NotConnected("pacemakerd", "Connection refused")
+        raise NotConnectedError("pacemakerd", "Connection refused")

@@ -10,25 +10,25 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from hasim.cib import Cib
-from hasim.linux.filesystem import normal
+from hasim.linux.filesystem import normalize_path
 from hasim.linux.shell.interpreter import BUILTINS
 from hasim.pacemaker import World
-from hasim.pacemaker.cluster_status import cib
-from hasim.tools.crm.command_tree import Command, Level
+from hasim.pacemaker.cluster_status import get_node_cib
+from hasim.tools.crm.command_tree import CommandLevel, CrmCommand
 from hasim.tools.crm.root_level import ROOT
 from hasim.tools.crm_mon.options import SECTIONS
 from hasim.tools.crmsh.object_kinds import CONSTRAINT_TAGS
-from hasim.tools.options import Option, Takes
-from hasim.tools.pcs.command_registry import NOUNS, continuations, find
-from hasim.tools.pcs.help import main_usage
-from hasim.tools.pcs.help import usage as pcs_usage
+from hasim.tools.options import Option, OptionArity
+from hasim.tools.pcs.command_registry import NOUNS, find_command, list_next_words
+from hasim.tools.pcs.help import format_main_usage
+from hasim.tools.pcs.help import format_usage as pcs_usage
 from hasim.tools.pcs.lookup import RESOURCE_TAGS
 from hasim.tools.pcs.options import OPTIONS as PCS_OPTIONS
 from hasim.tools.shell_runner import PATH
-from hasim.tools.tool_registry import tool
-from hasim.tools.tool_spec import Tool
+from hasim.tools.tool_registry import get_tool
+from hasim.tools.tool_spec import ToolSpec
 
-__all__ = ["Candidate", "Scene", "complete", "help_at"]
+__all__ = ["Completion", "CompletionSource", "complete", "get_help_at"]
 
 _SEPARATORS = re.compile(r"\|\||&&|[;|&(`\n]|\$\(")
 _NODE_OPTIONS = ("node", "host", "node-up", "node-down", "node-fail", "status", "fence", "reboot", "unfence", "confirm")
@@ -44,7 +44,7 @@ _WORDS = {
 
 
 @dataclass(frozen=True, slots=True)
-class Candidate:
+class Completion:
     """One possible completion: the whole word and its help text.
 
     `kind` is command, option, node, name (of a resource, constraint or ticket), path or value.
@@ -56,7 +56,7 @@ class Candidate:
 
 
 @dataclass(frozen=True, slots=True)
-class Scene:
+class CompletionSource:
     """The node where the line is typed, and the world that the node belongs to."""
 
     world: World
@@ -65,60 +65,60 @@ class Scene:
     @property
     def configuration(self) -> Cib | None:
         """The node's copy of the CIB; None where there is none."""
-        return cib(self.world, self.node)
+        return get_node_cib(self.world, self.node)
 
-    def programs(self) -> Iterator[str]:
+    def iter_programs(self) -> Iterator[str]:
         """Yield the names of the shell's builtins and of the files in its search path."""
         yield from BUILTINS
         files = self.world.machines[self.node].files
         for folder in PATH.split(":"):
             yield from files.listdir(folder) if files.is_dir(folder) else []
 
-    def paths(self, word: str) -> Iterator[str]:
+    def iter_paths(self, word: str) -> Iterator[str]:
         """Yield the paths that begin with `word`; directories end with a slash."""
         machine = self.world.machines[self.node]
         folder, _, name = word.rpartition("/")
-        place = normal(folder or ("/" if word.startswith("/") else "."), machine.shell.cwd)
+        place = normalize_path(folder or ("/" if word.startswith("/") else "."), machine.shell.cwd)
         shown = f"{folder}/" if "/" in word else ""
         for each in machine.files.listdir(place) if machine.files.is_dir(place) else []:
             if each.startswith(name) and (not each.startswith(".") or name.startswith(".")):
                 slash = "/" if machine.files.is_dir(f"{place.rstrip('/')}/{each}") else ""
                 yield f"{shown}{each}{slash}"
 
-    def resources(self) -> list[str]:
+    def list_resources(self) -> list[str]:
         """The ids of all resources."""
         found = self.configuration
         return [each.id for each in found.resources.walk() if each.tag in RESOURCE_TAGS] if found is not None else []
 
-    def constraints(self) -> list[str]:
+    def list_constraints(self) -> list[str]:
         """The ids of all constraints."""
         found = self.configuration
         return (
             [each.id for each in found.constraints.children if each.tag in CONSTRAINT_TAGS] if found is not None else []
         )
 
-    def tickets(self) -> list[str]:
+    def list_tickets(self) -> list[str]:
         """The names of all tickets that occur in constraints."""
         found = self.configuration
         named = found.constraints.all("rsc_ticket") if found is not None else []
         return sorted({each.get("ticket") or "" for each in named} - {""})
 
 
-def complete(line: str, cursor: int, scene: Scene) -> tuple[int, list[Candidate]]:
+def complete(line: str, cursor: int, scene: CompletionSource) -> tuple[int, list[Completion]]:
     """Where the word at the cursor begins, and its possible completions, sorted and without duplicates.
 
     There are none on a node that is off.
     """
-    words, word = _command(line, cursor)
-    found: dict[str, Candidate] = {}
+    words, word = _split_command(line, cursor)
+    found: dict[str, Completion] = {}
     if scene.world.machines[scene.node].on:
-        for candidate in _candidates(words, word, scene):
+        for candidate in _find_completions(words, word, scene):
             if candidate.text.startswith(word):
                 found.setdefault(candidate.text, candidate)
     return cursor - len(word), sorted(found.values(), key=lambda each: each.text)
 
 
-def _command(line: str, cursor: int) -> tuple[list[str], str]:
+def _split_command(line: str, cursor: int) -> tuple[list[str], str]:
     """Split the command at the cursor into the words before the cursor's word, and the typed part of that word."""
     command = _SEPARATORS.split(line[:cursor])[-1]
     words = command.split()
@@ -126,92 +126,94 @@ def _command(line: str, cursor: int) -> tuple[list[str], str]:
     return words, word
 
 
-def _candidates(words: list[str], word: str, scene: Scene) -> Iterator[Candidate]:
+def _find_completions(words: list[str], word: str, scene: CompletionSource) -> Iterator[Completion]:
     if not words and "/" not in word:
-        found = (name for name in scene.programs() if name.startswith(word))  # a summary has its program loaded
-        yield from (Candidate(name, "command", _summary(name)) for name in found)
+        found = (name for name in scene.iter_programs() if name.startswith(word))  # a summary has its program loaded
+        yield from (Completion(name, "command", _get_summary(name)) for name in found)
         return
     if words[:1] == ["crm"]:
-        yield from _crm(words[1:], word, scene)
+        yield from _complete_crm(words[1:], word, scene)
         return
     if words[:1] == ["pcs"]:
-        yield from _pcs(words[1:], word, scene)
+        yield from _complete_pcs(words[1:], word, scene)
         return
-    known = tool(words[0]) if words else None
+    known = get_tool(words[0]) if words else None
     if known is not None:
-        yield from _of_tool(known, words, word, scene)
+        yield from _complete_tool(known, words, word, scene)
     else:
-        yield from _anything(word, scene)
+        yield from _complete_any(word, scene)
 
 
-def _summary(name: str) -> str:
-    known = tool(name)
+def _get_summary(name: str) -> str:
+    known = get_tool(name)
     return known.summary if known is not None else ""
 
 
-def _anything(word: str, scene: Scene) -> Iterator[Candidate]:
-    yield from (Candidate(path, "path") for path in scene.paths(word))
+def _complete_any(word: str, scene: CompletionSource) -> Iterator[Completion]:
+    yield from (Completion(path, "path") for path in scene.iter_paths(word))
     if word:
-        yield from _names(scene)
+        yield from _complete_names(scene)
 
 
-def _names(scene: Scene) -> Iterator[Candidate]:
-    yield from (Candidate(name, "node") for name in scene.world.nodes)
-    yield from (Candidate(name, "name") for name in (*scene.resources(), *scene.constraints()))
+def _complete_names(scene: CompletionSource) -> Iterator[Completion]:
+    yield from (Completion(name, "node") for name in scene.world.nodes)
+    yield from (Completion(name, "name") for name in (*scene.list_resources(), *scene.list_constraints()))
 
 
-def _crm(words: list[str], word: str, scene: Scene) -> Iterator[Candidate]:
+def _complete_crm(words: list[str], word: str, scene: CompletionSource) -> Iterator[Completion]:
     """Complete a crm line: names of levels and commands, and after a command the arguments that its usage names."""
-    level: Level = ROOT
+    level: CommandLevel = ROOT
     for place, name in enumerate(words):
         if name.startswith("-"):
             continue
         found = level.find(name, old=scene.world.dialect.has_crmsh_2)
-        if isinstance(found, Level):
+        if isinstance(found, CommandLevel):
             level = found
         elif found is not None:
-            yield from _arguments(found, len(words) - place - 1, word, scene)
+            yield from _complete_crm_argument(found, len(words) - place - 1, word, scene)
             return
         else:
-            yield from _anything(word, scene)
+            yield from _complete_any(word, scene)
             return
-    for name, each in level.names(old=scene.world.dialect.has_crmsh_2).items():
-        yield Candidate(name, "command", each.help)
+    for name, each in level.get_entries(old=scene.world.dialect.has_crmsh_2).items():
+        yield Completion(name, "command", each.help)
 
 
-def _arguments(command: Command, place: int, word: str, scene: Scene) -> Iterator[Candidate]:
+def _complete_crm_argument(command: CrmCommand, place: int, word: str, scene: CompletionSource) -> Iterator[Completion]:
     """Complete the argument number `place` of a crm command: nodes or resources if its usage names them there."""
     usage = re.findall(r"\[[^]]*\]|\S+", command.usage)
     meant = usage[min(place, len(usage) - 1)] if usage else ""
     if "node" in meant:
-        yield from (Candidate(name, "node") for name in scene.world.nodes)
+        yield from (Completion(name, "node") for name in scene.world.nodes)
     elif "rsc" in meant or "resource" in meant:
-        yield from (Candidate(name, "name") for name in scene.resources())
+        yield from (Completion(name, "name") for name in scene.list_resources())
     else:
-        yield from _names(scene)
-        yield from (Candidate(path, "path") for path in scene.paths(word) if word)
+        yield from _complete_names(scene)
+        yield from (Completion(path, "path") for path in scene.iter_paths(word) if word)
 
 
-def _pcs(words: list[str], word: str, scene: Scene) -> Iterator[Candidate]:
+def _complete_pcs(words: list[str], word: str, scene: CompletionSource) -> Iterator[Completion]:
     """Complete a pcs line: the next words of commands; after a whole command its options, and names."""
-    plain = _without_options(words)
-    for text, help in continuations(plain).items():
-        yield Candidate(text, "command", help)
-    command, rest = find(plain)
+    plain = _strip_options(words)
+    for text, help in list_next_words(plain).items():
+        yield Completion(text, "command", help)
+    command, rest = find_command(plain)
     if command is None:
         return
     if word.startswith("-"):
         about = {option.name: option.help for option in PCS_OPTIONS}
-        yield from (Candidate(name, "option", about.get(name, "")) for name in command.options)
+        yield from (Completion(name, "option", about.get(name, "")) for name in command.options)
     elif words[-1:] == ["-f"]:
-        yield from (Candidate(path, "path") for path in scene.paths(word))
-    elif rest or not continuations(plain) or word:
-        yield from _names(scene)
+        yield from (Completion(path, "path") for path in scene.iter_paths(word))
+    elif rest or not list_next_words(plain) or word:
+        yield from _complete_names(scene)
 
 
-def _without_options(words: list[str]) -> list[str]:
+def _strip_options(words: list[str]) -> list[str]:
     """The words of a pcs line without its options and their values."""
-    values = {f"-{each.short}" if each.short else f"--{each.long}" for each in PCS_OPTIONS if each.takes is Takes.VALUE}
+    values = {
+        f"-{each.short}" if each.short else f"--{each.long}" for each in PCS_OPTIONS if each.takes is OptionArity.VALUE
+    }
     return [
         each
         for place, each in enumerate(words)
@@ -219,31 +221,31 @@ def _without_options(words: list[str]) -> list[str]:
     ]
 
 
-def _of_tool(known: Tool, words: list[str], word: str, scene: Scene) -> Iterator[Candidate]:
+def _complete_tool(known: ToolSpec, words: list[str], word: str, scene: CompletionSource) -> Iterator[Completion]:
     """Complete a line of a low-level tool: its options, or the value of the option before the cursor."""
-    option = _before(known, words)
+    option = _find_pending_option(known, words)
     if option is not None:
-        yield from (Candidate(text, kind) for text, kind in _values(option, word, scene))
+        yield from (Completion(text, kind) for text, kind in _iter_option_values(option, word, scene))
     elif word.startswith("--") and "=" in word:
         spelling, _, begun = word.partition("=")
         given = next((each for each in known.options if spelling[2:] in each.spellings), None)
-        for text, kind in _values(given, begun, scene) if given is not None else ():
-            yield Candidate(f"{spelling}={text}", kind)
+        for text, kind in _iter_option_values(given, begun, scene) if given is not None else ():
+            yield Completion(f"{spelling}={text}", kind)
     elif word.startswith("-"):
-        yield from _options(known)
+        yield from _complete_options(known)
     else:
-        yield from _anything(word, scene)
+        yield from _complete_any(word, scene)
 
 
-def _options(known: Tool) -> Iterator[Candidate]:
+def _complete_options(known: ToolSpec) -> Iterator[Completion]:
     for option in known.options:
         if option.modelled:
             spellings = [f"-{option.short}"] if option.short else []
             for spelling in (*spellings, *(f"--{long}" for long in option.spellings)):
-                yield Candidate(spelling, "option", option.help)
+                yield Completion(spelling, "option", option.help)
 
 
-def _before(known: Tool, words: list[str]) -> Option | None:
+def _find_pending_option(known: ToolSpec, words: list[str]) -> Option | None:
     """The option that the last word names, if it requires a value; otherwise None."""
     last = words[-1] if len(words) > 1 else ""
     if last.startswith("--"):
@@ -252,50 +254,50 @@ def _before(known: Tool, words: list[str]) -> Option | None:
         found = next((each for each in known.options if each.short == last[-1]), None)
     else:
         return None
-    return found if found is not None and found.takes is Takes.VALUE else None
+    return found if found is not None and found.takes is OptionArity.VALUE else None
 
 
-def _values(option: Option, word: str, scene: Scene) -> Iterator[tuple[str, str]]:
+def _iter_option_values(option: Option, word: str, scene: CompletionSource) -> Iterator[tuple[str, str]]:
     """Yield (text, kind) for the values that an option can take."""
     if option.name == "resource":
-        yield from ((name, "name") for name in scene.resources())
+        yield from ((name, "name") for name in scene.list_resources())
     elif option.name in _NODE_OPTIONS:
         yield from ((name, "node") for name in scene.world.nodes)
     elif option.name in _TICKET_OPTIONS:
-        yield from ((name, "name") for name in scene.tickets())
+        yield from ((name, "name") for name in scene.list_tickets())
     elif option.name in _WORDS:
         yield from ((text, "value") for text in _WORDS[option.name])
     elif "file" in option.name or option.name.startswith("save") or option.name in ("original", "new", "patch"):
-        yield from ((path, "path") for path in scene.paths(word))
+        yield from ((path, "path") for path in scene.iter_paths(word))
 
 
-def help_at(line: str, cursor: int, scene: Scene) -> str:
+def get_help_at(line: str, cursor: int, scene: CompletionSource) -> str:
     """Help for the word at the cursor: the help line of an option, otherwise the usage of the command."""
     end = next((place for place in range(cursor, len(line)) if line[place].isspace()), len(line))
-    words, word = _command(line, end)
+    words, word = _split_command(line, end)
     name = words[0] if words else word
     if name == "crm":
-        return _crm_help([*words[1:], *([word] if words and word else [])], scene)
+        return _get_crm_help([*words[1:], *([word] if words and word else [])], scene)
     if name == "pcs":
-        plain = _without_options([*words[1:], *([word] if words and word else [])])
-        return pcs_usage(plain).strip("\n") if plain[:1] and plain[0] in NOUNS else main_usage().strip("\n")
-    known = tool(name)
+        plain = _strip_options([*words[1:], *([word] if words and word else [])])
+        return pcs_usage(plain).strip("\n") if plain[:1] and plain[0] in NOUNS else format_main_usage().strip("\n")
+    known = get_tool(name)
     if known is None:
         return ""
     spelling = word.partition("=")[0]
-    lines = [f"{each.text}  {each.help}" for each in _options(known) if spelling and each.text == spelling]
+    lines = [f"{each.text}  {each.help}" for each in _complete_options(known) if spelling and each.text == spelling]
     return "\n".join(lines) if lines else known.usage
 
 
-def _crm_help(words: list[str], scene: Scene) -> str:
-    level: Level = ROOT
+def _get_crm_help(words: list[str], scene: CompletionSource) -> str:
+    level: CommandLevel = ROOT
     for name in words:
         found = level.find(name, old=scene.world.dialect.has_crmsh_2)
-        if isinstance(found, Command):
+        if isinstance(found, CrmCommand):
             return f"{found.name} {found.usage}\n{found.help}"
         if found is None:
             break
         level = found
-    known = sorted(level.names(old=scene.world.dialect.has_crmsh_2).items())
+    known = sorted(level.get_entries(old=scene.world.dialect.has_crmsh_2).items())
     rows = (f"  {name:<20} {each.help}".rstrip() for name, each in known)
     return "\n".join((f"crm {level.name}".rstrip(), *rows))

@@ -5,7 +5,7 @@ The entries are those that the real `crm_error` lists.
 
 from __future__ import annotations
 
-__all__ = ["EXITS", "LEGACY", "RESULTS", "SYSTEM", "exit_text"]
+__all__ = ["EXITS", "LEGACY", "RESULTS", "SYSTEM", "describe_exit_status"]
 
 EXITS = {
     0: ("CRM_EX_OK", "OK"),
@@ -231,6 +231,6 @@ LEGACY = {
 """Return codes of older functions, without those of the system."""
 
 
-def exit_text(status: int) -> str:
+def describe_exit_status(status: int) -> str:
     """An exit status in words."""
     return EXITS.get(status, ("", "Unknown exit status"))[1]

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from typing import TypeVar
 
-__all__ = ["hash_order"]
+__all__ = ["sort_in_hash_order"]
 
 T = TypeVar("T")
 
@@ -23,7 +23,7 @@ def _hash(text: str) -> int:
     return value
 
 
-def hash_order(items: Iterable[T], key: Callable[[T], str], *, as_list: bool = False) -> list[T]:
+def sort_in_hash_order(items: Iterable[T], key: Callable[[T], str], *, as_list: bool = False) -> list[T]:
     """The items in the order in which GLib iterates over a hash table into which they were inserted one by one.
 
     `as_list` gives the order of `g_hash_table_get_values()` instead, which is the reverse.

@@ -6,9 +6,17 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from hasim.cib import Element, Unsupported
-from hasim.linux.programs.options import Takes, UsageError, read_options
+from hasim.linux.programs.options import OptionArity, UsageError, read_options
 
-__all__ = ["Option", "Parsed", "Takes", "UsageError", "parse", "refused", "usage"]
+__all__ = [
+    "Option",
+    "OptionArity",
+    "ParsedArgs",
+    "UsageError",
+    "format_usage",
+    "make_unsupported_options",
+    "parse_args",
+]
 
 
 @dataclass(frozen=True, slots=True)
@@ -18,7 +26,7 @@ class Option:
     name: str
     short: str = ""
     long: str = ""
-    takes: Takes = Takes.NOTHING
+    takes: OptionArity = OptionArity.NOTHING
     help: str = ""
     more: tuple[str, ...] = ()
     """Further long spellings."""
@@ -36,7 +44,7 @@ class Option:
 
 
 @dataclass(slots=True)
-class Parsed:
+class ParsedArgs:
     """A parsed command line: `given` holds (name, value) of each option in order, `words` all other words."""
 
     given: list[tuple[str, str | None]] = field(default_factory=list)
@@ -49,11 +57,11 @@ class Parsed:
     def __contains__(self, name: str) -> bool:
         return any(given == name for given, _ in self.given)
 
-    def value(self, name: str, default: str = "") -> str:
+    def get(self, name: str, default: str = "") -> str:
         """The last value given for an option; `default` if it was not given or has no value."""
         return next((value for given, value in reversed(self.given) if given == name and value is not None), default)
 
-    def all(self, name: str) -> list[str]:
+    def get_all(self, name: str) -> list[str]:
         """All values given for an option."""
         return [value for given, value in self.given if given == name and value is not None]
 
@@ -62,12 +70,15 @@ class Parsed:
         return sum(given == name for given, _ in self.given)
 
 
-def refused(*spellings: str) -> tuple[Option, ...]:
-    """Define options of the real program that are not modelled, so that `parse` refuses them by name.
+def make_unsupported_options(*spellings: str) -> tuple[Option, ...]:
+    """Define options of the real program that are not modelled, so that `parse_args` refuses them by name.
 
     Each is spelled without dashes, with `=` at the end if it requires a value.
     """
-    names = [(spelling.rstrip("="), Takes.VALUE if spelling.endswith("=") else Takes.MAYBE) for spelling in spellings]
+    names = [
+        (spelling.rstrip("="), OptionArity.VALUE if spelling.endswith("=") else OptionArity.MAYBE)
+        for spelling in spellings
+    ]
     return tuple(
         Option(
             name, name if len(name) == 1 else "", name if len(name) > 1 else "", takes, "not modelled", modelled=False
@@ -76,7 +87,7 @@ def refused(*spellings: str) -> tuple[Option, ...]:
     )
 
 
-def parse(options: Sequence[Option], arguments: Sequence[str], *, abbreviate: bool = False) -> Parsed:
+def parse_args(options: Sequence[Option], arguments: Sequence[str], *, abbreviate: bool = False) -> ParsedArgs:
     """Parse a command line. Raises UsageError if it is wrong, and Unsupported if it has an option that is not modelled.
 
     With `abbreviate`, an unambiguous prefix of a long option is accepted, as by getopt.
@@ -86,7 +97,7 @@ def parse(options: Sequence[Option], arguments: Sequence[str], *, abbreviate: bo
         for option in reversed(options)
         for spelling in (*(f"--{each}" for each in option.spellings), *(f"-{each}" for each in option.short))
     }
-    parsed = Parsed(*read_options(known, arguments, getopt=abbreviate), typed=list(arguments))
+    parsed = ParsedArgs(*read_options(known, arguments, getopt=abbreviate), typed=list(arguments))
     strange = {option.name for option in options if not option.modelled}
     for name, _ in parsed.given:
         if name in strange:
@@ -94,7 +105,7 @@ def parse(options: Sequence[Option], arguments: Sequence[str], *, abbreviate: bo
     return parsed
 
 
-def usage(program: str, summary: str, options: Sequence[Option]) -> str:
+def format_usage(program: str, summary: str, options: Sequence[Option]) -> str:
     """The usage text: every option with its help."""
     lines = ["Usage:", f"  {program} [OPTION…]", "", summary, "", "Options:"]
     for option in options:
@@ -102,6 +113,6 @@ def usage(program: str, summary: str, options: Sequence[Option]) -> str:
             continue
         spellings = [f"-{option.short}"] if option.short else []
         spellings += [f"--{option.long}"] if option.long else []
-        value = {Takes.NOTHING: "", Takes.VALUE: "=VALUE", Takes.MAYBE: "[=VALUE]"}[option.takes]
+        value = {OptionArity.NOTHING: "", OptionArity.VALUE: "=VALUE", OptionArity.MAYBE: "[=VALUE]"}[option.takes]
         lines.append(f"  {', '.join(spellings) + value:<32}  {option.help}".rstrip())
     return "\n".join(lines) + "\n"

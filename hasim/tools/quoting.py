@@ -8,7 +8,7 @@ from typing import Final
 _ESCAPES: Final = {"\\": "\\\\", "'": "\\'", "\t": "\\t", "\n": "\\n", "\r": "\\r"}
 
 
-def typed(*words: str) -> str:
+def quote_command(*words: str) -> str:
     r"""Join words to a command line, or to a part of one; words with characters that are special in a shell are quoted.
 
     A name may come from a stranger's configuration, and the line may be pasted into a real terminal. A terminal acts on
@@ -19,14 +19,14 @@ def typed(*words: str) -> str:
     >>> print(typed("web\nreboot"))
     $'web\nreboot'
     """
-    return " ".join(map(_word, words))
+    return " ".join(map(_quote_word, words))
 
 
-def _word(text: str) -> str:
-    return shlex.quote(text) if text.isprintable() else "$'" + "".join(map(_escaped, text)) + "'"
+def _quote_word(text: str) -> str:
+    return shlex.quote(text) if text.isprintable() else "$'" + "".join(map(_escape_character, text)) + "'"
 
 
-def _escaped(letter: str) -> str:
+def _escape_character(letter: str) -> str:
     if letter in _ESCAPES:
         return _ESCAPES[letter]
     return letter if letter.isprintable() else f"\\U{ord(letter):08x}"

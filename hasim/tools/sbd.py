@@ -11,11 +11,23 @@ from typing import Final
 
 from hasim.cib import Unsupported
 from hasim.linux.kernel_modules import WATCHDOG, WATCHDOGS, has_watchdog
-from hasim.linux.programs.context import Context
+from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
-from hasim.pacemaker.sbd.disk import EXIT, SLOTS, Disk, Slot, Times, enough, initialise, path_of, readable, send, write
-from hasim.pacemaker.sbd.state import DEFAULT_WATCHDOG, devices_in
-from hasim.tools.live_access import NodeContext, on_node
+from hasim.pacemaker.sbd.disk import (
+    EXIT,
+    SLOTS,
+    MessageSlot,
+    SbdDisk,
+    SbdTimeouts,
+    find_readable_disk,
+    initialise,
+    is_majority,
+    resolve_disk_path,
+    send,
+    write,
+)
+from hasim.pacemaker.sbd.state import DEFAULT_WATCHDOG, parse_devices
+from hasim.tools.live_access import NodeContext, require_node_context
 
 USAGE = """\
 Shared storage fencing tool.
@@ -47,7 +59,7 @@ READING = 3.0
 """Seconds after which sbd gives up reading a disk that does not answer."""
 
 
-class Wrong(Exception):
+class SbdUsageError(Exception):
     """A wrong command line (``str()`` is the message, which may be empty); ``usage`` says that the usage follows."""
 
     def __init__(self, text: str = "", usage: bool = True) -> None:
@@ -56,21 +68,21 @@ class Wrong(Exception):
 
 
 @dataclass
-class Given:
+class SbdArgs:
     """A parsed command line."""
 
     devices: list[str] = field(default_factory=list)
     values: dict[str, str] = field(default_factory=dict)
     words: list[str] = field(default_factory=list)
 
-    def number(self, option: str, default: int) -> int:
+    def get_number(self, option: str, default: int) -> int:
         """The value of an option with a number."""
         return int(self.values.get(option, default))
 
 
-def _parse(arguments: Sequence[str], environment: str) -> Given:
+def _parse(arguments: Sequence[str], environment: str) -> SbdArgs:
     """Read the options, which may also follow the command."""
-    given, queue = Given(), list(arguments)
+    given, queue = SbdArgs(), list(arguments)
     while queue:
         word = queue.pop(0)
         if word == "--":
@@ -83,43 +95,43 @@ def _parse(arguments: Sequence[str], environment: str) -> Given:
         while letters:
             letter, letters = letters[0], letters[1:]
             if letter == "h":
-                raise Wrong("help")
+                raise SbdUsageError("help")
             if letter in WITH_VALUE:
                 if not letters and not queue:
-                    raise Wrong(f"sbd: option requires an argument -- '{letter}'")
-                _take(given, letter, letters or queue.pop(0))
+                    raise SbdUsageError(f"sbd: option requires an argument -- '{letter}'")
+                _store_option(given, letter, letters or queue.pop(0))
                 break
             if letter not in IDLE:
-                raise Wrong(f"sbd: invalid option -- '{letter}'")
-    given.devices = given.devices or list(devices_in(environment))
+                raise SbdUsageError(f"sbd: invalid option -- '{letter}'")
+    given.devices = given.devices or list(parse_devices(environment))
     return given
 
 
-def _take(given: Given, letter: str, value: str) -> None:
+def _store_option(given: SbdArgs, letter: str, value: str) -> None:
     if letter in NUMBERS and not value.strip().isdecimal():
-        raise Wrong(f'Invalid value "{value}" for option -{letter}')
+        raise SbdUsageError(f'Invalid value "{value}" for option -{letter}')
     if letter == "d":
         if not value.startswith("/"):
-            raise Wrong(f"Invalid device: {value}", usage=False)
+            raise SbdUsageError(f"Invalid device: {value}", usage=False)
         if value not in given.devices:
             given.devices.append(value)
     given.values[letter] = value.strip()
 
 
 @program("sbd")
-def sbd(context: Context, arguments: list[str]) -> int:
+def sbd(context: ProgramContext, arguments: list[str]) -> int:
     """Run one of sbd's commands."""
-    node = on_node(context)
+    node = require_node_context(context)
     try:
         given = _parse(arguments, node.environment.get("SBD_DEVICE", ""))
         if any(not one.startswith("/") for one in given.devices):
-            raise Wrong(f"Invalid device line: {node.environment.get('SBD_DEVICE', '')}", usage=False)
+            raise SbdUsageError(f"Invalid device line: {node.environment.get('SBD_DEVICE', '')}", usage=False)
         if len(given.devices) > MOST_DISKS:
-            raise Wrong("You can specify up to 3 devices via the -d option.", usage=False)
+            raise SbdUsageError("You can specify up to 3 devices via the -d option.", usage=False)
         if not given.words:
-            raise Wrong("Not enough arguments.")
-        return _command(node, given)
-    except Wrong as fault:
+            raise SbdUsageError("Not enough arguments.")
+        return _dispatch(node, given)
+    except SbdUsageError as fault:
         if str(fault) == "help":
             context.out(USAGE)
             return 0
@@ -127,7 +139,7 @@ def sbd(context: Context, arguments: list[str]) -> int:
         return 1
 
 
-def _command(context: NodeContext, given: Given) -> int:
+def _dispatch(context: NodeContext, given: SbdArgs) -> int:
     name = given.words[0]
     if name == "watch":
         raise Unsupported("sbd watch by hand; the service starts it together with Corosync")
@@ -136,12 +148,12 @@ def _command(context: NodeContext, given: Given) -> int:
         "dump": _dump,
         "list": _list,
         "allocate": _allocate,
-        "message": _message,
-        "query-watchdog": _query,
-        "test-watchdog": _test,
+        "message": _send_message,
+        "query-watchdog": _query_watchdog,
+        "test-watchdog": _test_watchdog,
     }
     if name not in commands:
-        raise Wrong
+        raise SbdUsageError
     done = commands[name](context, given)
     if not done:
         context.err(FAILED)
@@ -151,29 +163,29 @@ def _command(context: NodeContext, given: Given) -> int:
 # -- the disks -----------------------------------------------------------------------------------------------------
 
 
-def _read(context: NodeContext, path: str) -> Disk | None:
+def _read(context: NodeContext, path: str) -> SbdDisk | None:
     """The disk at a path, which must be a block device; None, after some seconds, if its storage does not answer."""
-    disk = readable(context.stage, context.node, path)
+    disk = find_readable_disk(context.stage, context.node, path)
     if disk is None:
         context.wait(READING)
     return disk
 
 
-def _there(context: NodeContext, path: str) -> bool:
-    return path_of(context.stage, context.node, path) is not None
+def _find_disk(context: NodeContext, path: str) -> bool:
+    return resolve_disk_path(context.stage, context.node, path) is not None
 
 
-def _create(context: NodeContext, given: Given) -> bool:
-    default = Times()
-    times = Times(
-        given.number("1", _watchdog(context)),
-        given.number("2", default.allocate),
-        given.number("3", default.loop),
-        given.number("4", default.msgwait),
+def _create(context: NodeContext, given: SbdArgs) -> bool:
+    default = SbdTimeouts()
+    times = SbdTimeouts(
+        given.get_number("1", _get_watchdog_timeout(context)),
+        given.get_number("2", default.allocate),
+        given.get_number("3", default.loop),
+        given.get_number("4", default.msgwait),
     )
     for path in given.devices:
         context.out(f"Initializing device {path}\n")
-        if not _there(context, path):
+        if not _find_disk(context, path):
             return False
         if _read(context, path) is None:
             context.err(f"Failed to init device {path}\n")
@@ -185,19 +197,19 @@ def _create(context: NodeContext, given: Given) -> bool:
     return True
 
 
-def _watchdog(context: NodeContext) -> int:
+def _get_watchdog_timeout(context: NodeContext) -> int:
     """The watchdog's timeout from the environment, else the default."""
     text = context.environment.get("SBD_WATCHDOG_TIMEOUT", "")
     return int(text) if text.isdecimal() else DEFAULT_WATCHDOG
 
 
-def _dump(context: NodeContext, given: Given) -> bool:
+def _dump(context: NodeContext, given: SbdArgs) -> bool:
     return all(_dump_one(context, path) for path in given.devices)
 
 
 def _dump_one(context: NodeContext, path: str) -> bool:
     context.out(f"==Dumping header on disk {path}\n")
-    if not _there(context, path):
+    if not _find_disk(context, path):
         context.err(f"== disk {path} unreadable!\n")
         disk = None
     else:
@@ -220,12 +232,12 @@ def _dump_one(context: NodeContext, path: str) -> bool:
     return True
 
 
-def _list(context: NodeContext, given: Given) -> bool:
+def _list(context: NodeContext, given: SbdArgs) -> bool:
     return all(_list_one(context, path) for path in given.devices)
 
 
 def _list_one(context: NodeContext, path: str) -> bool:
-    if not _there(context, path):
+    if not _find_disk(context, path):
         context.err(f"== disk {path} unreadable!\n")
         return False
     disk = _read(context, path)
@@ -237,11 +249,11 @@ def _list_one(context: NodeContext, path: str) -> bool:
     return True
 
 
-def _allocate(context: NodeContext, given: Given) -> bool:
+def _allocate(context: NodeContext, given: SbdArgs) -> bool:
     name = given.words[1] if len(given.words) > 1 else ""
     for path in given.devices:
         context.out(f"Trying to allocate slot for {name or '(null)'} on device {path}.\n")
-        if not _there(context, path):
+        if not _find_disk(context, path):
             return False
         if not name:
             context.err("slot_allocate(): No name specified.\n")
@@ -251,13 +263,13 @@ def _allocate(context: NodeContext, given: Given) -> bool:
             return False
         if disk.slot(name) is None:
             context.out(f"slot {len(disk.slots)} is unused - trying to own\n")
-            write(context.stage, context.node, path, disk.with_slot(Slot(name)))
+            write(context.stage, context.node, path, disk.with_slot(MessageSlot(name)))
             context.wait(disk.times.allocate)
         context.out(f"Slot for {name} has been allocated on {path}.\n")
     return True
 
 
-def _message(context: NodeContext, given: Given) -> bool:
+def _send_message(context: NodeContext, given: SbdArgs) -> bool:
     """Write a message to all disks, and wait until it counts as delivered."""
     if len(given.words) < 3:
         return False
@@ -266,19 +278,19 @@ def _message(context: NodeContext, given: Given) -> bool:
     target = own if target == "LOCAL" else target
     reached = [path for path in given.devices if send(context.stage, context.node, path, target, text, own)]
     if text != EXIT and reached:
-        context.wait(max(disk.times.msgwait for disk in _disks(context, reached)))
-    return bool(given.devices) and enough(len(reached), len(given.devices))
+        context.wait(max(disk.times.msgwait for disk in _require_disks(context, reached)))
+    return bool(given.devices) and is_majority(len(reached), len(given.devices))
 
 
-def _disks(context: NodeContext, paths: Sequence[str]) -> Iterator[Disk]:
-    found = (path_of(context.stage, context.node, path) for path in paths)
+def _require_disks(context: NodeContext, paths: Sequence[str]) -> Iterator[SbdDisk]:
+    found = (resolve_disk_path(context.stage, context.node, path) for path in paths)
     return (context.stage.disks[path] for path in found if path is not None)
 
 
 # -- the watchdogs -------------------------------------------------------------------------------------------------
 
 
-def _query(context: NodeContext, given: Given) -> bool:
+def _query_watchdog(context: NodeContext, given: SbdArgs) -> bool:
     """Show the watchdog, or the process that has opened it."""
     machine, running = context.machine, context.stage.stacks[context.node].sbd
     there = has_watchdog(machine)
@@ -293,17 +305,17 @@ def _query(context: NodeContext, given: Given) -> bool:
     return True
 
 
-def _test(context: NodeContext, given: Given) -> bool:
+def _test_watchdog(context: NodeContext, given: SbdArgs) -> bool:
     """Open the watchdog and leave it alone, so that it resets the machine."""
     path, running = given.values.get("w", WATCHDOG), context.stage.stacks[context.node].sbd
-    seconds = given.number("1", _watchdog(context))
+    seconds = given.get_number("1", _get_watchdog_timeout(context))
     context.out(f"Initializing {path} with a reset countdown of {seconds} seconds ...\n")
     if not has_watchdog(context.machine, path) or running is not None:
         context.out("Failed to initialize watchdog!!!\n")
-        _query(context, given)
+        _query_watchdog(context, given)
         return False
     booted = context.machine.booted
-    context.stage.after(1000 * seconds, "watchdog", context.node, booted=booted)
+    context.stage.schedule(1000 * seconds, "watchdog", context.node, booted=booted)
     for left in range(seconds, 0, -1):
         context.out(f"Reset countdown ... {left} seconds\n")
         context.wait(1)

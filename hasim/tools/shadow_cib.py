@@ -10,28 +10,36 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from hasim.cib import Cib
-from hasim.linux.programs.context import Context, Files
+from hasim.linux.programs.context import FileAccess, ProgramContext
 from hasim.tools.cib_file import CibFile
 
-__all__ = ["ShadowCib", "in_shadow", "open_shadow", "shadow_file", "shadow_folder", "shadow_name", "shadow_names"]
+__all__ = [
+    "ShadowCib",
+    "get_active_shadow",
+    "get_shadow_dir",
+    "get_shadow_path",
+    "list_shadow_names",
+    "open_shadow",
+    "run_in_shadow",
+]
 
 _PREFIX = "shadow."
 
 
-def shadow_folder(context: Context) -> str:
+def get_shadow_dir(context: ProgramContext) -> str:
     """Where this host keeps shadow configurations."""
     return context.environment.get("CIB_shadow_dir") or "/var/lib/pacemaker/cib"
 
 
-def shadow_file(context: Context, name: str) -> str:
+def get_shadow_path(context: ProgramContext, name: str) -> str:
     """The file of a shadow configuration."""
-    return posixpath.join(shadow_folder(context), _PREFIX + name)
+    return posixpath.join(get_shadow_dir(context), _PREFIX + name)
 
 
-def shadow_names(context: Context) -> list[str]:
+def list_shadow_names(context: ProgramContext) -> list[str]:
     """The shadow configurations that there are, sorted."""
     try:
-        names = context.files.listdir(shadow_folder(context))
+        names = context.files.listdir(get_shadow_dir(context))
     except OSError:
         return []
     return sorted(name.removeprefix(_PREFIX) for name in names if name.startswith(_PREFIX))
@@ -40,7 +48,7 @@ def shadow_names(context: Context) -> list[str]:
 class ShadowCib(CibFile):
     """`ClusterAccess` to a shadow configuration; every change is written to its file immediately."""
 
-    def __init__(self, files: Files, path: str) -> None:
+    def __init__(self, files: FileAccess, path: str) -> None:
         super().__init__(files.read(path))
         self._files = files
         self._path = path
@@ -51,19 +59,19 @@ class ShadowCib(CibFile):
         self._files.write(self._path, self.text)
 
 
-def open_shadow(context: Context, name: str) -> ShadowCib:
+def open_shadow(context: ProgramContext, name: str) -> ShadowCib:
     """Access to a shadow configuration. Raises OSError if there is none of that name."""
-    return ShadowCib(context.files, shadow_file(context, name))
+    return ShadowCib(context.files, get_shadow_path(context, name))
 
 
-def shadow_name(context: Context) -> str:
+def get_active_shadow(context: ProgramContext) -> str:
     """The shadow configuration that the variable CIB_shadow names; empty for none."""
     return context.environment.get("CIB_shadow", "")
 
 
-def in_shadow(context: Context, run: Callable[[Context], int]) -> int:
+def run_in_shadow(context: ProgramContext, run: Callable[[ProgramContext], int]) -> int:
     """Call `run` with access to the shadow configuration that `CIB_shadow` names, if it exists; else to the cluster."""
-    name = shadow_name(context)
-    if not name or not context.files.exists(shadow_file(context, name)):
+    name = get_active_shadow(context)
+    if not name or not context.files.exists(get_shadow_path(context, name)):
         return run(context)
     return run(replace(context, cluster=open_shadow(context, name)))

@@ -10,27 +10,27 @@ from dataclasses import dataclass, replace
 from functools import partial
 
 from hasim.cib import CibError, Unsupported
-from hasim.cib.connection import ClusterAccess
+from hasim.cib.connection import ClusterConnection
 from hasim.i18n.display import display_text, truncate
-from hasim.linux.execution_budget import Interrupted, TooDeep, limited, spend
-from hasim.linux.filesystem import FileSystem, normal
-from hasim.linux.machine import LoginShell, Power
+from hasim.linux.execution_budget import BudgetExceeded, NestingTooDeep, limit_execution, spend
+from hasim.linux.filesystem import FileSystem, normalize_path
+from hasim.linux.machine import LoginShell, PowerState
 from hasim.linux.programs import module_index as _table  # noqa: F401 (makes the base system's programs known)
 from hasim.linux.programs import registry
-from hasim.linux.programs.machine_context import MachineFiles, MachineGone
-from hasim.linux.reachability import NoAnswer
+from hasim.linux.programs.machine_context import MachineFiles, PowerLostError
+from hasim.linux.reachability import ConnectFailure
 from hasim.linux.services.launch import set_runner
 from hasim.linux.shell import builtins as _builtins  # noqa: F401 (registers the shell's own commands)
-from hasim.linux.shell.interpreter import Interpreter
-from hasim.linux.shell.state import NAME, Input, ShellExit, State, Streams, collect
-from hasim.linux.shell.word_parser import Unmodelled
-from hasim.linux.time_formats import zone
+from hasim.linux.shell.interpreter import ShellInterpreter
+from hasim.linux.shell.state import NAME, CommandStreams, InputStream, ShellExit, ShellState, collect
+from hasim.linux.shell.word_parser import UnsupportedSyntaxError
+from hasim.linux.time_formats import get_timezone
 from hasim.pacemaker.unsupported import agent_file
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.world import MutableCluster
 from hasim.tools.cib_file import CibFile
-from hasim.tools.crmsh.agents import added_agents
+from hasim.tools.crmsh.agents import use_extra_agents
 from hasim.tools.live_access import LiveAccess, NodeContext
-from hasim.tools.program_latency import ending, start_up
+from hasim.tools.program_latency import get_exit_latency, get_startup_latency
 
 REFUSED = 3
 """The exit status of a command that uses something which is not modelled."""
@@ -71,7 +71,7 @@ _READS_INPUT = frozenset(
 
 
 @dataclass(frozen=True, slots=True)
-class Result:
+class CommandResult:
     """What a line wrote to its two streams, and its exit status."""
 
     stdout: str = ""
@@ -88,67 +88,67 @@ class Result:
         return "\n".join(lines if lines and not self.exit else [*lines, f"[exit {self.exit}]"])
 
 
-def run_line(stage: Stage, node: str, line: str) -> Result:
+def run_line(stage: MutableCluster, node: str, line: str) -> CommandResult:
     """Run a command line in the node's login shell until it ends; simulated time passes meanwhile.
 
     ValueError if there is no such node. A node that is off cannot be reached, as by ssh.
     """
     if node not in stage.machines:
         raise ValueError(f"unknown node {node!r}; known are {', '.join(stage.machines)}")
-    if stage.machines[node].power is not Power.ON:
-        return Result("", f"ssh: connect to host {node} port 22: {NoAnswer.NO_ROUTE}\n", CONNECTION_LOST)
+    if stage.machines[node].power is not PowerState.ON:
+        return CommandResult("", f"ssh: connect to host {node} port 22: {ConnectFailure.NO_ROUTE}\n", CONNECTION_LOST)
     out: list[str] = []
     err: list[str] = []
-    state = _login(stage, node, line)
-    streams = Streams(Input(), {1: collect(out, _SHOWN), 2: collect(err, _SHOWN)})
+    state = _restore_state(stage, node, line)
+    streams = CommandStreams(InputStream(), {1: collect(out, _SHOWN), 2: collect(err, _SHOWN)})
     try:
-        with limited(), added_agents(partial(_has_agent, stage, node)):
+        with limit_execution(), use_extra_agents(partial(_has_agent, stage, node)):
             status = run_text(stage, node, line, state, streams)
-    except Interrupted:
+    except BudgetExceeded:
         err.append("^C\n")
         status = INTERRUPTED
     if stage.machines[node].on:
-        _remember(stage, node, state, status)
-    return Result("".join(out), "".join(err), status)
+        _save_state(stage, node, state, status)
+    return CommandResult("".join(out), "".join(err), status)
 
 
-def _has_agent(stage: Stage, node: str, name: str) -> bool:
+def _has_agent(stage: MutableCluster, node: str, name: str) -> bool:
     """Whether the file of an agent, such as ``ocf:linbit:drbd``, is on a machine."""
     path = agent_file(*name.split(":"))
-    return path is not None and stage.machines[node].file(path) is not None
+    return path is not None and stage.machines[node].find_file(path) is not None
 
 
-def run_text(stage: Stage, node: str, text: str, state: State, streams: Streams) -> int:
+def run_text(stage: MutableCluster, node: str, text: str, state: ShellState, streams: CommandStreams) -> int:
     """Run shell text with the given state and streams, on a machine that is on; return the exit status.
 
     If the text uses something that is not modelled, or a configuration that no cluster could use, it ends with a
     message and the exit status `REFUSED` or `UNUSABLE`.
     """
-    shell = Interpreter(MachineHost(stage, node), state)
+    shell = ShellInterpreter(MachineHost(stage, node), state)
     try:
         return shell.run_text(text, streams)
     except ShellExit as end:
         return end.status
-    except (Unsupported, Unmodelled) as refusal:
-        streams.err(f"{_one_line(refusal)}\n")
+    except (Unsupported, UnsupportedSyntaxError) as refusal:
+        streams.err(f"{_join_lines(refusal)}\n")
         return REFUSED
-    except TooDeep:
+    except NestingTooDeep:
         streams.err("hasim does not model commands nested this deeply\n")
         return REFUSED
     except CibError as fault:
-        streams.err(f"{_one_line(fault)}\n")
+        streams.err(f"{_join_lines(fault)}\n")
         return UNUSABLE
-    except MachineGone:
+    except PowerLostError:
         streams.err(f"Connection to {node} closed by remote host.\nConnection to {node} closed.\n")
         return CONNECTION_LOST
 
 
-def _one_line(refusal: Exception) -> str:
+def _join_lines(refusal: Exception) -> str:
     text = " ".join(str(refusal).split())
     return text if isinstance(refusal, CibError) else f"hasim does not model {text}"
 
 
-def write_file(stage: Stage, node: str, path: str, text: str) -> None:
+def write_file(stage: MutableCluster, node: str, path: str, text: str) -> None:
     """Write a file as an editor saves it, making its directory if it is missing.
 
     ValueError with a message of one line if there is no such node, if it is off, or if the file cannot be written.
@@ -158,7 +158,7 @@ def write_file(stage: Stage, node: str, path: str, text: str) -> None:
     machine = stage.machines[node]
     if not machine.on:
         raise ValueError(f"{node} is off: {path} cannot be written")
-    path = normal(path, machine.shell.cwd)
+    path = normalize_path(path, machine.shell.cwd)
     try:
         stage.machines[node] = machine.with_file(path, text, now=stage.now)
     except OSError as error:
@@ -168,7 +168,7 @@ def write_file(stage: Stage, node: str, path: str, text: str) -> None:
 # -- the login shell -----------------------------------------------------------------------------------------------
 
 
-def fresh_state(node: str) -> State:
+def make_login_state(node: str) -> ShellState:
     """The state of a shell in which root has just logged in."""
     variables = {
         "HOME": "/root",
@@ -185,13 +185,13 @@ def fresh_state(node: str) -> State:
         "PS1": "[\\u@\\h \\W]\\$ ",
     }
     exported = set(variables) - {"UID", "EUID", "BASH_VERSION", "PS1"}
-    return State(variables=variables, exported=exported, aliases=dict(_ALIASES))
+    return ShellState(variables=variables, exported=exported, aliases=dict(_ALIASES))
 
 
-def _login(stage: Stage, node: str, line: str) -> State:
+def _restore_state(stage: MutableCluster, node: str, line: str) -> ShellState:
     """The shell state that the machine kept from the last line, with `line` added to the history."""
     kept = stage.machines[node].shell
-    state = fresh_state(node)
+    state = make_login_state(node)
     if kept.variables:
         state.variables, state.exported = dict(kept.variables), set(kept.exported)
         state.functions, state.aliases = dict(kept.functions), dict(kept.aliases)
@@ -201,7 +201,7 @@ def _login(stage: Stage, node: str, line: str) -> State:
     return state
 
 
-def _remember(stage: Stage, node: str, state: State, status: int) -> None:
+def _save_state(stage: MutableCluster, node: str, state: ShellState, status: int) -> None:
     """Keep the shell's state in the machine for the next line."""
     kept = LoginShell(
         cwd=state.cwd,
@@ -224,7 +224,7 @@ def _remember(stage: Stage, node: str, state: State, status: int) -> None:
 class MachineHost:
     """A simulated machine, with the interface that the shell interpreter needs."""
 
-    stage: Stage
+    stage: MutableCluster
     node: str
 
     @property
@@ -243,57 +243,72 @@ class MachineHost:
         (disk.append if append else disk.write)(path, text)
 
     def execute(
-        self, path: str, arguments: list[str], streams: Streams, environment: Mapping[str, str], state: State
+        self,
+        path: str,
+        arguments: list[str],
+        streams: CommandStreams,
+        environment: Mapping[str, str],
+        state: ShellState,
     ) -> int:
         """Run the program at `path`: a file with text as a shell script, an empty one as the registered program."""
         real = self.tree.resolve(path)
         text = self.tree.read(real)
         if text:
-            return self._script(text, arguments, streams, environment, state)
+            return self._run_script(text, arguments, streams, environment, state)
         program = registry.lookup(real.rpartition("/")[2])
         if program is None:
-            raise Unmodelled(f"the program {path}")
+            raise UnsupportedSyntaxError(f"the program {path}")
         spend(_PROGRAM)
-        stdin = streams.stdin.rest() if arguments[0].rpartition("/")[2] in _READS_INPUT else streams.stdin.peek()
-        cluster, file = self._cluster(environment, state)
-        context = self._context(streams, stdin, environment, state, cluster)
+        stdin = streams.stdin.read() if arguments[0].rpartition("/")[2] in _READS_INPUT else streams.stdin.peek()
+        cluster, file = self._connect(environment, state)
+        context = self._make_context(streams, stdin, environment, state, cluster)
         name = arguments[0].rpartition("/")[2]
-        if seconds := start_up(name):
+        if seconds := get_startup_latency(name):
             spend(_CLUSTER_TOOL)
             context.wait(seconds)
         status = program(context, arguments[1:])
-        if seconds := ending(name):
+        if seconds := get_exit_latency(name):
             context.wait(seconds)
         context.check_power()
         if file and isinstance(cluster, CibFile) and cluster.changed:
             self.write(file, cluster.text, append=False)
         return status & 255
 
-    def _script(
-        self, text: str, arguments: list[str], streams: Streams, environment: Mapping[str, str], state: State
+    def _run_script(
+        self,
+        text: str,
+        arguments: list[str],
+        streams: CommandStreams,
+        environment: Mapping[str, str],
+        state: ShellState,
     ) -> int:
         """Run a script in a shell of its own."""
-        inner = fresh_state(self.node)
+        inner = make_login_state(self.node)
         inner.variables.update(environment)
         inner.exported |= set(environment)
         inner.cwd, inner.name = state.cwd, arguments[0]
         inner.positional, inner.aliases = arguments[1:], {}
         try:
-            return Interpreter(self, inner).run_text(text, streams)
+            return ShellInterpreter(self, inner).run_text(text, streams)
         except ShellExit as end:
             return end.status
 
-    def _cluster(self, environment: Mapping[str, str], state: State) -> tuple[ClusterAccess, str]:
+    def _connect(self, environment: Mapping[str, str], state: ShellState) -> tuple[ClusterConnection, str]:
         """Access to the running cluster and "", or to the file that `CIB_file` names and its path."""
         if not environment.get("CIB_file"):
             return LiveAccess(self.stage, self.node), ""
-        path = normal(environment["CIB_file"], state.cwd)
+        path = normalize_path(environment["CIB_file"], state.cwd)
         if not self.tree.is_file(path):
             return LiveAccess(self.stage, self.node), ""
         return CibFile(self.tree.read(path)), path
 
-    def _context(
-        self, streams: Streams, stdin: str, environment: Mapping[str, str], state: State, cluster: ClusterAccess
+    def _make_context(
+        self,
+        streams: CommandStreams,
+        stdin: str,
+        environment: Mapping[str, str],
+        state: ShellState,
+        cluster: ClusterConnection,
     ) -> NodeContext:
         stage = self.stage
         disk = MachineFiles(stage, self.node)
@@ -301,11 +316,13 @@ class MachineHost:
         def pause(seconds: float) -> None:
             stage.wait(round(seconds * 1000))
             if not stage.machines[self.node].on:
-                raise MachineGone(self.node)
+                raise PowerLostError(self.node)
 
         def execute(words: Sequence[str], text: str) -> int:
-            inner = Interpreter(self, state.copy())
-            return inner.external(list(words), Streams(Input(text), streams.sinks), dict(context.environment))
+            inner = ShellInterpreter(self, state.copy())
+            return inner.run_external(
+                list(words), CommandStreams(InputStream(text), streams.sinks), dict(context.environment)
+            )
 
         context = NodeContext(
             out=streams.out,
@@ -319,30 +336,32 @@ class MachineHost:
             stdin=stdin,
             environment=dict(environment),
             cwd=state.cwd,
-            timezone=zone(stage.timezone),
+            timezone=get_timezone(stage.timezone),
             stage=stage,
             disk=disk,
             shell=state,
             execute=execute,
-            fresh_state=fresh_state,
+            fresh_state=make_login_state,
             run_text=partial(run_text, stage),
         )
         return context
 
 
-def _unit_command(stage: Stage, node: str, words: tuple[str, ...], environment: Mapping[str, str]) -> int:
+def _run_unit_command(stage: MutableCluster, node: str, words: tuple[str, ...], environment: Mapping[str, str]) -> int:
     """Run a short command of a unit file, such as ExecStartPre, and discard its output."""
-    state = fresh_state(node)
+    state = make_login_state(node)
     state.cwd, state.name = "/", NAME
     state.variables.update(environment)
     state.exported |= set(environment)
     try:
-        with limited():
-            return Interpreter(MachineHost(stage, node), state).external(list(words), Streams(Input(), {}))
-    except Interrupted:
+        with limit_execution():
+            return ShellInterpreter(MachineHost(stage, node), state).run_external(
+                list(words), CommandStreams(InputStream(), {})
+            )
+    except BudgetExceeded:
         return INTERRUPTED
-    except (Unsupported, Unmodelled, TooDeep):
+    except (Unsupported, UnsupportedSyntaxError, NestingTooDeep):
         return REFUSED
 
 
-set_runner(_unit_command)
+set_runner(_run_unit_command)

@@ -1,4 +1,4 @@
-"""Finds the `Tool` definition of a program by its name, for help, completion and the table in `docs/commands.md`."""
+"""Finds the `ToolSpec` definition of a program by its name, for help, completion and the table in `docs/commands.md`."""
 
 from __future__ import annotations
 
@@ -7,9 +7,9 @@ from importlib import import_module
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from hasim.tools.tool_spec import Tool
+    from hasim.tools.tool_spec import ToolSpec
 
-__all__ = ["TOOL_MODULES", "tool", "tools"]
+__all__ = ["TOOL_MODULES", "get_tool", "list_tools"]
 
 TOOL_MODULES = {
     "attrd_updater": "hasim.tools.low_level.attrd_updater",
@@ -35,15 +35,15 @@ TOOL_MODULES = {
 
 
 @cache
-def tool(name: str) -> Tool | None:
+def get_tool(name: str) -> ToolSpec | None:
     """The definition of a tool; None for a program that has none."""
     if name not in TOOL_MODULES:
         return None
-    found: Tool = import_module(TOOL_MODULES[name]).TOOL
+    found: ToolSpec = import_module(TOOL_MODULES[name]).TOOL
     return found
 
 
-def tools() -> list[Tool]:
+def list_tools() -> list[ToolSpec]:
     """All definitions, by name."""
-    found = (tool(name) for name in sorted(TOOL_MODULES))
+    found = (get_tool(name) for name in sorted(TOOL_MODULES))
     return [each for each in found if each is not None]

@@ -6,7 +6,7 @@ from hasim.cib import Dialect, Element
 from hasim.pacemaker.daemons.cibstore import FEATURE_SETS, SCHEMAS
 from hasim.pacemaker.daemons.election import BUILDS
 
-__all__ = ["feature_set", "newest_schema", "pacemaker_version", "version_element", "version_text"]
+__all__ = ["build_version_element", "format_version", "get_feature_set", "get_newest_schema", "get_pacemaker_version"]
 
 _VERSIONS = {Dialect.V1_1: "1.1.21-1.el7", Dialect.V2_1: "2.1.5", Dialect.V3_0: "3.0.2"}
 _AUTHORS = {Dialect.V1_1: "Andrew Beekhof"}
@@ -15,31 +15,31 @@ _FEATURES = "agent-manpages cibsecrets corosync-ge-2 generated-manpages lha mono
 """The features that Debian's packages are built with."""
 
 
-def pacemaker_version(dialect: Dialect) -> str:
+def get_pacemaker_version(dialect: Dialect) -> str:
     """The version of Pacemaker that a dialect stands for."""
     return _VERSIONS[dialect]
 
 
-def feature_set(dialect: Dialect) -> str:
+def get_feature_set(dialect: Dialect) -> str:
     """The CRM feature set (`crm_feature_set`) of a dialect."""
     return FEATURE_SETS[dialect]
 
 
-def newest_schema(dialect: Dialect) -> str:
+def get_newest_schema(dialect: Dialect) -> str:
     """The schema that a new, empty CIB of this dialect names."""
     return SCHEMAS[dialect]
 
 
-def version_text(dialect: Dialect) -> str:
+def format_version(dialect: Dialect) -> str:
     """What a tool prints for --version."""
-    return f"Pacemaker {pacemaker_version(dialect)}\nWritten by {_AUTHORS.get(dialect, _MANY_AUTHORS)}\n"
+    return f"Pacemaker {get_pacemaker_version(dialect)}\nWritten by {_AUTHORS.get(dialect, _MANY_AUTHORS)}\n"
 
 
-def version_element(dialect: Dialect) -> Element:
+def build_version_element(dialect: Dialect) -> Element:
     """What a tool says of its version in formatted output."""
     attributes = {
         "program": "Pacemaker",
-        "version": pacemaker_version(dialect),
+        "version": get_pacemaker_version(dialect),
         "author": _AUTHORS.get(dialect, _MANY_AUTHORS),
         "build": BUILDS[dialect].rpartition("-")[2],
         "features": _FEATURES,

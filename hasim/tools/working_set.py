@@ -1,4 +1,4 @@
-"""Unpacks a CIB into the scheduler's `Cluster` for a tool, as the release of the tool's dialect reads it."""
+"""Unpacks a CIB into the scheduler's `WorkingSet` for a tool, as the release of the tool's dialect reads it."""
 
 from __future__ import annotations
 
@@ -7,29 +7,29 @@ from dataclasses import replace
 from hasim.cib import Cib, Dialect
 from hasim.pacemaker.scheduler.history.failcount import PREFIX
 from hasim.pacemaker.scheduler.history.outcome import RECORDED_TASKS
-from hasim.pacemaker.scheduler.model import Cluster
+from hasim.pacemaker.scheduler.model import WorkingSet
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.unpack.location import unpack_location
 from hasim.pacemaker.scheduler.unpack.tickets import unpack_ticket
-from hasim.pacemaker.scheduler.version_policy import PACEMAKER_2_1, PACEMAKER_3_0, ReadingPolicy
+from hasim.pacemaker.scheduler.version_policy import PACEMAKER_2_1, PACEMAKER_3_0, VersionPolicy
 from hasim.tools.status_format.labels import RECORDED_RC, RECORDED_TASK
 
-__all__ = ["add_constraints", "old_failures", "reading_policy", "working_set"]
+__all__ = ["add_constraints", "has_legacy_failures", "make_unpack_policy", "unpack_working_set"]
 
 _PENDING = "193"
 _TELL_NOTHING = ("notify", "meta-data")
 _OPERATIONS_NAMED_SINCE = (3, 0, 13)
 
 
-def old_failures(cib: Cib) -> bool:
+def has_legacy_failures(cib: Cib) -> bool:
     """Whether a CIB from before feature set 3.0.13 has fail counts and all their names lack the operation."""
     names = (each.get("name") or "" for each in cib.status.walk() if each.tag == "nvpair")
     counts = [name for name in names if name.startswith(PREFIX)]
     return cib.feature_set < _OPERATIONS_NAMED_SINCE and bool(counts) and not any("#" in name for name in counts)
 
 
-def reading_policy(cib: Cib, dialect: Dialect, *, live: bool) -> ReadingPolicy:
-    """How `working_set` reads a CIB.
+def make_unpack_policy(cib: Cib, dialect: Dialect, *, live: bool) -> VersionPolicy:
+    """How `unpack_working_set` reads a CIB.
 
     Pacemaker 2.1.5 looks for fail counts without the operation in their names (`fail-count-<resource>`) if the feature
     set that the CIB names is below 3.0.13.
@@ -39,19 +39,19 @@ def reading_policy(cib: Cib, dialect: Dialect, *, live: bool) -> ReadingPolicy:
     return replace(policy, failures_name_operation=not old_names)
 
 
-def working_set(cib: Cib, now: int, dialect: Dialect, *, live: bool = True) -> Cluster:
+def unpack_working_set(cib: Cib, now: int, dialect: Dialect, *, live: bool = True) -> WorkingSet:
     """The CIB's nodes, resources and histories, interpreted at `now` (epoch seconds); nothing is scheduled yet.
 
     With `live`, the CIB is read as the scheduler of the simulated cluster (3.0) does; a file is read as the dialect's
     release would read it.
     """
-    policy = reading_policy(cib, dialect, live=live)
+    policy = make_unpack_policy(cib, dialect, live=live)
     if dialect.reads_early_histories:
-        cib = _with_old_histories(cib)
+        cib = _upgrade_legacy_histories(cib)
     return unpack_cluster(cib, now, policy=policy)
 
 
-def _with_old_histories(cib: Cib) -> Cib:
+def _upgrade_legacy_histories(cib: Cib) -> Cib:
     """Rewrite history entries that only releases before 3.0 accept into the form that 3.0 understands.
 
     Up to 2.1 a pending operation may have the exit status -1, and an operation of any name (such as the `fail` that
@@ -70,7 +70,7 @@ def _with_old_histories(cib: Cib) -> Cib:
     return cib
 
 
-def add_constraints(cluster: Cluster) -> None:
+def add_constraints(cluster: WorkingSet) -> None:
     """Unpack the location constraints, without applying them, and the ticket constraints."""
     for element in cluster.cib.constraints.all("rsc_location"):
         unpack_location(cluster, element)

@@ -6,20 +6,20 @@ import shlex
 from collections.abc import Iterable, Sequence
 
 from hasim.cib import Dialect, Element, write_xml
-from hasim.cib.xml import ascii_only
+from hasim.cib.xml import escape_non_ascii
 
-__all__ = ["report", "truth"]
+__all__ = ["format_boolean", "render_xml_result"]
 
 _API = {Dialect.V1_1: "2.2", Dialect.V2_1: "2.25", Dialect.V3_0: "2.38"}
 """The version of the output schema (`api-version`) that each generation names."""
 
 
-def truth(value: bool) -> str:
+def format_boolean(value: bool) -> str:
     """A truth value as XML text: true or false."""
     return "true" if value else "false"
 
 
-def report(
+def render_xml_result(
     program: str,
     arguments: Sequence[str],
     content: Iterable[Element],
@@ -32,11 +32,11 @@ def report(
     """The document: the command line as its `request`, the content, and the exit status with message and errors."""
     listed = Element("errors", {}, tuple(Element("error", {}, (), text) for text in errors))
     status = Element("status", {"code": str(code), "message": message}, (listed,) if errors else ())
-    request = " ".join([program, *(_word(word) for word in arguments)])
+    request = " ".join([program, *(_quote_word(word) for word in arguments)])
     head = {"api-version": _API[dialect], "request": request}
-    return ascii_only(write_xml(Element("pacemaker-result", head, (*content, status))))
+    return escape_non_ascii(write_xml(Element("pacemaker-result", head, (*content, status))))
 
 
-def _word(word: str) -> str:
+def _quote_word(word: str) -> str:
     """A word of the command line, quoted where a shell would need it."""
     return shlex.quote(word) if any(letter.isspace() for letter in word) else word

@@ -3,15 +3,17 @@
 from collections.abc import Iterator
 
 from hasim.cib import INFINITY
-from hasim.i18n import join, say
+from hasim.i18n import format_list, translate
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
 
 
 def describe_placement(view: ClusterView, lang: str) -> str:
     """Describe the nodes, the resources, the network and the client in the language `lang`."""
-    separator, end = say("sentence.join", lang), say("sentence.end", lang)
+    separator, end = translate("sentence.join", lang), translate("sentence.end", lang)
     if all(node.state in ("off", "booting", "stopped") for node in view.nodes):
-        sentences = [say("placement.sentence.nothing", lang, nodes=join([node.name for node in view.nodes], lang))]
+        sentences = [
+            translate("placement.sentence.nothing", lang, nodes=format_list([node.name for node in view.nodes], lang))
+        ]
         sentences += [_describe_location(resource, lang) + end for resource in view.resources if resource.running]
         return ("" if lang == "ja" else " ").join(sentences)
     clauses = [_describe_node(node, lang) for node in view.nodes]
@@ -20,76 +22,78 @@ def describe_placement(view: ClusterView, lang: str) -> str:
 
 
 def _describe_node(node: NodeView, lang: str) -> str:
-    dc = say("placement.sentence.dc", lang) if node.dc else ""
-    return say("placement.sentence.node", lang, node=node.name, state=say(f"node.{node.state}", lang), dc=dc)
+    dc = translate("placement.sentence.dc", lang) if node.dc else ""
+    return translate(
+        "placement.sentence.node", lang, node=node.name, state=translate(f"node.{node.state}", lang), dc=dc
+    )
 
 
 def _describe_resource(resource: ResourceView, lang: str) -> Iterator[str]:
     yield _describe_location(resource, lang)
     for node, instance in resource.classify_instances().items():
         if instance == "untracked":
-            yield say("placement.sentence.untracked", lang, resource=resource.id, node=node)
+            yield translate("placement.sentence.untracked", lang, resource=resource.id, node=node)
         elif instance == "running" and resource.roles[node] in ("Promoted", "Master"):
-            yield say("placement.sentence.promoted", lang, resource=resource.id, node=node)
+            yield translate("placement.sentence.promoted", lang, resource=resource.id, node=node)
     for node in sorted(resource.dead):
-        yield say("placement.sentence.dead", lang, resource=resource.id, node=node)
+        yield translate("placement.sentence.dead", lang, resource=resource.id, node=node)
     for state, nodes in (("blocked", resource.blocked), ("failed_now", resource.failed)):
         for node in sorted(nodes):
-            yield say(f"placement.sentence.{state}", lang, resource=resource.id, node=node)
+            yield translate(f"placement.sentence.{state}", lang, resource=resource.id, node=node)
     for node, operation in sorted(resource.pending.items()):
-        yield say("placement.sentence.pending", lang, resource=resource.id, node=node, operation=operation)
+        yield translate("placement.sentence.pending", lang, resource=resource.id, node=node, operation=operation)
     for state, holds in (("unmanaged", not resource.managed), ("orphan", resource.orphan)):
         if holds:
-            yield say(f"placement.sentence.{state}", lang, resource=resource.id)
+            yield translate(f"placement.sentence.{state}", lang, resource=resource.id)
     for node, count in sorted(resource.fail_counts.items()):
         yield _describe_failures(resource.id, node, count, lang)
     for node, constraint in sorted(resource.banned.items()):
-        yield say("placement.sentence.banned", lang, resource=resource.id, node=node, constraint=constraint)
+        yield translate("placement.sentence.banned", lang, resource=resource.id, node=node, constraint=constraint)
 
 
 def _describe_location(resource: ResourceView, lang: str) -> str:
     # Orphans cannot be observed, so the cluster's report counts for them.
     nodes = sorted({*resource.running, *(resource.roles.keys() - resource.dead - resource.pending.keys())})
     if not nodes:
-        return say("placement.sentence.nowhere", lang, resource=resource.id)
-    return say("placement.sentence.runs", lang, resource=resource.id, nodes=join(nodes, lang))
+        return translate("placement.sentence.nowhere", lang, resource=resource.id)
+    return translate("placement.sentence.runs", lang, resource=resource.id, nodes=format_list(nodes, lang))
 
 
 def _describe_failures(resource: str, node: str, count: int, lang: str) -> str:
     if count >= INFINITY:
-        return say("placement.sentence.failed_for_good", lang, resource=resource, node=node)
+        return translate("placement.sentence.failed_for_good", lang, resource=resource, node=node)
     if count == 1:
-        return say("placement.sentence.failed_once", lang, resource=resource, node=node)
-    return say("placement.sentence.failed", lang, resource=resource, node=node, count=count)
+        return translate("placement.sentence.failed_once", lang, resource=resource, node=node)
+    return translate("placement.sentence.failed", lang, resource=resource, node=node, count=count)
 
 
 def _describe_network(view: ClusterView, lang: str) -> Iterator[str]:
     for host in view.hosts:
         for name in host.unreachable_from:
             if host.gateway:
-                yield say("placement.sentence.unreachable", lang, node=name)
+                yield translate("placement.sentence.unreachable", lang, node=name)
             else:
-                yield say("placement.sentence.cut", lang, one=name, other=host.name)
+                yield translate("placement.sentence.cut", lang, one=name, other=host.name)
     for one, other in view.cut_within_partitions:
-        yield say("placement.sentence.cut", lang, one=one, other=other)
+        yield translate("placement.sentence.cut", lang, one=one, other=other)
     for side in sorted({node.partition for node in view.nodes if node.partition}):
         names = [node.name for node in view.nodes if node.partition == side]
-        yield say("placement.sentence.side", lang, side=side, nodes=join(names, lang))
+        yield translate("placement.sentence.side", lang, side=side, nodes=format_list(names, lang))
     for fenced in (node for node in view.nodes if node.fencing):
-        yield say("placement.sentence.fencing", lang, node=fenced.name)
+        yield translate("placement.sentence.fencing", lang, node=fenced.name)
     without = [node.name for node in view.nodes if node.quorate is False]
     if without:
-        yield say("placement.sentence.no_quorum", lang, nodes=join(without, lang))
+        yield translate("placement.sentence.no_quorum", lang, nodes=format_list(without, lang))
 
 
 def _describe_client(view: ClusterView, lang: str) -> Iterator[str]:
     client = view.client
     if client is not None:
         key = "placement.sentence.client" if client.servers else "placement.sentence.client.nobody"
-        servers, seen = join(list(client.servers), lang), describe_client_result(client.result, lang)
-        yield say(key, lang, address=client.address, seen=seen, servers=servers)
+        servers, seen = format_list(list(client.servers), lang), describe_client_result(client.result, lang)
+        yield translate(key, lang, address=client.address, seen=seen, servers=servers)
 
 
 def describe_client_result(result: str, lang: str) -> str:
     """Translate the result of a request, or the comma-separated results of an outage."""
-    return join([say(f"client.{word}", lang) for word in result.split(", ")], lang)
+    return format_list([translate(f"client.{word}", lang) for word in result.split(", ")], lang)

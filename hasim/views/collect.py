@@ -7,12 +7,19 @@ from dataclasses import replace
 from typing import Final, TypeAlias, TypeVar
 
 from hasim.cib import Cib
-from hasim.cib.timestamp import moment_of
-from hasim.linux.time_formats import local
-from hasim.pacemaker import Stage, World
-from hasim.pacemaker.cluster_status import View, configuration, read_thresholds, running, view_of, views
-from hasim.pacemaker.http_client import asked, floating_address
-from hasim.pacemaker.sbd.state import storages
+from hasim.cib.timestamp import read_timestamp
+from hasim.linux.time_formats import to_local_time
+from hasim.pacemaker import MutableCluster, World
+from hasim.pacemaker.cluster_status import (
+    ClusterStatus,
+    find_running,
+    get_current_cib,
+    read_cib_status,
+    read_statuses,
+    read_thresholds,
+)
+from hasim.pacemaker.http_client import find_floating_address, request_page
+from hasim.pacemaker.sbd.state import list_sbd_storage
 from hasim.views.cluster import (
     MEMBER_STATES,
     ROLE_OPERATIONS,
@@ -71,8 +78,8 @@ def build_cluster_view(source: ViewSource) -> ClusterView:
 
 
 def _collect_cib(cib: Cib) -> ClusterView:
-    current = SchedulerInput(cib, moment_of(cib))
-    report, status = view_of(cib, current.now, current.timezone), read_conditions(current)
+    current = SchedulerInput(cib, read_timestamp(cib))
+    report, status = read_cib_status(cib, current.now, current.timezone), read_conditions(current)
     nodes = tuple(
         NodeView(name, state, report.dc == name, report.quorate if report.dc == name else None, status.kinds[name])
         for name, state in report.nodes.items()
@@ -83,8 +90,8 @@ def _collect_cib(cib: Cib) -> ClusterView:
 
 def _collect_world(world: World) -> ClusterView:
     # The same order as in read_fail_counts, so that this view and the timeline agree.
-    reports = dict(sorted(views(world).items(), key=lambda item: not item[1].quorate))
-    current, cib = find_scheduler_input(world), configuration(world)
+    reports = dict(sorted(read_statuses(world).items(), key=lambda item: not item[1].quorate))
+    current, cib = find_scheduler_input(world), get_current_cib(world)
     kinds = read_conditions(current).kinds if current else {}
     partitions, targets = _number_partitions(world), _find_fencing_targets(world)
     nodes = [
@@ -95,7 +102,7 @@ def _collect_world(world: World) -> ClusterView:
         )
         for name in world.nodes
     ]
-    actual = running(world)
+    actual = find_running(world)
     nodes += _collect_remote_nodes(world, reports, kinds)
     # A guest keeps running its services after the cluster software on its host has gone.
     unlisted = {name for names in actual.values() for name in names} - {node.name for node in nodes}
@@ -105,15 +112,15 @@ def _collect_world(world: World) -> ClusterView:
         nodes=tuple(nodes),
         resources=tuple(_collect_resources(cib, current, reports, actual, _find_pending(world))) if cib else (),
         hosts=tuple(_collect_hosts(world, cib if reports else None)),
-        cut=frozenset(frozenset((a, b)) for a in on for b in on if a < b and not world.network.joined(a, b)),
+        cut=frozenset(frozenset((a, b)) for a in on for b in on if a < b and not world.network.is_connected(a, b)),
         client=_collect_client(world),
         has_status=bool(reports),
         time=world.time,
-        clock=f"{local(world.now, world.timezone):%H:%M:%S}",
+        clock=f"{to_local_time(world.now, world.timezone):%H:%M:%S}",
     )
 
 
-def _collect_node(name: str, power: str, reports: Mapping[str, View], kind: str) -> NodeView:
+def _collect_node(name: str, power: str, reports: Mapping[str, ClusterStatus], kind: str) -> NodeView:
     if power != "on":
         return NodeView(name, power, kind=kind)
     if not reports:
@@ -128,7 +135,9 @@ def _collect_node(name: str, power: str, reports: Mapping[str, View], kind: str)
     return NodeView(name, state, dc=report.dc == name, quorate=own.quorate if own else None)
 
 
-def _collect_remote_nodes(world: World, reports: Mapping[str, View], kinds: Mapping[str, str]) -> Iterator[NodeView]:
+def _collect_remote_nodes(
+    world: World, reports: Mapping[str, ClusterStatus], kinds: Mapping[str, str]
+) -> Iterator[NodeView]:
     """Yield the guest nodes, and the remote nodes that have no simulated machine."""
     report = next(iter(reports.values()), None)
     for name, state in report.nodes.items() if report else ():
@@ -169,10 +178,10 @@ def _collect_client(world: World) -> ClientView | None:
     events = (event for event in (*world.agenda, *world.dormant.values()) if event.kind == "client")
     if next((event.data["last"] for event in events), None) is None:
         return None
-    stage = Stage(world)
-    if not (address := floating_address(stage)):
+    stage = MutableCluster(world)
+    if not (address := find_floating_address(stage)):
         return None
-    response = asked(stage, address)
+    response = request_page(stage, address)
     return ClientView(address, response.seen, response.servers)
 
 
@@ -180,19 +189,19 @@ def _collect_hosts(world: World, cib: Cib | None) -> Iterator[HostView]:
     """Yield gateways, SBD storage, unreachable hosts and the hosts that the configuration mentions."""
     network = world.network
     gateways = {machine.gateway for machine in world.machines.values()}
-    names = gateways | network.down | {host for _, host in network.unreachable} | set(storages(world).values())
+    names = gateways | network.down | {host for _, host in network.unreachable} | set(list_sbd_storage(world).values())
     for element in cib.configuration.walk() if cib else ():
         if element.tag == "nvpair":
             names.update(_HOST_NAME.findall(element.get("value") or ""))
     for name in sorted(names & network.hosts):
-        nodes = sorted(node for node in world.nodes if not network.host_answers(node, name))
+        nodes = sorted(node for node in world.nodes if not network.is_host_reachable(node, name))
         yield HostView(name, name in gateways, name in network.down, tuple(nodes))
 
 
 def _collect_resources(
     cib: Cib,
     current: SchedulerInput | None,
-    reports: Mapping[str, View],
+    reports: Mapping[str, ClusterStatus],
     actual: Mapping[str, Sequence[str]],
     operations: Mapping[str, Mapping[str, str]],
 ) -> Iterator[ResourceView]:

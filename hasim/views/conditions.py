@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import lru_cache
 
-from hasim.pacemaker.cluster_status import unpacked
+from hasim.pacemaker.cluster_status import unpack_cached
 from hasim.pacemaker.scheduler.history.failcount import fail_count
 from hasim.pacemaker.scheduler.node import NodeKind
 from hasim.pacemaker.scheduler.resource import Primitive
@@ -41,7 +41,7 @@ class ClusterConditions:
 @lru_cache(maxsize=16)
 def read_conditions(source: SchedulerInput) -> ClusterConditions:
     """Unpack the CIB without scheduling. The result is cached and must not be modified."""
-    cluster = unpacked(source.cib, source.now, source.timezone)
+    cluster = unpack_cached(source.cib, source.now, source.timezone)
     resources: dict[str, ResourceConditions] = {}
     for leaf in cluster.leaves():
         if leaf.implied or (leaf.removed and not leaf.active_on):

@@ -8,7 +8,7 @@ from itertools import combinations
 from hasim.views.cluster import ClusterView
 
 
-def sides(names: Sequence[str], cut: Collection[frozenset[str]]) -> list[list[str]]:
+def find_partitions(names: Sequence[str], cut: Collection[frozenset[str]]) -> list[list[str]]:
     """The machines in groups that hear each other, if only through others of the group.
 
     `cut` are the pairs between which nothing passes. Neighbours in a group hear each other wherever that is possible.
@@ -19,11 +19,11 @@ def sides(names: Sequence[str], cut: Collection[frozenset[str]]) -> list[list[st
         for one in side:  # which grows meanwhile
             side += [other for other in left if frozenset((one, other)) not in cut]
             left = [other for other in left if other not in side]
-        found.append(_in_line(sorted(side, key=names.index), cut))
+        found.append(_order_by_links(sorted(side, key=names.index), cut))
     return found
 
 
-def _in_line(side: list[str], cut: Collection[frozenset[str]]) -> list[str]:
+def _order_by_links(side: list[str], cut: Collection[frozenset[str]]) -> list[str]:
     """The machines of a side, each beside one that it hears."""
     line = [side.pop(0)]
     while side:
@@ -32,18 +32,20 @@ def _in_line(side: list[str], cut: Collection[frozenset[str]]) -> list[str]:
     return line
 
 
-def broken(groups: Sequence[Sequence[str]], cut: Collection[frozenset[str]]) -> list[list[str]]:
+def find_broken_links(groups: Sequence[Sequence[str]], cut: Collection[frozenset[str]]) -> list[list[str]]:
     """The pairs of machines that do not hear each other, although they are on the same side."""
     return [sorted(pair) for side in groups for pair in combinations(side, 2) if frozenset(pair) in cut]
 
 
 def group_connected_nodes(view: ClusterView) -> list[list[str]]:
     """Group the running machines, other than guests, by network connectivity."""
-    return sides([node.name for node in view.nodes if not node.host and node.state not in ("off", "booting")], view.cut)
+    return find_partitions(
+        [node.name for node in view.nodes if not node.host and node.state not in ("off", "booting")], view.cut
+    )
 
 
-def heard(view: ClusterView) -> str:
+def format_connectivity(view: ClusterView) -> str:
     """Format the connectivity as one line, such as "[node1 – node2] ✂ [node3]"."""
     groups = group_connected_nodes(view)
     whole = " ✂ ".join(f"[{' – '.join(group)}]" for group in groups)
-    return ", ".join((whole, *(f"{one} ✂ {other}" for one, other in broken(groups, view.cut))))
+    return ", ".join((whole, *(f"{one} ✂ {other}" for one, other in find_broken_links(groups, view.cut))))

@@ -9,14 +9,14 @@ from typing import TYPE_CHECKING, Any
 from hasim.cib import INFINITY, Element
 from hasim.cib.score import parse_score
 from hasim.cib.values import parse_boolean
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.lookup import resolve, resource_sets, set_members
-from hasim.pacemaker.scheduler.ordering.configured import Kind, read_order_kind
+from hasim.pacemaker.scheduler.ordering.configured import OrderKind, read_order_kind
 from hasim.pacemaker.scheduler.resource import Clone, Group, Resource
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import CauseKind
 from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
-from hasim.tools.crmsh.formatter.clauses import Setting, rule
+from hasim.tools.crmsh.formatter.clauses import FormatContext, format_rule
 from hasim.views.scheduler_input import SchedulerSource, find_scheduler_input
 
 if TYPE_CHECKING:
@@ -38,7 +38,7 @@ def build_constraint_graph(source: SchedulerSource) -> nx.MultiDiGraph[str]:
 
         Edges have the constraint's ``id`` and a ``kind``, which determines the direction and the other attributes:
 
-        * location, resource to node: ``score``, ``rule`` (crmsh syntax), ``role``, ``resource_discovery``.
+        * location, resource to node: ``score``, ``format_rule`` (crmsh syntax), ``role``, ``resource_discovery``.
         * colocation, dependent to primary: ``score``, ``rsc_role``, ``with_rsc_role``, ``node_attribute``.
         * order, first to then: ``order_kind``, ``first_action``, ``then_action``, ``symmetrical``, ``require_all``.
         * ticket, resource to ticket: ``role``, ``loss_policy``.
@@ -80,7 +80,9 @@ def build_constraint_graph(source: SchedulerSource) -> nx.MultiDiGraph[str]:
     return graph
 
 
-def _add_resources(graph: nx.MultiDiGraph[str], element: Element, cluster: Cluster, parent: str | None = None) -> None:
+def _add_resources(
+    graph: nx.MultiDiGraph[str], element: Element, cluster: WorkingSet, parent: str | None = None
+) -> None:
     for child in element.all(*RESOURCE_TAGS):
         resource = cluster.resource(child.id)
         promotable = child.tag == "master" or (isinstance(resource, Clone) and resource.promotable)
@@ -124,7 +126,7 @@ def _read_group(group: Group) -> _Edges:
             yield then, first, {"kind": "colocation", "score": INFINITY, "node_attribute": "#uname", **unset}
 
 
-def _read_location(element: Element, cluster: Cluster) -> _Edges:
+def _read_location(element: Element, cluster: WorkingSet) -> _Edges:
     locations = [item for item in cluster.locations if item.id == element.id and item.kind is CauseKind.LOCATION]
     node = element.get("node")
     resolved = [] if node else [cluster.rules.references.resolve(child) for child in element.all("rule")]
@@ -146,7 +148,7 @@ def _read_location(element: Element, cluster: Cluster) -> _Edges:
             yield resource, node, {**defaults, "score": parse_score(element.get("score") or "0")}
 
 
-def _read_colocation(element: Element, cluster: Cluster) -> _Edges:
+def _read_colocation(element: Element, cluster: WorkingSet) -> _Edges:
     ids = {element.id, *(child.id for child in resource_sets(cluster, element))}
     for item in cluster.colocations:
         if item.explicit and item.id in ids:
@@ -159,14 +161,14 @@ def _read_colocation(element: Element, cluster: Cluster) -> _Edges:
             yield item.dependent.configured_id, item.primary.configured_id, options
 
 
-def _read_ticket(element: Element, cluster: Cluster) -> _Edges:
+def _read_ticket(element: Element, cluster: WorkingSet) -> _Edges:
     for item in cluster.ticket_constraints:
         if item.id == element.id:
             options = {"role": _format_role(item.role), "loss_policy": item.loss_policy}
             yield item.resource.configured_id, item.ticket, options
 
 
-def _read_order(element: Element, cluster: Cluster) -> _Edges:
+def _read_order(element: Element, cluster: WorkingSet) -> _Edges:
     if element.all("resource_set"):
         yield from _read_order_sets(element, cluster)
         return
@@ -177,7 +179,7 @@ def _read_order(element: Element, cluster: Cluster) -> _Edges:
         yield first, then, options
 
 
-def _read_order_sets(element: Element, cluster: Cluster) -> _Edges:
+def _read_order_sets(element: Element, cluster: WorkingSet) -> _Edges:
     previous: list[str] = []
     previous_action, require_all = "start", True
     for child in resource_sets(cluster, element):
@@ -191,7 +193,7 @@ def _read_order_sets(element: Element, cluster: Cluster) -> _Edges:
             yield first, then, between
         overrides = {name: child.get(name) for name in ("kind", "symmetrical") if child.get(name)}
         within = _read_order_options(element.with_attributes(overrides), action, action)
-        if sequential or within["order_kind"] == Kind.SERIALIZE:
+        if sequential or within["order_kind"] == OrderKind.SERIALIZE:
             for first, then in pairwise(members):
                 yield first, then, within
         require_all = parse_boolean(child.get("require-all")) is not False or action in ("stop", "demote")
@@ -204,7 +206,7 @@ def _read_order_options(element: Element, first_action: str, then_action: str) -
         "order_kind": kind.value,
         "first_action": first_action,
         "then_action": then_action,
-        "symmetrical": kind is not Kind.SERIALIZE and parse_boolean(element.get("symmetrical")) is not False,
+        "symmetrical": kind is not OrderKind.SERIALIZE and parse_boolean(element.get("symmetrical")) is not False,
         "require_all": parse_boolean(element.get("require-all")) is not False,
     }
 
@@ -219,5 +221,5 @@ def _format_role(role: Role) -> str | None:
 
 def _format_rule(element: Element) -> str:
     """Format a rule in crmsh syntax, including the default score that crmsh omits."""
-    text = rule(element.with_attributes({"role": None}), Setting())
+    text = format_rule(element.with_attributes({"role": None}), FormatContext())
     return f"inf: {text}" if element.get("score") == "INFINITY" else text

@@ -1,15 +1,15 @@
 """Format values for labels and alternative text."""
 
 from hasim.cib import INFINITY
-from hasim.i18n import join, say
+from hasim.i18n import format_list, translate
 
 
 def abbreviate_list(items: list[str], limit: int, lang: str) -> str:
     """Join the first `limit` items and state how many are omitted."""
     if len(items) <= limit:
-        return join(items, lang)
+        return format_list(items, lang)
     comma = "、" if lang == "ja" else ", "
-    return say("picture.items", lang, items=comma.join(items[:limit]), count=len(items) - limit)
+    return translate("picture.items", lang, items=comma.join(items[:limit]), count=len(items) - limit)
 
 
 def format_fail_count(count: int) -> str:

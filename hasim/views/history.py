@@ -8,7 +8,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from hasim.cib import INFINITY
-from hasim.i18n import join, say
+from hasim.i18n import format_list, translate
 from hasim.session.timeline import ActionMarker, PlacementInterval, Timeline
 
 RECENT_ACTIONS = 12
@@ -105,12 +105,12 @@ def describe_outages(timeline: Timeline, lang: str) -> str:
     """Return the total of `merge_outages` as a short label, or "" if there was no outage."""
     periods = merge_outages(timeline)
     total = sum(end - start for start, end in periods)
-    return say("plot.outage", lang, seconds=f"{total:.{int(total < 10)}f}") if periods else ""
+    return translate("plot.outage", lang, seconds=f"{total:.{int(total < 10)}f}") if periods else ""
 
 
 def format_action(action: ActionMarker, lang: str) -> str:
     """Return the label of a marker. Words of a command are not translated."""
-    return action.name if action.is_command else say(f"plot.action.{action.name}", lang)
+    return action.name if action.is_command else translate(f"plot.action.{action.name}", lang)
 
 
 def describe_failcounts(timeline: Timeline, lang: str) -> str:
@@ -118,20 +118,23 @@ def describe_failcounts(timeline: Timeline, lang: str) -> str:
     clauses = []
     for (resource, node), points in build_failcount_series(timeline).items():
         values = _join_steps(["INFINITY" if count >= INFINITY else str(count) for _, count in points[:-1]])
-        clauses.append(f"{say('plot.failcounts.series', lang, resource=resource, node=node)}: {values}")
-    clauses = [*(_truncate(clauses, lang) or [say("plot.failcounts.empty", lang)]), describe_outages(timeline, lang)]
-    return _join_clauses(say("plot.failcounts.title", lang), clauses, lang)
+        clauses.append(f"{translate('plot.failcounts.series', lang, resource=resource, node=node)}: {values}")
+    clauses = [
+        *(_truncate(clauses, lang) or [translate("plot.failcounts.empty", lang)]),
+        describe_outages(timeline, lang),
+    ]
+    return _join_clauses(translate("plot.failcounts.title", lang), clauses, lang)
 
 
 def describe_history(timeline: Timeline, lang: str) -> str:
     """Return the alternative text of the placement-history plot."""
-    stopped = say("plot.history.stopped", lang)
+    stopped = translate("plot.history.stopped", lang)
     clauses = [
-        f"{name}: {_join_steps([join(list(segment.nodes), lang) or stopped for segment in segments])}"
+        f"{name}: {_join_steps([format_list(list(segment.nodes), lang) or stopped for segment in segments])}"
         for name, segments in build_placement_segments(timeline).items()
     ]
-    clauses = _truncate(clauses, lang) or [say("plot.history.empty", lang)]
-    return _join_clauses(say("plot.history.title", lang), clauses, lang)
+    clauses = _truncate(clauses, lang) or [translate("plot.history.empty", lang)]
+    return _join_clauses(translate("plot.history.title", lang), clauses, lang)
 
 
 def _join_steps(values: list[str]) -> str:
@@ -140,8 +143,10 @@ def _join_steps(values: list[str]) -> str:
 
 def _truncate(clauses: list[str], lang: str) -> list[str]:
     rest = len(clauses) - _MAX_DESCRIBED
-    return [*clauses[:_MAX_DESCRIBED], say("plot.more", lang, count=rest)] if rest > 0 else clauses
+    return [*clauses[:_MAX_DESCRIBED], translate("plot.more", lang, count=rest)] if rest > 0 else clauses
 
 
 def _join_clauses(title: str, clauses: list[str], lang: str) -> str:
-    return say("plot.alt_text", lang, title=title, details=say("sentence.join", lang).join(filter(None, clauses)))
+    return translate(
+        "plot.alt_text", lang, title=title, details=translate("sentence.join", lang).join(filter(None, clauses))
+    )

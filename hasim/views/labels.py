@@ -1,7 +1,7 @@
 """Localized labels that the live view, the animated SVG and the summaries share."""
 
 from hasim.cib import INFINITY
-from hasim.i18n import join, say
+from hasim.i18n import format_list, translate
 from hasim.views.cluster import ABSENT_STATES, CONNECTION, ClientView, ClusterView, InstanceView, NodeView, ResourceView
 
 _STATE_MESSAGES = {
@@ -14,14 +14,14 @@ _STATE_MESSAGES = {
 
 def list_node_labels(node: NodeView, lang: str) -> list[str]:
     """Return the status labels of a node, the most important one last."""
-    state = say(f"film.node.{node.state}", lang)
+    state = translate(f"film.node.{node.state}", lang)
     if node.kind:
-        state = say("film.node.of_kind", lang, kind=say(f"placement.{node.kind}", lang), state=state)
+        state = translate("film.node.of_kind", lang, kind=translate(f"placement.{node.kind}", lang), state=state)
     labels = [state]
     if node.fencing:
-        labels.append(say("film.node.fencing", lang))
+        labels.append(translate("film.node.fencing", lang))
     if node.quorate is False:
-        labels.append(say("film.node.no_quorum", lang))
+        labels.append(translate("film.node.no_quorum", lang))
     return labels
 
 
@@ -32,7 +32,7 @@ def label_node(node: NodeView, lang: str) -> str:
 
 def label_client(client: ClientView, lang: str) -> str:
     """Return the result of the client's request."""
-    return say(f"film.client.{client.result}", lang, servers=join(list(client.servers), lang))
+    return translate(f"film.client.{client.result}", lang, servers=format_list(list(client.servers), lang))
 
 
 def label_role(instance: InstanceView) -> str:
@@ -44,16 +44,16 @@ def label_instance(instance: InstanceView, lang: str) -> str:
     """Return the most important fact about an instance, or "" if it is simply running."""
     resource, node = instance.resource, instance.node
     if instance.state in _STATE_MESSAGES:
-        return say(_STATE_MESSAGES[instance.state], lang)
+        return translate(_STATE_MESSAGES[instance.state], lang)
     if instance.state == "pending":
-        return say(f"film.doing.{resource.pending[node.name]}", lang)
+        return translate(f"film.doing.{resource.pending[node.name]}", lang)
     if instance.state == "dead":
-        return say("film.dead" if node.state in {*ABSENT_STATES, "unclean"} else "film.dead.unnoticed", lang)
+        return translate("film.dead" if node.state in {*ABSENT_STATES, "unclean"} else "film.dead.unnoticed", lang)
     if count := resource.fail_counts.get(node.name, 0):
-        return say("film.fails.once", lang) if count >= INFINITY else _label_failures(resource, count, lang)
+        return translate("film.fails.once", lang) if count >= INFINITY else _label_failures(resource, count, lang)
     if not resource.managed:
-        return say("film.unmanaged", lang)
-    return say("film.connection", lang) if resource.kind == CONNECTION else ""
+        return translate("film.unmanaged", lang)
+    return translate("film.connection", lang) if resource.kind == CONNECTION else ""
 
 
 def list_restrictions(view: ClusterView, node: str, lang: str) -> list[tuple[str, str]]:
@@ -64,16 +64,16 @@ def list_restrictions(view: ClusterView, node: str, lang: str) -> list[tuple[str
             continue
         count = resource.fail_counts.get(node, 0)
         if count >= INFINITY:
-            labels[resource.id] = resource.id, say("film.given_up.once", lang)
+            labels[resource.id] = resource.id, translate("film.given_up.once", lang)
         elif resource.has_reached_threshold(node):
-            labels[resource.id] = resource.id, say("film.given_up", lang, count=count)
+            labels[resource.id] = resource.id, translate("film.given_up", lang, count=count)
         elif count:
             labels[resource.id] = resource.id, _label_failures(resource, count, lang)
         elif constraint := resource.banned.get(node):  # Listed once for a whole group or clone.
             name = resource.parents[0] if resource.parents else resource.id
-            labels[constraint] = name, say("film.forbidden", lang, constraint=constraint)
+            labels[constraint] = name, translate("film.forbidden", lang, constraint=constraint)
     return list(labels.values())
 
 
 def _label_failures(resource: ResourceView, count: int, lang: str) -> str:
-    return say("film.fails", lang, count=f"{count}/{resource.threshold}" if resource.threshold else count)
+    return translate("film.fails", lang, count=f"{count}/{resource.threshold}" if resource.threshold else count)

@@ -5,10 +5,10 @@ from functools import lru_cache
 from typing import TypeAlias
 
 from hasim.cib import Cib
-from hasim.cib.timestamp import moment_of
-from hasim.linux.time_formats import zone
+from hasim.cib.timestamp import read_timestamp
+from hasim.linux.time_formats import get_timezone
 from hasim.pacemaker import World
-from hasim.pacemaker.cluster_status import cib, view
+from hasim.pacemaker.cluster_status import get_node_cib, read_status
 from hasim.pacemaker.scheduler import Decision, schedule
 from hasim.views.source import SessionLike, get_world
 
@@ -45,14 +45,14 @@ class SchedulerInput:
 def find_scheduler_input(source: SchedulerSource) -> SchedulerInput | None:
     """Return the input of the DC, preferring a partition with quorum, or None if no cluster is running."""
     if isinstance(source, Cib):
-        return SchedulerInput(source, moment_of(source))
+        return SchedulerInput(source, read_timestamp(source))
     world = get_world(source)
-    reports = {name: report for name in world.nodes if (report := view(world, name)) is not None}
+    reports = {name: report for name in world.nodes if (report := read_status(world, name)) is not None}
     node = min(reports, key=lambda name: (reports[name].dc != name, not reports[name].quorate), default="")
-    copy = cib(world, node)
+    copy = get_node_cib(world, node)
     return SchedulerInput(copy, int(world.now), node, world.timezone) if copy is not None else None
 
 
 @lru_cache(maxsize=4)
 def _schedule(source: SchedulerInput) -> Decision:
-    return schedule(source.cib, source.now, zone=zone(source.timezone))
+    return schedule(source.cib, source.now, zone=get_timezone(source.timezone))

@@ -7,8 +7,8 @@ from itertools import product
 from typing import TYPE_CHECKING, Any, Final
 
 from hasim.cib import Cib
-from hasim.i18n import say
-from hasim.linux.world import Record
+from hasim.i18n import translate
+from hasim.linux.world import EventRecord
 from hasim.pacemaker import World
 from hasim.pacemaker.scheduler import Decision, Transition
 from hasim.pacemaker.scheduler.transition import GraphAction
@@ -63,9 +63,9 @@ def build_transition_graph(source: SchedulerSource, number: int | None = None) -
     """
     current = find_scheduler_input(source)
     world = None if isinstance(source, Cib) else source if isinstance(source, World) else source.world
-    records: Sequence[Record] = world.records if world else ()
+    records: Sequence[EventRecord] = world.records if world else ()
     if isinstance(source, Session):
-        records = [*source.scene.setup_transitions, *source.records()]
+        records = [*source.scenario_world.setup_transitions, *source.records()]
     starts = [index for index, record in enumerate(records) if record.kind == "transition"]
     matches = [index for index in starts if number in (None, records[index].details["number"])]
 
@@ -78,7 +78,7 @@ def build_transition_graph(source: SchedulerSource, number: int | None = None) -
         lang = get_language(source)
         known = list(dict.fromkeys(str(records[index].details["number"]) for index in reversed(starts)))
         key = "transition.unknown" if known else "transition.no_history"
-        raise ValueError(say(key, lang, number=repr(number), known=abbreviate_list(known, 10, lang)))
+        raise ValueError(translate(key, lang, number=repr(number), known=abbreviate_list(known, 10, lang)))
     if graph is None:
         graph = _convert(current.decision.graph if current else Transition())
         graph.graph.update(status="planned" if current else "unavailable", dc=current.node or None if current else None)
@@ -129,7 +129,7 @@ def _read_running(world: World, dc: str, number: int | None) -> nx.DiGraph[int] 
     return graph
 
 
-def _read_past(world: World, records: Sequence[Record]) -> nx.DiGraph[int]:
+def _read_past(world: World, records: Sequence[EventRecord]) -> nx.DiGraph[int]:
     """Recompute the transition of the first record from its saved input, and read its results from the others."""
     import networkx as nx
 
@@ -158,7 +158,7 @@ def _read_past(world: World, records: Sequence[Record]) -> nx.DiGraph[int]:
     return graph
 
 
-def _read_results(records: Sequence[Record]) -> dict[tuple[str, str, str, int], str]:
+def _read_results(records: Sequence[EventRecord]) -> dict[tuple[str, str, str, int], str]:
     """Return the results up to the next transition, by resource, operation, node and interval."""
     results: dict[tuple[str, str, str, int], str] = {}
     for record in records:

@@ -17,9 +17,9 @@ import traceback
 from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 
-from scripts.real_nodes.compare import REMARKS, differences, last_line
-from scripts.real_nodes.recorder import Unlucky, record
-from scripts.real_nodes.session_generator import make
+from scripts.real_nodes.compare import REMARKS, find_differences, find_last_line
+from scripts.real_nodes.recorder import NondeterministicRunError, record
+from scripts.real_nodes.session_generator import generate_session
 
 
 def main() -> None:
@@ -45,7 +45,9 @@ def _play(options: argparse.Namespace) -> None:
     sessions = {path.name.partition(".")[0]: path.read_text().splitlines() for path in options.again}
     if options.seeds:
         first, last = map(int, options.seeds.split("-"))
-        sessions |= {f"{seed:05}": [json.dumps(line) for line in make(seed)] for seed in range(first, last + 1)}
+        sessions |= {
+            f"{seed:05}": [json.dumps(line) for line in generate_session(seed)] for seed in range(first, last + 1)
+        }
     with ProcessPoolExecutor(options.at_once) as pool:
         for name, lines in sessions.items():
             pool.submit(_one, name, lines, options.folder)
@@ -64,7 +66,7 @@ def _one(name: str, lines: list[str], folder: Path) -> None:
             record(session, recording, Path(f"/tmp/real-nodes-{os.getpid()}"))
             print(name, "played", flush=True)
             break
-        except Unlucky as reason:
+        except NondeterministicRunError as reason:
             print(name, f"begins anew: {reason}", flush=True)
         except Exception:
             print(name, traceback.format_exc(), flush=True)
@@ -76,8 +78,8 @@ def _compare(options: argparse.Namespace) -> None:
     recordings = [path for paths in found for path in paths]
     alike = 0
     for path in recordings:
-        end, good = last_line(path), True
-        for line, what, real, ours in differences(path):
+        end, good = find_last_line(path), True
+        for line, what, real, ours in find_differences(path):
             ends = line == end and what not in ("stdout", "exit")
             good = good and not ends
             if ends or options.all:

@@ -14,7 +14,7 @@ LIMIT = 1_000_000
 WEB = 'kill -0 "$(cat /run/httpd/httpd.pid)" && echo runs'
 
 
-def facts(ask: Ask, nodes: Iterable[str]) -> dict[str, Any]:
+def read_cluster_state(ask: Ask, nodes: Iterable[str]) -> dict[str, Any]:
     """The state as the first node that answers sees it, `running` of all, and `others` that see something else.
 
     Who is DC is left out: with real nodes that is chance.

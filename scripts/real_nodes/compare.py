@@ -10,31 +10,31 @@ from typing import Any
 
 from hasim.pacemaker import World
 from hasim.session import Session
-from hasim.session.inputs import read_input
-from hasim.session.steps import play
-from scripts.real_nodes.cluster_state import facts
+from hasim.session.inputs import parse_input
+from hasim.session.steps import run_step
+from scripts.real_nodes.cluster_state import read_cluster_state
 
 REPLIES = re.compile(r"^(\.\.\. got reply.*|Waiting for \d+ repl.*)\n", re.MULTILINE)
 """How many answers a clean-up still waits for after its last request is chance."""
 REMARKS = ("state", "answer", "time")
 
 
-def state_of(world: World) -> dict[str, Any]:
+def read_state(world: World) -> dict[str, Any]:
     """The facts of a simulated world. Looking takes no time of it."""
 
     def ask(at: str, line: str) -> str:
-        return play(world, read_input({"at": at, "run": line}, world.nodes)).result.stdout
+        return run_step(world, parse_input({"at": at, "run": line}, world.nodes)).result.stdout
 
-    return facts(ask, world.nodes)
+    return read_cluster_state(ask, world.nodes)
 
 
-def differences(recording: Path) -> Iterator[tuple[int, str, Any, Any]]:
+def find_differences(recording: Path) -> Iterator[tuple[int, str, Any, Any]]:
     """Where the simulation says otherwise: line, what of it, the real answer, ours."""
     head, *lines = (json.loads(line) for line in recording.read_text().splitlines() if line)
-    world = Session.start(head).world
+    world = Session.from_header(head).world
     for number, line in enumerate(lines, 2):
         given = {name: value for name, value in line.items() if name not in REMARKS}
-        step = play(world, read_input(given, world.nodes))
+        step = run_step(world, parse_input(given, world.nodes))
         world = step.world
         if "answer" in line:
             told = {"stdout": step.result.stdout, "exit": step.result.exit}
@@ -44,8 +44,8 @@ def differences(recording: Path) -> Iterator[tuple[int, str, Any, Any]]:
         if "state" in line:
             late = line.get("time", 0) - world.time / 1000
             if late > 0:  # what expires has expired on both
-                world = play(world, read_input({"wait": late}, world.nodes)).world
-            ours = state_of(world)
+                world = run_step(world, parse_input({"wait": late}, world.nodes)).world
+            ours = read_state(world)
             for name in sorted({*ours, *line["state"]}):
                 if ours.get(name) != line["state"].get(name):
                     yield number, name, line["state"].get(name), ours.get(name)
@@ -55,6 +55,6 @@ def _told(answer: Any) -> Any:
     return REPLIES.sub("", answer) if isinstance(answer, str) else answer
 
 
-def last_line(recording: Path) -> int:
+def find_last_line(recording: Path) -> int:
     """The number of the line that has the end."""
     return len(recording.read_text().splitlines())

@@ -20,9 +20,9 @@ from pathlib import Path
 
 from hasim.cib import Dialect
 from hasim.linux.power import BOOT_MS
-from hasim.pacemaker.fencing.hardware import POWER_SWITCH, board_of
-from hasim.session.scenarios.config_files import SERVER_STATUS, corosync_conf
-from scripts.real_nodes.switch import Outlets, Switch, door_in
+from hasim.pacemaker.fencing.hardware import POWER_SWITCH, get_bmc_address
+from hasim.session.scenarios.config_files import SERVER_STATUS, format_corosync_conf
+from scripts.real_nodes.switch import PowerOutlets, PowerSwitchServer, listen_in_namespace
 
 HERE = Path(__file__).parent
 GATEWAY = "192.168.0.1"
@@ -88,7 +88,7 @@ ENVIRONMENT = {
 
 
 @dataclass(frozen=True)
-class Answer:
+class HostOutput:
     """What a command said."""
 
     stdout: str
@@ -96,17 +96,17 @@ class Answer:
     exit: int
 
 
-def _call(*command: str, timeout: float = 240, given: str = "") -> Answer:
+def _call(*command: str, timeout: float = 240, given: str = "") -> HostOutput:
     punctual = ["nice", "-n", str(PRIORITY - os.nice(0)), *command]
     try:
         done = subprocess.run(punctual, env=ENVIRONMENT, input=given.encode(), capture_output=True, timeout=timeout)
     except subprocess.TimeoutExpired:
-        return Answer("", "no answer in time\n", 124)
+        return HostOutput("", "no answer in time\n", 124)
     stdout, stderr = (COLOURS.sub("", text.decode(errors="replace")) for text in (done.stdout, done.stderr))
-    return Answer(stdout, stderr, done.returncode)
+    return HostOutput(stdout, stderr, done.returncode)
 
 
-class Hosts:
+class NamespaceHosts:
     """A gateway and some nodes on one network. `folder` keeps what is theirs; use as a context manager."""
 
     def __init__(self, folder: Path, count: int, remotes: Sequence[str] = ()) -> None:
@@ -124,18 +124,20 @@ class Hosts:
             len(self.names)
         )  # a host ends with the thread that has started it, so these stay
 
-    def __enter__(self) -> Hosts:
+    def __enter__(self) -> NamespaceHosts:
         self.folder.mkdir(parents=True, exist_ok=True)
         subprocess.run(["mount", "-t", "tmpfs", "hosts", str(self.folder)], check=True)
         self._holders["gateway"] = self._hold("unshare", "--net", "--fork", "sleep", "infinity")
         self._first["gateway"] = self._child(self._holders["gateway"])
-        boards = {name: board_of(self.addresses[name]) for name in self.names}
+        boards = {name: get_bmc_address(self.addresses[name]) for name in self.names}
         self._at_gateway(
             "ip link set lo up; ip link add br0 address 02:00:00:a8:00:01 type bridge forward_delay 0 mcast_snooping 0;"
             + "".join(f"ip addr add {one}/24 dev br0;" for one in (GATEWAY, POWER_SWITCH, *boards.values()))
             + "ip link set br0 up"
         )
-        self._switch = Switch(door_in(self._first["gateway"]), Outlets(boards, self.powered, self._turn))
+        self._switch = PowerSwitchServer(
+            listen_in_namespace(self._first["gateway"]), PowerOutlets(boards, self.powered, self._turn)
+        )
         for name in self.names:
             self.power_on(name)
             self._prepare(name)
@@ -162,15 +164,15 @@ class Hosts:
         """Whether a machine is about to be on."""
         return bool(self._booting)
 
-    def run(self, name: str, line: str, timeout: float = 240, given: str = "") -> Answer:
+    def run(self, name: str, line: str, timeout: float = 240, given: str = "") -> HostOutput:
         """Have a node's shell run a line."""
         first = self._first.get(name)
         if first is None:
-            return Answer("", f"ssh: connect to host {name} port 22: No route to host\n", 255)
+            return HostOutput("", f"ssh: connect to host {name} port 22: No route to host\n", 255)
         enter = ["nsenter", "-t", str(first), "-m", "-n", "-u", "-i", "-p", "-r", "--wdns=/root"]
         return _call(*enter, "bash", "-c", line, timeout=timeout, given=given)
 
-    def write(self, name: str, path: str, text: str) -> Answer:
+    def write(self, name: str, path: str, text: str) -> HostOutput:
         """Save a file on a node."""
         return self.run(name, f"mkdir -p $(dirname '{path}'); cat >'{path}'", given=text)
 
@@ -291,7 +293,7 @@ class Hosts:
         addresses = {one: self.addresses[one] for one in self.members}
         modules = "\n".join(f"LoadModule {one}_module /usr/lib/apache2/modules/mod_{one}.so" for one in MODULES)
         # Multicast would pass where `cut` has taken the way between two addresses.
-        conf = corosync_conf(Dialect.V2_1, addresses).replace("transport: udp\n", "transport: udpu\n")
+        conf = format_corosync_conf(Dialect.V2_1, addresses).replace("transport: udp\n", "transport: udpu\n")
         files = {
             "/etc/hostname": f"{name}\n",
             "/etc/hosts": "127.0.0.1 localhost\n" + "".join(f"{at} {one}\n" for one, at in self.addresses.items()),

@@ -9,9 +9,9 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from hasim.session.scenarios.config_files import TUTORIAL
-from scripts.real_nodes.cluster_state import WEB, facts
-from scripts.real_nodes.hosts import Hosts
+from hasim.session.scenarios.config_files import TUTORIAL_CONFIG
+from scripts.real_nodes.cluster_state import WEB, read_cluster_state
+from scripts.real_nodes.hosts import NamespaceHosts
 
 Line = dict[str, Any]
 IDLE = ("S_IDLE", "S_NOT_DC")
@@ -37,45 +37,47 @@ done"""
 """Pacemaker's daemons that do not run where they should."""
 
 
-class Unlucky(Exception):
+class NondeterministicRunError(Exception):
     """Something happened that is chance, and that the simulated nodes do not do."""
 
 
 def record(session: Path, recording: Path, folder: Path) -> None:
     """Play a session file on new nodes whose own files lie in `folder`, and write what came of it."""
     head, *lines = (json.loads(line) for line in session.read_text().splitlines() if line)
-    with Hosts(folder, len(head.get("nodes", ("node1", "node2"))), head.get("remotes", ())) as hosts:
+    with NamespaceHosts(folder, len(head.get("nodes", ("node1", "node2"))), head.get("remotes", ())) as hosts:
         _begin(hosts, head)
-        player = Player(hosts)
+        player = SessionRecorder(hosts)
         played = [head, *(player.play(line) for line in lines)]
         _keep_logs(hosts, recording)
     recording.write_text("".join(json.dumps(line) + "\n" for line in played))
 
 
-def _begin(hosts: Hosts, head: Line) -> None:
+def _begin(hosts: NamespaceHosts, head: Line) -> None:
     """The scenario of the head. All nodes start at the same time, as the simulated ones have; the first is DC."""
     first, *others = hosts.members
     hosts.start(*hosts.names)
     # The controller that has used most processor time wins the election, so the first one gets something to do.
     hosts.run(first, BUSY)
     online = dict.fromkeys(hosts.members, "online")
-    _until(lambda: facts(lambda at, line: hosts.run(at, line).stdout, hosts.members).get("nodes") == online)
+    _until(
+        lambda: read_cluster_state(lambda at, line: hosts.run(at, line).stdout, hosts.members).get("nodes") == online
+    )
     if hosts.run(first, "crmadmin -q -D").stdout.strip() != first:
-        raise Unlucky(f"{first} is not DC")
+        raise NondeterministicRunError(f"{first} is not DC")
     _order_states(hosts)
-    _configure(hosts, head.get("configure") or (TUTORIAL if head["scenario"] == "tutorial" else ""))
+    _configure(hosts, head.get("configure") or (TUTORIAL_CONFIG if head["scenario"] == "tutorial" else ""))
     hosts.run(first, "crm_attribute -n dc-deadtime -D")
-    Player(hosts).settle()
+    SessionRecorder(hosts).settle()
     if head["scenario"] == "tutorial" and _site(hosts) != [first]:
         for verb in ("-v on", "-D"):
             for name in others:
                 hosts.run(first, f"crm_attribute -N {name} -n standby -l reboot {verb}")
-            Player(hosts).settle()
+            SessionRecorder(hosts).settle()
         if _site(hosts) != [first]:
-            raise Unlucky(f"the site does not run on {first}")
+            raise NondeterministicRunError(f"the site does not run on {first}")
 
 
-def _order_states(hosts: Hosts) -> None:
+def _order_states(hosts: NamespaceHosts) -> None:
     """Bring the nodes' states in the CIB into the order of the simulated ones, the DC's last.
 
     On real nodes it is chance whose is written first, and among places that are as good as each other it decides.
@@ -85,15 +87,15 @@ def _order_states(hosts: Hosts) -> None:
     status[:] = sorted(status, key=lambda state: [*others, first].index(state.get("uname", "")))
     hosts.write(first, "/root/status.xml", ET.tostring(status, encoding="unicode"))
     hosts.run(first, "cibadmin -R -o status -x /root/status.xml")
-    Player(hosts).settle()
+    SessionRecorder(hosts).settle()
 
 
-def _site(hosts: Hosts) -> list[str]:
+def _site(hosts: NamespaceHosts) -> list[str]:
     """Where the web server runs."""
     return [name for name in hosts.names if hosts.run(name, WEB).stdout]
 
 
-def _configure(hosts: Hosts, text: str) -> None:
+def _configure(hosts: NamespaceHosts, text: str) -> None:
     if text:
         hosts.write(hosts.members[0], "/root/load.crm", text)
         hosts.run(hosts.members[0], "crm configure load update /root/load.crm")
@@ -107,7 +109,7 @@ def _until(done: Callable[[], bool], longest: float = 90) -> None:
         time.sleep(0.5)
 
 
-def _keep_logs(hosts: Hosts, recording: Path) -> None:
+def _keep_logs(hosts: NamespaceHosts, recording: Path) -> None:
     """Copy the nodes' logs beside the recording: they tell why."""
     for name in hosts.names:
         hosts.power_on(name)
@@ -115,10 +117,10 @@ def _keep_logs(hosts: Hosts, recording: Path) -> None:
         recording.with_suffix(f".{name}.log").write_text(text)
 
 
-class Player:
+class SessionRecorder:
     """Does one input after the other."""
 
-    def __init__(self, hosts: Hosts) -> None:
+    def __init__(self, hosts: NamespaceHosts) -> None:
         self.hosts = hosts
         self._begun = time.monotonic()
         self._seen_from = self._begun  # when every monitor will have run since the last input
@@ -128,7 +130,7 @@ class Player:
         if "settle" in line:
             self.settle()
             self._check_daemons()
-            state = facts(self._ask, self.hosts.names)
+            state = read_cluster_state(self._ask, self.hosts.names)
             return line | {"time": round(time.monotonic() - self._begun, 1), "state": state}
         if "wait" in line:
             time.sleep(line["wait"])
@@ -154,7 +156,7 @@ class Player:
         for name in self.hosts.names:
             missing = self.hosts.run(name, MISSING).stdout.split() if self.hosts.on(name) else []
             if missing:
-                raise Unlucky(f"{', '.join(missing)} was not started again on {name}")
+                raise NondeterministicRunError(f"{', '.join(missing)} was not started again on {name}")
 
     def _ask(self, at: str, line: str) -> str:
         """What a line prints. A Pacemaker Remote node without a connection would think of the cluster for minutes."""

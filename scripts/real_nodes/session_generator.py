@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 from typing import Any
 
-from hasim.session.scenarios.config_files import TUTORIAL
+from hasim.session.scenarios.config_files import TUTORIAL_CONFIG
 from scripts.real_nodes.hosts import ADDRESSES, GATEWAY
 
 Line = dict[str, Any]
@@ -145,7 +145,7 @@ BREAKING = (
 """What breaks the web server's configuration, and what mends that."""
 
 
-class Learner:
+class SessionGenerator:
     """One learner at a cluster. `mends` keeps what would undo the things that were done."""
 
     def __init__(self, seed: int, nodes: tuple[str, ...], larger: bool) -> None:
@@ -240,14 +240,14 @@ class Learner:
         return [{"fault": breaks, **place} for place in places]
 
 
-def make(seed: int) -> list[Line]:
+def generate_session(seed: int) -> list[Line]:
     """A session's head and inputs. Every other one has three nodes, half of them have more than the tutorial's site."""
     nodes = tuple(ADDRESSES)[: 3 if seed % 2 else 2]
     larger = seed // 2 % 2 == 1
     head = {"hasim": 1, "scenario": "tutorial", "dialect": "2.1", "nodes": list(nodes), "about": f"random, seed {seed}"}
     if larger:
-        site = TUTORIAL
+        site = TUTORIAL_CONFIG
         for strict, mild in MILDER.items():
             site = site.replace(strict, mild)
         head |= {"scenario": "two-servers", "configure": site + LARGER}
-    return [head, {"settle": True}, *Learner(seed, nodes, larger).session()]
+    return [head, {"settle": True}, *SessionGenerator(seed, nodes, larger).session()]

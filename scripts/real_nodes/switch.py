@@ -20,7 +20,7 @@ NEW_NETWORK = 0x40000000
 
 
 @dataclass(frozen=True)
-class Outlets:
+class PowerOutlets:
     """The machines, and what can be done with them."""
 
     boards: Mapping[str, str]
@@ -31,7 +31,7 @@ class Outlets:
     """Switch a machine `off` or `on`."""
 
 
-def door_in(first: int) -> socket.socket:
+def listen_in_namespace(first: int) -> socket.socket:
     """A socket that waits for fence agents in the network of the process `first`."""
     found: list[socket.socket] = []
 
@@ -50,10 +50,10 @@ def door_in(first: int) -> socket.socket:
     return found[0]
 
 
-class Switch:
+class PowerSwitchServer:
     """Serves who comes to the door until `close` is called."""
 
-    def __init__(self, door: socket.socket, outlets: Outlets) -> None:
+    def __init__(self, door: socket.socket, outlets: PowerOutlets) -> None:
         self._outlets = outlets
         self._door = door
         self._doing = threading.Lock()

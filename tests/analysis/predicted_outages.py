@@ -14,9 +14,9 @@ import sys
 from pathlib import Path
 from typing import Any, Final
 
-from hasim.analysis.fault_injection import attempt
-from hasim.analysis.faults import Event
-from hasim.pacemaker.services import services
+from hasim.analysis.fault_injection import inject_disturbance
+from hasim.analysis.faults import Disturbance
+from hasim.pacemaker.services import find_services
 from hasim.session import Session
 
 GATEWAY, SWITCH = "192.168.0.1", "192.168.0.250"
@@ -71,58 +71,61 @@ primitive switch stonith:fence_apc \\
 location prefer-node1 g 100: node1
 property stonith-enabled=true no-quorum-policy=stop
 """
-FAILS: Final = Event("fails", "node1", "httpd", 3)
-CUT: Final = Event("cut", "node1", "node2")
+FAILS: Final = Disturbance("fails", "node1", "httpd", 3)
+CUT: Final = Disturbance("cut", "node1", "node2")
 SITE: Final = ("node1", "node2"), ("node3", "node4")
-OFF: Final = {node: Event("power-off", node) for node in ("node1", "node2")}
-PLAYS: Final[dict[str, tuple[str, tuple[Event, ...]]]] = {
+OFF: Final = {node: Disturbance("power-off", node) for node in ("node1", "node2")}
+PLAYS: Final[dict[str, tuple[str, tuple[Disturbance, ...]]]] = {
     "link-cut": ("", (CUT,)),
-    "gateway-lost": ("", (Event("host-down", other=GATEWAY),)),
-    "corosync-dies": ("", (Event("killed", "node1", "corosync"),)),
-    "forgotten-move-then-power": ("", (Event("move", other="web"), OFF["node2"])),
+    "gateway-lost": ("", (Disturbance("host-down", other=GATEWAY),)),
+    "corosync-dies": ("", (Disturbance("killed", "node1", "corosync"),)),
+    "forgotten-move-then-power": ("", (Disturbance("move", other="web"), OFF["node2"])),
     "old-failures-then-power": ("", (FAILS, OFF["node2"])),
-    "old-failures-then-standby": ("", (FAILS, Event("standby", "node2"))),
-    "failures-on-both": ("", (FAILS, Event("fails", "node2", "httpd", 3))),
-    "standby-then-link-cut": (FENCED, (Event("standby", "node1"), CUT)),
-    "fence-device-then-power": (FENCED, (Event("host-down", other=SWITCH), OFF["node2"])),
+    "old-failures-then-standby": ("", (FAILS, Disturbance("standby", "node2"))),
+    "failures-on-both": ("", (FAILS, Disturbance("fails", "node2", "httpd", 3))),
+    "standby-then-link-cut": (FENCED, (Disturbance("standby", "node1"), CUT)),
+    "fence-device-then-power": (FENCED, (Disturbance("host-down", other=SWITCH), OFF["node2"])),
     "boards-link-cut-then-power": (BOARDS, (CUT, OFF["node1"])),
-    "boards-forgotten-move-then-cable": (BOARDS, (Event("move", other="vip"), Event("unplug", "node2"))),
+    "boards-forgotten-move-then-cable": (BOARDS, (Disturbance("move", other="vip"), Disturbance("unplug", "node2"))),
     "opt-in-power": (OPT_IN, (OFF["node1"],)),
     "opt-in-link-cut": (OPT_IN, (CUT,)),
-    "preferred-standby-move-power": (PREFERRED, (Event("standby", "node1"), Event("move", other="g"), OFF["node1"])),
+    "preferred-standby-move-power": (
+        PREFERRED,
+        (Disturbance("standby", "node1"), Disturbance("move", other="g"), OFF["node1"]),
+    ),
     "promoted-link-cut": (PROMOTED, (CUT,)),
-    "promoted-controller-dies": (PROMOTED, (Event("killed", "node2", "pacemaker-controld"),)),
-    "promoted-forgotten-move-then-power": (PROMOTED, (Event("move", other="dbs"), OFF["node1"])),
-    "site-of-the-service-off": (SITES, (Event("site-off", other="site=one", among=SITE[0]),)),
-    "other-site-off": (SITES, (Event("site-off", other="site=two", among=SITE[1]),)),
-    "sites-cut": (SITES, (Event("site-cut", other="site=one", among=SITE[0]),)),
-    "pinged-gateway-unseen-then-power": (PINGED, (Event("unreachable", "node1", GATEWAY), OFF["node2"])),
+    "promoted-controller-dies": (PROMOTED, (Disturbance("killed", "node2", "pacemaker-controld"),)),
+    "promoted-forgotten-move-then-power": (PROMOTED, (Disturbance("move", other="dbs"), OFF["node1"])),
+    "site-of-the-service-off": (SITES, (Disturbance("site-off", other="site=one", site_nodes=SITE[0]),)),
+    "other-site-off": (SITES, (Disturbance("site-off", other="site=two", site_nodes=SITE[1]),)),
+    "sites-cut": (SITES, (Disturbance("site-cut", other="site=one", site_nodes=SITE[0]),)),
+    "pinged-gateway-unseen-then-power": (PINGED, (Disturbance("unreachable", "node1", GATEWAY), OFF["node2"])),
 }
 """For each file what is configured in a cluster that has nothing ("": the tutorial's site), and what happens."""
 
 
-def played(configured: str, events: tuple[Event, ...]) -> str:
+def build_session_file(configured: str, events: tuple[Disturbance, ...]) -> str:
     """The text of a session file."""
     scenario = "two-servers" if configured else "tutorial"
-    nodes = [name for site in SITE for name in site] if any(each.among for each in events) else None
+    nodes = [name for site in SITE for name in site] if any(each.site_nodes for each in events) else None
     session = Session(scenario, dialect="2.1", configure=configured or None, nodes=nodes)
     session.settle()
     rows: list[dict[str, Any]] = [step.input.to_json() for step in session.history]
     world = session.world
     for event in events:
-        trial = attempt(world, event, services(session.world))
+        trial = inject_disturbance(world, event, find_services(session.world))
         assert trial is not None, event
         world = trial.world
         rows += [each.to_json() for each in trial.inputs]
-        rows[-1]["state"] = {"running": _running(world)}
-    head = {**session.head, "about": "; ".join(event.text("en") for event in events)}
+        rows[-1]["state"] = {"running": _list_running(world)}
+    head = {**session.header, "about": "; ".join(event.describe("en") for event in events)}
     return "".join(json.dumps(row, ensure_ascii=False) + "\n" for row in (head, *rows))
 
 
-def _running(world: Any) -> dict[str, list[str]]:
-    from hasim.pacemaker.cluster_status import running
+def _list_running(world: Any) -> dict[str, list[str]]:
+    from hasim.pacemaker.cluster_status import find_running
 
-    return {name: nodes for name, nodes in running(world).items() if name in ("vip", "httpd")}
+    return {name: nodes for name, nodes in find_running(world).items() if name in ("vip", "httpd")}
 
 
 def main() -> None:
@@ -130,7 +133,7 @@ def main() -> None:
     folder, *names = sys.argv[1:]
     Path(folder).mkdir(parents=True, exist_ok=True)
     for name in names or PLAYS:
-        (Path(folder) / f"{name}.session.jsonl").write_text(played(*PLAYS[name]), encoding="utf-8")
+        (Path(folder) / f"{name}.session.jsonl").write_text(build_session_file(*PLAYS[name]), encoding="utf-8")
 
 
 if __name__ == "__main__":

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from hasim.analysis.advisories import Bite
-from hasim.analysis.outage_search import Check
-from hasim.importers import take
+from hasim.analysis.advisories import ConfigAdvisory
+from hasim.analysis.outage_search import OutageSearch
+from hasim.importers import parse_config
 
 MOVED = """\
 node 1: a
@@ -35,7 +35,7 @@ colocation vip-with-db inf: vip ms-db
 property stonith-enabled=false no-quorum-policy=ignore
 rsc_defaults resource-stickiness=100
 """
-UNWATCHED = """\
+UNMONITORED = """\
 node 1: a
 node 2: b
 primitive app Dummy
@@ -43,58 +43,58 @@ property stonith-enabled=false no-quorum-policy=ignore
 """
 
 
-def found(text: str) -> list[Bite]:
-    return [one for some in Check(take(text).session()).bites() for one in some]
+def collect_advisories(text: str) -> list[ConfigAdvisory]:
+    return [one for some in OutageSearch(parse_config(text).create_session()).iter_advisories() for one in some]
 
 
-def test_without_stickiness_users_wait_for_a_move_that_nobody_needed() -> None:
-    (one,) = found(MOVED)
+def test_failback_without_stickiness() -> None:
+    (one,) = collect_advisories(MOVED)
     assert (one.kind, one.service, one.nodes) == ("moves-back", "app", ("a",))
-    assert [event.key for event in one.way.events] == ["standby:a", "online:a"]
-    assert "resource-stickiness=100" in one.line
-    assert not found(MOVED + "rsc_defaults resource-stickiness=100\n")
+    assert [event.key for event in one.trace.events] == ["standby:a", "online:a"]
+    assert "resource-stickiness=100" in one.command
+    assert not collect_advisories(MOVED + "rsc_defaults resource-stickiness=100\n")
 
 
-def test_who_is_in_standby_on_purpose_stays_there() -> None:
-    assert not found(MOVED.replace("node 1: a", "node 1: a attributes standby=on"))
+def test_standby_node_is_left_in_standby() -> None:
+    assert not collect_advisories(MOVED.replace("node 1: a", "node 1: a attributes standby=on"))
 
 
-def test_what_the_other_setting_does_not_spare_is_not_reported() -> None:
-    assert not found(MOVED.replace("50: a", "inf: a"))
+def test_unavoidable_failback_is_not_reported() -> None:
+    assert not collect_advisories(MOVED.replace("50: a", "inf: a"))
 
 
-def test_without_interleave_one_machine_restarts_the_clone_on_all() -> None:
-    (one,) = found(CLONES)
+def test_clone_restart_without_interleave() -> None:
+    (one,) = collect_advisories(CLONES)
     assert (one.kind, one.service, one.nodes) == ("restarts-everywhere", "c-high", ("a", "b"))
-    assert not found(CLONES.replace("clone c-high high", "clone c-high high meta interleave=true"))
+    assert not collect_advisories(CLONES.replace("clone c-high high", "clone c-high high meta interleave=true"))
 
 
-def test_an_address_that_leaves_the_promoted_instance() -> None:
-    (one,) = found(WRITERS)
-    address, clone = one.way.outcomes
+def test_address_leaves_promoted_instance() -> None:
+    (one,) = collect_advisories(WRITERS)
+    address, clone = one.trace.outcomes
     assert (one.kind, one.service, clone.service) == ("astray", "vip", "ms-db")
     assert set(address.nodes).isdisjoint(clone.nodes)
-    assert one.line.endswith("inf: vip ms-db:Master") or one.line.endswith("inf: vip ms-db:Promoted")
-    assert not found(WRITERS.replace("vip ms-db", "vip ms-db:Master"))
+    assert one.command.endswith("inf: vip ms-db:Master") or one.command.endswith("inf: vip ms-db:Promoted")
+    assert not collect_advisories(WRITERS.replace("vip ms-db", "vip ms-db:Master"))
 
 
-def test_an_address_that_is_elsewhere_from_the_beginning() -> None:
+def test_address_is_misplaced_initially() -> None:
     homes = "location home vip 200: a\nlocation main ms-db rule $role=Master 2000: #uname eq b\n"
-    (one,) = found(WRITERS + homes)
-    assert not one.way.events
-    assert "Without any fault: vip is on a while ms-db is promoted on b" in one.text("en")
+    (one,) = collect_advisories(WRITERS + homes)
+    assert not one.trace.events
+    assert "Without any fault: vip is on a while ms-db is promoted on b" in one.describe("en")
 
 
-def test_an_address_for_reading_may_be_anywhere() -> None:
+def test_read_only_address_is_not_reported() -> None:
     writing = "primitive main IPaddr2 params ip=192.168.122.51\ncolocation main-with-db inf: main ms-db:Master\n"
-    assert not [each for each in found(WRITERS + writing) if each.kind == "astray"]
+    assert not [each for each in collect_advisories(WRITERS + writing) if each.kind == "astray"]
 
 
-def test_a_failure_that_nobody_notices() -> None:
-    check = Check(take(UNWATCHED).session())
+def test_unmonitored_failure_is_diagnosed() -> None:
+    check = OutageSearch(parse_config(UNMONITORED).create_session())
     for _ in check.run(lambda: False, 1):
         pass
-    (dead,) = [each for each in check.findings() if each.way.events[0].kind == "fails"]
-    (reason,) = check.causes([dead], "en")
-    assert "no monitor" in reason.why
+    (dead,) = [each for each in check.list_findings() if each.trace.events[0].kind == "fails"]
+    (reason,) = check.diagnose([dead], "en")
+    assert "no monitor" in reason.cause
     assert "crm configure monitor app 10s:20s" in reason.prevention

@@ -9,10 +9,10 @@ from xml.etree import ElementTree
 
 import pytest
 
-from hasim.analysis.config_diff import Comparison, Kind, compared, sides
+from hasim.analysis.config_diff import ChangeKind, ConfigComparison, compare_configs, create_evaluators
 from hasim.analysis.formatters.outages_text import WIDTH, width
 from hasim.cli import main
-from hasim.importers import take
+from hasim.importers import parse_config
 from hasim.session import Session
 
 OLD = """\
@@ -33,69 +33,71 @@ location web-net web rule -inf: not_defined pingd or pingd lte 0
 
 
 @cache
-def comparison(old: str, new: str) -> Comparison:
-    return compared(*sides(take(old), take(new), "en"), lambda done, of: None)
+def compare_texts(old: str, new: str) -> ConfigComparison:
+    return compare_configs(*create_evaluators(parse_config(old), parse_config(new), "en"), lambda done, of: None)
 
 
-def keys(found: Comparison, kind: Kind) -> set[str]:
-    return {event.key for each in found.of(kind) for event in each.events}
+def collect_keys(found: ConfigComparison, kind: ChangeKind) -> set[str]:
+    return {event.key for each in found.select(kind) for event in each.events}
 
 
-def test_the_same_configuration_is_no_change_whatever_its_text() -> None:
-    found = comparison(OLD, OLD.replace("100", "200"))
+def test_equivalent_configs_have_no_changes() -> None:
+    found = compare_texts(OLD, OLD.replace("100", "200"))
     assert not found.changes
-    assert not found.moved
+    assert not found.relocations
 
 
-def test_a_forgotten_ban_makes_the_loss_of_the_other_machine_an_outage() -> None:
-    found = comparison(OLD, BANNED)
-    assert "power-off:a" in keys(found, Kind.WORSE)
-    assert keys(comparison(BANNED, OLD), Kind.BETTER) == keys(found, Kind.WORSE)
+def test_forgotten_ban_is_worse() -> None:
+    found = compare_texts(OLD, BANNED)
+    assert "power-off:a" in collect_keys(found, ChangeKind.WORSE)
+    assert collect_keys(compare_texts(BANNED, OLD), ChangeKind.BETTER) == collect_keys(found, ChangeKind.WORSE)
 
 
-def test_an_address_that_is_newly_pinged_is_a_new_danger() -> None:
-    assert keys(comparison(OLD, OLD + PINGED), Kind.WORSE) == {"host-down::192.168.0.1".replace("::", ":")}
+def test_new_ping_target_is_worse() -> None:
+    assert collect_keys(compare_texts(OLD, OLD + PINGED), ChangeKind.WORSE) == {
+        "host-down::192.168.0.1".replace("::", ":")
+    }
 
 
-def test_a_service_that_has_moved_its_home_is_not_worse_off() -> None:
-    found = comparison(OLD, OLD + "location home web 50: b\n")
-    assert [(each.service, each.old, each.new) for each in found.moved] == [("web", "a", "b")]
+def test_relocation_is_not_a_regression() -> None:
+    found = compare_texts(OLD, OLD + "location home web 50: b\n")
+    assert [(each.service, each.old, each.new) for each in found.relocations] == [("web", "a", "b")]
     assert not found.changes
 
 
-def test_a_longer_interval_is_seen_at_whatever_moment_the_failure_happens() -> None:
-    found = comparison(OLD, OLD.replace("Dummy op monitor interval=10s", "Dummy op monitor interval=60s"))
-    assert keys(found, Kind.SLOWER) == {"fails:a:app"}
-    (slower,) = found.of(Kind.SLOWER)
+def test_longer_monitor_interval_is_slower() -> None:
+    found = compare_texts(OLD, OLD.replace("Dummy op monitor interval=10s", "Dummy op monitor interval=60s"))
+    assert collect_keys(found, ChangeKind.SLOWER) == {"fails:a:app"}
+    (slower,) = found.select(ChangeKind.SLOWER)
     assert slower.old is not None
     assert slower.new is not None
-    assert 8 <= (slower.old.outcome.waited or 0) <= 12
-    assert 50 <= (slower.new.outcome.waited or 0) <= 62
+    assert 8 <= (slower.old.outcome.downtime or 0) <= 12
+    assert 50 <= (slower.new.outcome.downtime or 0) <= 62
 
 
-def test_a_service_that_is_moved_back_for_nothing_interrupts_its_users_twice() -> None:
+def test_failback_is_slower() -> None:
     old = OLD + "location home web 50: a\n"
-    assert keys(comparison(old, old.replace("=100", "=0")), Kind.SLOWER) == {"returns:a"}
+    assert collect_keys(compare_texts(old, old.replace("=100", "=0")), ChangeKind.SLOWER) == {"returns:a"}
 
 
-def test_other_names_make_nothing_worse() -> None:
-    found = comparison(OLD, OLD.replace("node 2: b", "node 2: c").replace("group web", "group shop"))
+def test_renaming_is_not_a_regression() -> None:
+    found = compare_texts(OLD, OLD.replace("node 2: b", "node 2: c").replace("group web", "group shop"))
     assert (found.only_old, found.only_new) == (("b", "web"), ("c", "shop"))
-    assert {each.kind for each in found.changes} <= {Kind.ADDED, Kind.GONE}
+    assert {each.kind for each in found.changes} <= {ChangeKind.ADDED, ChangeKind.GONE}
 
 
-def test_a_new_machine_name_alone_leaves_the_service_as_it_was() -> None:
-    found = comparison(OLD, OLD.replace("node 2: b", "node 2: c"))
-    assert {each.kind for each in found.changes} <= {Kind.ADDED, Kind.GONE}
+def test_renaming_a_node_is_not_a_regression() -> None:
+    found = compare_texts(OLD, OLD.replace("node 2: b", "node 2: c"))
+    assert {each.kind for each in found.changes} <= {ChangeKind.ADDED, ChangeKind.GONE}
 
 
-def test_a_service_that_no_longer_starts_is_worse() -> None:
-    found = comparison(OLD, OLD + "location never web -inf: a\nlocation ever web -inf: b\n")
-    assert keys(found, Kind.WORSE) == {"begins"}
+def test_inactive_service_is_worse() -> None:
+    found = compare_texts(OLD, OLD + "location never web -inf: a\nlocation ever web -inf: b\n")
+    assert collect_keys(found, ChangeKind.WORSE) == {"begins"}
 
 
 @pytest.mark.slow
-def test_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_command_output_and_exit_status(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     old, new, folder = tmp_path / "old.crm", tmp_path / "new.crm", tmp_path / "found"
     old.write_text(OLD, encoding="utf-8")
     new.write_text(BANNED, encoding="utf-8")
@@ -116,7 +118,7 @@ def test_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None
     assert capsys.readouterr().out.startswith("This change makes nothing worse and nothing better.")
 
 
-def test_it_fits_on_a_terminal_in_japanese(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_japanese_output_fits_terminal(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     old, new = tmp_path / "old.crm", tmp_path / "new.crm"
     old.write_text(OLD, encoding="utf-8")
     new.write_text(BANNED, encoding="utf-8")
@@ -124,12 +126,12 @@ def test_it_fits_on_a_terminal_in_japanese(tmp_path: Path, capsys: pytest.Captur
     assert max(width(line) for line in capsys.readouterr().out.splitlines()) <= WIDTH
 
 
-def test_what_cannot_run_here_is_compared_by_the_scheduler() -> None:
+def test_static_configs_use_scheduler() -> None:
     crowd = "primitive each Dummy\nclone crowd each meta clone-max=101\n"
-    found = comparison(OLD + crowd, BANNED + crowd)
-    assert keys(found, Kind.WORSE) == {"power-off:a", "leaves:a"}
+    found = compare_texts(OLD + crowd, BANNED + crowd)
+    assert collect_keys(found, ChangeKind.WORSE) == {"power-off:a", "leaves:a"}
 
 
-def test_two_files_take_no_options_for_one(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_comparison_rejects_search_options(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["check", "a", "b", "--seconds", "3"]) == 64
     assert "hasim check OLD NEW" in capsys.readouterr().err

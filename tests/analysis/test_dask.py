@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.analysis import Check
-from hasim.importers import take
+from hasim.analysis import OutageSearch
+from hasim.importers import parse_config
 
 CLUSTER = """\
 node 1: a
@@ -16,18 +16,18 @@ property stonith-enabled=false no-quorum-policy=ignore
 
 
 @pytest.mark.packaging
-def test_a_dask_cluster_finds_the_same() -> None:
+def test_dask_search_matches_serial() -> None:
     distributed = pytest.importorskip("distributed")
-    alone = Check(take(CLUSTER).session())
-    list(alone.run(lambda: alone.search.tried < 24, 2))
+    alone = OutageSearch(parse_config(CLUSTER).create_session())
+    list(alone.run(lambda: alone.trace_search.injection_count < 24, 2))
     with (
         distributed.LocalCluster(
             n_workers=2, threads_per_worker=1, host="127.0.0.1", dashboard_address=None
         ) as cluster,
         distributed.Client(cluster) as client,
     ):
-        shared = Check(take(CLUSTER).session(), client.get_executor())
-        list(shared.run(lambda: shared.search.tried < 24, 2))
-        assert shared.table == alone.table
-        assert shared.findings() == alone.findings()
-        assert list(shared.causes(shared.findings(), "en")) == list(alone.causes(alone.findings(), "en"))
+        shared = OutageSearch(parse_config(CLUSTER).create_session(), client.get_executor())
+        list(shared.run(lambda: shared.trace_search.injection_count < 24, 2))
+        assert shared.failover_table == alone.failover_table
+        assert shared.list_findings() == alone.list_findings()
+        assert list(shared.diagnose(shared.list_findings(), "en")) == list(alone.diagnose(alone.list_findings(), "en"))

@@ -2,7 +2,15 @@
 
 import pytest
 
-from hasim.analysis.dry_run import DOCUMENT, STATEMENTS, Trial, attempt, present, statement_starts, wrong_lines
+from hasim.analysis.dry_run import (
+    CRM_PATH,
+    XML_PATH,
+    DryRun,
+    dry_run_config,
+    find_error_lines,
+    find_statement_starts,
+    read_configuration,
+)
 from hasim.session import Session
 
 THRESHOLD = ("migration-threshold=3", "migration-threshold=2")
@@ -18,112 +26,116 @@ def session(request: pytest.FixtureRequest) -> Session:
     return Session("tutorial", dialect=request.param)
 
 
-def edited(session: Session, change: tuple[str, str], *, xml: bool = False) -> str:
-    text = present(session, "node1", xml=xml)
+def edit_config(session: Session, change: tuple[str, str], *, xml: bool = False) -> str:
+    text = read_configuration(session, "node1", xml=xml)
     assert change[0] in text
     return text.replace(*change)
 
 
-def places(session: Session, name: str) -> dict[str, str]:
+def get_roles(session: Session, name: str) -> dict[str, str]:
     view = session.view("node1")
     assert view is not None
     return view.resources.get(name, {})
 
 
-def committed(session: Session, trial: Trial) -> Session:
+def commit(session: Session, trial: DryRun) -> Session:
     """A branch of the session with what Apply does."""
     branch = session.fork("applied")
     branch.write(trial.node, trial.path, trial.text)
-    assert branch.run(trial.node, trial.line).exit == 0
+    assert branch.run(trial.node, trial.command).exit == 0
     branch.settle()
     return branch
 
 
 @pytest.mark.parametrize("change", CHANGES, ids=["threshold", "stopped", "no-clone", "no-policy", "lost-file"])
-def test_the_preview_is_what_then_happens(session: Session, change: tuple[str, str]) -> None:
-    trial = attempt(session, "node1", edited(session, change), xml=False)
-    assert trial.accepted, trial.said
+def test_preview_matches_commit(session: Session, change: tuple[str, str]) -> None:
+    trial = dry_run_config(session, "node1", edit_config(session, change), xml=False)
+    assert trial.accepted, trial.output
     assert session.history == ()
-    after = committed(session, trial)
-    assert trial.after == present(after, "node1", xml=False)
-    assert {each.resource: each.then for each in trial.fates} == {
-        each.resource: places(after, each.resource) for each in trial.fates
+    after = commit(session, trial)
+    assert trial.after == read_configuration(after, "node1", xml=False)
+    assert {each.resource: each.after for each in trial.impacts} == {
+        each.resource: get_roles(after, each.resource) for each in trial.impacts
     }
 
 
-def test_the_wanted_text_is_the_configuration_afterwards(session: Session) -> None:
+def test_resulting_config_matches_text(session: Session) -> None:
     for change in CHANGES:
-        text = edited(session, change)
-        trial = attempt(session, "node1", text, xml=False)
+        text = edit_config(session, change)
+        trial = dry_run_config(session, "node1", text, xml=False)
         assert trial.after == text, change
 
 
-def test_what_only_adds_and_changes_takes_the_short_way(session: Session) -> None:
-    assert attempt(session, "node1", edited(session, THRESHOLD), xml=False).line == (
+def test_additive_change_uses_load_update(session: Session) -> None:
+    assert dry_run_config(session, "node1", edit_config(session, THRESHOLD), xml=False).command == (
         "crm configure load update /root/cluster.crm"
     )
-    line = attempt(session, "node1", edited(session, WITHOUT_PING), xml=False).line
+    line = dry_run_config(session, "node1", edit_config(session, WITHOUT_PING), xml=False).command
     assert line.endswith(" && cibadmin --replace --scope configuration --xml-file /root/cluster.xml")
 
 
-def test_stopping_a_group_is_told_with_its_reason(session: Session) -> None:
-    trial = attempt(session, "node1", edited(session, STOPPED), xml=False)
-    vip = next(each for each in trial.fates if each.resource == "vip")
-    assert (vip.now, vip.then) == ({"node1": "Started"}, {})
-    assert [each.verb for each in vip.deeds] == ["Stop"]
-    assert "node availability" in vip.reasons("en")[0]
+def test_stopped_group_has_reason(session: Session) -> None:
+    trial = dry_run_config(session, "node1", edit_config(session, STOPPED), xml=False)
+    vip = next(each for each in trial.impacts if each.resource == "vip")
+    assert (vip.before, vip.after) == ({"node1": "Started"}, {})
+    assert [each.verb for each in vip.actions] == ["Stop"]
+    assert "node availability" in vip.list_reasons("en")[0]
     assert "* Stop       vip     ( node1 )  due to node availability" in trial.transition
 
 
-def test_a_failure_that_the_scheduler_cannot_foresee_is_found_by_trying(session: Session) -> None:
-    trial = attempt(session, "node1", edited(session, LOST_FILE), xml=False)
-    httpd = next(each for each in trial.fates if each.resource == "httpd")
+def test_start_failure_is_predicted(session: Session) -> None:
+    trial = dry_run_config(session, "node1", edit_config(session, LOST_FILE), xml=False)
+    httpd = next(each for each in trial.impacts if each.resource == "httpd")
     assert set(httpd.failed) == {"node1", "node2"}
-    assert httpd.then == {}
+    assert httpd.after == {}
 
 
-def test_what_is_wrong_is_said_by_the_tool_with_its_place_in_the_text(session: Session) -> None:
-    text = present(session, "node1", xml=False) + "\nfoo bar\n"
-    trial = attempt(session, "node1", text, xml=False)
+def test_syntax_error_has_line_number(session: Session) -> None:
+    text = read_configuration(session, "node1", xml=False) + "\nfoo bar\n"
+    trial = dry_run_config(session, "node1", text, xml=False)
     assert not trial.accepted
-    assert "syntax: Unknown command near <foo> parsing 'foo bar'" in trial.said
-    assert wrong_lines(trial) == [(len(text.splitlines()), "foo bar")]
+    assert "syntax: Unknown command near <foo> parsing 'foo bar'" in trial.output
+    assert find_error_lines(trial) == [(len(text.splitlines()), "foo bar")]
     assert session.history == ()
 
 
-def test_a_resource_that_does_not_exist_is_refused(session: Session) -> None:
-    trial = attempt(session, "node1", present(session, "node1", xml=False) + "group g nobody\n", xml=False)
+def test_unknown_resource_is_rejected(session: Session) -> None:
+    trial = dry_run_config(
+        session, "node1", read_configuration(session, "node1", xml=False) + "group g nobody\n", xml=False
+    )
     assert not trial.accepted
-    assert "nobody" in trial.said
+    assert "nobody" in trial.output
 
 
-def test_xml_is_tried_in_the_same_way(session: Session) -> None:
-    trial = attempt(
+def test_xml_is_supported(session: Session) -> None:
+    trial = dry_run_config(
         session,
         "node1",
-        edited(session, ('name="migration-threshold" value="3"', 'name="migration-threshold" value="2"'), xml=True),
+        edit_config(
+            session, ('name="migration-threshold" value="3"', 'name="migration-threshold" value="2"'), xml=True
+        ),
         xml=True,
     )
-    assert trial.line == f"cibadmin --replace --scope configuration --xml-file {DOCUMENT}"
+    assert trial.command == f"cibadmin --replace --scope configuration --xml-file {XML_PATH}"
     assert "migration-threshold=2" in trial.after
-    assert present(committed(session, trial), "node1", xml=False) == trial.after
+    assert read_configuration(commit(session, trial), "node1", xml=False) == trial.after
 
 
-def test_broken_xml_is_refused_with_its_line(session: Session) -> None:
-    text = edited(session, ("</resources>", ""), xml=True)
-    trial = attempt(session, "node1", text, xml=True)
+def test_malformed_xml_has_line_number(session: Session) -> None:
+    text = edit_config(session, ("</resources>", ""), xml=True)
+    trial = dry_run_config(session, "node1", text, xml=True)
     assert not trial.accepted
-    assert trial.said == f"Couldn't parse input from {DOCUMENT}.\n"
-    assert [line.strip() for _, line in wrong_lines(trial)] == ["</configuration>"]
+    assert trial.output == f"Couldn't parse input from {XML_PATH}.\n"
+    assert [line.strip() for _, line in find_error_lines(trial)] == ["</configuration>"]
 
 
-def test_xml_that_breaks_the_schema_is_refused(session: Session) -> None:
-    trial = attempt(session, "node1", edited(session, ('rsc="web"', 'rsc="wib"'), xml=True), xml=True)
+def test_schema_violation_is_rejected(session: Session) -> None:
+    trial = dry_run_config(session, "node1", edit_config(session, ('rsc="web"', 'rsc="wib"'), xml=True), xml=True)
     assert not trial.accepted
-    assert "does not conform" in trial.said
+    assert "does not conform" in trial.output
 
 
-def test_statements_are_counted_as_the_tool_counts_them() -> None:
+def test_find_statement_starts() -> None:
     text = "a\n\n b \\\n  c\n\\\nd \\\n"
-    assert statement_starts(text) == [1, 3, 6]
-    assert STATEMENTS.startswith("/root/")
+    assert find_statement_starts(text) == [1, 3, 6]
+    assert CRM_PATH.startswith("/root/")

@@ -11,16 +11,16 @@ from dataclasses import replace
 import pytest
 
 from hasim import Session
-from hasim.analysis.fault_injection import Outcome, Verdict, attempt
-from hasim.analysis.faults import Event, daemons, faults, small_faults, steps
-from hasim.analysis.livelock import PATIENCE, Circle
-from hasim.analysis.state_key import essence
-from hasim.importers import take
-from hasim.pacemaker.services import Kind, Watcher, services
+from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict, inject_disturbance
+from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_faults, iter_minor_faults, list_daemons
+from hasim.analysis.livelock import WARMUP_TRANSITIONS, LivelockDetector
+from hasim.analysis.state_key import compute_state_key
+from hasim.importers import parse_config
+from hasim.pacemaker.services import PartKind, ServiceMonitor, find_services
 from hasim.pacemaker.settle import LIMIT
-from hasim.pacemaker.world import Stage, World
-from hasim.session.inputs import Input
-from hasim.session.steps import play
+from hasim.pacemaker.world import MutableCluster, World
+from hasim.session.inputs import SessionInput
+from hasim.session.steps import run_step
 from tests.analysis.configurations import DATA
 
 FENCED_WITHOUT_QUORUM = """\
@@ -39,8 +39,8 @@ property stonith-enabled=false no-quorum-policy=ignore
 """
 
 
-def world_of(text: str = "") -> World:
-    session = take(text).session() if text else Session("tutorial")
+def build_world(text: str = "") -> World:
+    session = parse_config(text).create_session() if text else Session("tutorial")
     session.wait(60)
     session.settle()
     return session.world
@@ -48,155 +48,157 @@ def world_of(text: str = "") -> World:
 
 @pytest.fixture(scope="module")
 def world() -> World:
-    return world_of()
+    return build_world()
 
 
-def outcome(world: World, event: Event) -> Outcome:
-    trial = attempt(world, event, services(world))
+def inject_outcome(world: World, event: Disturbance) -> ServiceOutcome:
+    trial = inject_disturbance(world, event, find_services(world))
     assert trial is not None
     return trial.outcomes[0]
 
 
-def test_a_service_is_what_users_have(world: World) -> None:
-    assert [(each.name, [part.id for part in each.parts]) for each in services(world)] == [("web", ["vip", "httpd"])]
+def test_service_consists_of_group_members(world: World) -> None:
+    assert [(each.name, [part.id for part in each.parts]) for each in find_services(world)] == [
+        ("web", ["vip", "httpd"])
+    ]
 
 
-def test_users_wait_until_the_other_node_serves(world: World) -> None:
-    found = outcome(world, Event("power-off", "node1"))
-    assert (found.verdict, found.nodes) == (Verdict.MOVES, ("node2",))
+def test_failover_downtime_matches_client(world: World) -> None:
+    found = inject_outcome(world, Disturbance("power-off", "node1"))
+    assert (found.verdict, found.nodes) == (ServiceVerdict.MOVES, ("node2",))
     session = Session("tutorial")
     session.wait(60)
     session.settle()
     session.fault("power-off", node="node1")
     session.settle()
     seen = float(session.downtime()["seconds"].iloc[0])
-    assert found.waited is not None
-    assert abs(found.waited - seen) <= 1
+    assert found.downtime is not None
+    assert abs(found.downtime - seen) <= 1
 
 
-def test_a_resource_that_fails_to_its_threshold_moves(world: World) -> None:
-    assert outcome(world, Event("fails", "node1", "httpd")).verdict is Verdict.BACK
-    assert outcome(world, Event("fails", "node1", "httpd", 3)).verdict is Verdict.MOVES
+def test_resource_moves_at_migration_threshold(world: World) -> None:
+    assert inject_outcome(world, Disturbance("fails", "node1", "httpd")).verdict is ServiceVerdict.RECOVERS
+    assert inject_outcome(world, Disturbance("fails", "node1", "httpd", 3)).verdict is ServiceVerdict.MOVES
 
 
-def test_what_cannot_happen_is_not_tried(world: World) -> None:
-    assert attempt(world, Event("fails", "node2", "httpd"), services(world)) is None
-    assert attempt(world, Event("killed", "node1", "nothing"), services(world)) is None
+def test_inapplicable_event_returns_none(world: World) -> None:
+    assert inject_disturbance(world, Disturbance("fails", "node2", "httpd"), find_services(world)) is None
+    assert inject_disturbance(world, Disturbance("killed", "node1", "nothing"), find_services(world)) is None
 
 
-def test_data_that_two_machines_write_is_told_apart_from_an_address(world: World) -> None:
-    assert outcome(world, Event("cut", "node1", "node2")).kind is Kind.ADDRESS
-    disks = world_of(DATA)
-    assert outcome(disks, Event("cut", "a", "b")).kind is Kind.DATA
+def test_conflict_distinguishes_data_from_address(world: World) -> None:
+    assert inject_outcome(world, Disturbance("cut", "node1", "node2")).conflict is PartKind.ADDRESS
+    disks = build_world(DATA)
+    assert inject_outcome(disks, Disturbance("cut", "a", "b")).conflict is PartKind.DATA
     # Nobody reaches the one without a cable, but its disk does.
-    assert outcome(disks, Event("unplug", services_on(disks))).kind is Kind.DATA
+    assert inject_outcome(disks, Disturbance("unplug", find_provider(disks))).conflict is PartKind.DATA
 
 
-def services_on(world: World) -> str:
-    return Watcher(services(world)).look(world.machines, world.network)[0].by[0]
+def find_provider(world: World) -> str:
+    return ServiceMonitor(find_services(world)).assess(world.machines, world.network)[0].by[0]
 
 
-def test_two_that_are_promoted_write_the_same_data() -> None:
-    world = world_of(PROMOTED)
-    assert [(each.clone, each.promoted) for each in services(world)] == [(True, 1)]
-    found = outcome(world, Event("cut", "a", "b"))
-    assert (found.verdict, found.kind, found.nodes) == (Verdict.TWICE, Kind.DATA, ("a", "b"))
+def test_two_promoted_instances_conflict_on_data() -> None:
+    world = build_world(PROMOTED)
+    assert [(each.clone, each.promoted) for each in find_services(world)] == [(True, 1)]
+    found = inject_outcome(world, Disturbance("cut", "a", "b"))
+    assert (found.verdict, found.conflict, found.nodes) == (ServiceVerdict.MULTIPLE_ACTIVE, PartKind.DATA, ("a", "b"))
 
 
-def test_a_cluster_that_fences_itself_for_ever_never_comes_to_rest() -> None:
-    found = outcome(world_of(FENCED_WITHOUT_QUORUM), Event("cut", "node1", "node2"))
-    assert found.verdict is Verdict.RESTLESS
+def test_fence_loop_is_flapping() -> None:
+    found = inject_outcome(build_world(FENCED_WITHOUT_QUORUM), Disturbance("cut", "node1", "node2"))
+    assert found.verdict is ServiceVerdict.FLAPPING
 
 
-def test_a_circle_is_what_goes_on_until_the_time_limit(monkeypatch: pytest.MonkeyPatch) -> None:
-    world, event = world_of(FENCED_WITHOUT_QUORUM), Event("cut", "node1", "node2")
-    known = services(world)
-    seen = attempt(world, event, known)
-    monkeypatch.setattr(Circle, "closed", lambda *_: False)
-    played = attempt(world, event, known)
+def test_livelock_detection_matches_time_limit(monkeypatch: pytest.MonkeyPatch) -> None:
+    world, event = build_world(FENCED_WITHOUT_QUORUM), Disturbance("cut", "node1", "node2")
+    known = find_services(world)
+    seen = inject_disturbance(world, event, known)
+    monkeypatch.setattr(LivelockDetector, "detect", lambda *_: False)
+    played = inject_disturbance(world, event, known)
     assert seen is not None
     assert played is not None
     assert seen.world.time < world.time + LIMIT <= played.world.time
     assert [each.verdict for each in seen.outcomes] == [each.verdict for each in played.outcomes]
 
 
-def test_what_still_awaits_something_is_no_circle(world: World) -> None:
+def test_pending_timer_is_not_a_livelock(world: World) -> None:
     """As a resource that is tried again and again until a failure expires."""
-    stage, circle = Stage(world), Circle()
-    stage.after(60_000, "recheck", "node1")
-    for _ in range(2 * PATIENCE):
+    stage, circle = MutableCluster(world), LivelockDetector()
+    stage.schedule(60_000, "recheck", "node1")
+    for _ in range(2 * WARMUP_TRANSITIONS):
         stage.wait(1000)
         stage.record("transition", "node1", "")
-        assert not circle.closed(stage)
+        assert not circle.detect(stage)
     stage.wait(60_000)
     stage.record("transition", "node1", "")
-    assert circle.closed(stage)
+    assert circle.detect(stage)
 
 
 @pytest.mark.parametrize("text", ["", FENCED_WITHOUT_QUORUM])
-def test_nothing_depends_on_the_logs_that_a_trial_leaves_out(text: str) -> None:
-    world = world_of(text)
-    known = services(world)
-    for event in (*faults(world), *small_faults(world)):
-        trial = attempt(world, event, known)
-        if trial is None or Verdict.RESTLESS in {each.verdict for each in trial.outcomes}:
+def test_disabled_logs_do_not_change_state(text: str) -> None:
+    world = build_world(text)
+    known = find_services(world)
+    for event in (*iter_major_faults(world), *iter_minor_faults(world)):
+        trial = inject_disturbance(world, event, known)
+        if trial is None or ServiceVerdict.FLAPPING in {each.verdict for each in trial.outcomes}:
             continue
         with_logs = world
         for each in trial.inputs:
-            with_logs = play(with_logs, each).world
-        assert essence(with_logs) == essence(trial.world), event
+            with_logs = run_step(with_logs, each).world
+        assert compute_state_key(with_logs) == compute_state_key(trial.world), event
 
 
-def test_every_single_fault_is_there(world: World) -> None:
-    found = [*faults(world), *small_faults(world)]
+def test_all_single_faults_are_enumerated(world: World) -> None:
+    found = [*iter_major_faults(world), *iter_minor_faults(world)]
     assert len(found) == len(set(found))
     kinds = {each.kind for each in found}
     assert kinds == {"power-off", "unplug", "cut", "host-down", "unreachable", "fails", "reboot", "killed"}
-    assert {each.other for each in found if each.kind == "killed"} == set(daemons(world, "node1"))
+    assert {each.other for each in found if each.kind == "killed"} == set(list_daemons(world, "node1"))
 
 
-def test_what_is_broken_can_be_mended(world: World) -> None:
-    for event in (Event("unplug", "node2"), Event("standby", "node2"), Event("move", other="web")):
-        trial = attempt(world, event, services(world))
+def test_faults_have_repair_actions(world: World) -> None:
+    for event in (Disturbance("unplug", "node2"), Disturbance("standby", "node2"), Disturbance("move", other="web")):
+        trial = inject_disturbance(world, event, find_services(world))
         assert trial is not None
         back = {"unplug": "plug", "standby": "online", "move": "clear"}[event.kind]
-        assert back in {each.kind for each in steps(trial.world, ["web"])}
+        assert back in {each.kind for each in iter_admin_actions(trial.world, ["web"])}
 
 
-def test_the_order_of_things_that_do_not_touch_each_other_makes_no_other_world(world: World) -> None:
+def test_independent_events_commute(world: World) -> None:
     ends = set()
-    pair = Event("standby", "node2"), Event("unreachable", "node2", "192.168.0.1")
+    pair = Disturbance("standby", "node2"), Disturbance("unreachable", "node2", "192.168.0.1")
     for events in (pair, pair[::-1]):
         now = world
         for event in events:
-            trial = attempt(now, event, services(world))
+            trial = inject_disturbance(now, event, find_services(world))
             assert trial is not None
             now = trial.world
-        ends.add(essence(now))
+        ends.add(compute_state_key(now))
     assert len(ends) == 1
-    assert essence(replace(world, time=world.time + 5)) == essence(world)
-    assert essence(world) not in ends
+    assert compute_state_key(replace(world, time=world.time + 5)) == compute_state_key(world)
+    assert compute_state_key(world) not in ends
 
 
-ESSENCES = """
+PRINT_STATE_KEYS = """
 from hasim import Session
-from hasim.analysis.state_space import Worlds
-from hasim.analysis.faults import faults, small_faults
+from hasim.analysis.state_space import StateSpace
+from hasim.analysis.faults import iter_major_faults, iter_minor_faults
 session = Session("tutorial")
 session.settle()
-worlds = Worlds(session.world)
-for event in (*faults(worlds.start), *small_faults(worlds.start)):
+worlds = StateSpace(session.world)
+for event in (*iter_major_faults(worlds.start), *iter_minor_faults(worlds.start)):
     reached = worlds.reached((), event)
     print(event.key, reached and reached.essence)
 """
 
 
 @pytest.mark.slow
-def test_equal_worlds_are_equal_in_other_processes() -> None:
+def test_state_key_ignores_hash_seed() -> None:
     """Each of them may order its sets in another way."""
     told = []
     for seed in "12":
-        command, environment = [sys.executable, "-c", ESSENCES], os.environ | {"PYTHONHASHSEED": seed}
+        command, environment = [sys.executable, "-c", PRINT_STATE_KEYS], os.environ | {"PYTHONHASHSEED": seed}
         told.append(subprocess.run(command, env=environment, capture_output=True, text=True, check=True).stdout)
     assert told[0] == told[1] != ""
 
@@ -210,29 +212,33 @@ primitive fence stonith:{agent} op monitor interval=60s
 """
 
 
-@pytest.mark.parametrize(("agent", "verdict"), [("fence_vmware_rest", Verdict.MOVES), ("fence_ilo5", Verdict.DOWN)])
-def test_a_machine_that_stays_off_can_only_be_fenced_from_outside(agent: str, verdict: Verdict) -> None:
-    session = take(SWITCHED.format(agent=agent)).session()
+@pytest.mark.parametrize(
+    ("agent", "verdict"), [("fence_vmware_rest", ServiceVerdict.MOVES), ("fence_ilo5", ServiceVerdict.DOWN)]
+)
+def test_broken_node_needs_external_fencing(agent: str, verdict: ServiceVerdict) -> None:
+    session = parse_config(SWITCHED.format(agent=agent)).create_session()
     session.settle()
-    trial = attempt(session.world, Event("broken", "node1"), services(session.world))
+    trial = inject_disturbance(session.world, Disturbance("broken", "node1"), find_services(session.world))
     assert trial is not None
     assert [verdict] == [each.verdict for each in trial.outcomes]
 
 
 @pytest.mark.parametrize("home", ["node1", "node2"])
-def test_whoever_is_dc_the_machine_with_the_service_may_be_the_one_that_is_fenced(home: str) -> None:
-    session = take(SWITCHED.format(agent="fence_vmware_rest").replace("100: node1", f"100: {home}")).session()
+def test_fence_race_tries_both_dcs(home: str) -> None:
+    session = parse_config(
+        SWITCHED.format(agent="fence_vmware_rest").replace("100: node1", f"100: {home}")
+    ).create_session()
     session.settle()
-    trial = attempt(session.world, Event("cut", "node1", "node2"), services(session.world))
+    trial = inject_disturbance(session.world, Disturbance("cut", "node1", "node2"), find_services(session.world))
     assert trial is not None
-    assert trial.outcomes[0].waited
-    played = play_all(session, trial.inputs)
-    assert essence(played) == essence(trial.world)
+    assert trial.outcomes[0].downtime
+    played = replay_inputs(session, trial.inputs)
+    assert compute_state_key(played) == compute_state_key(trial.world)
 
 
-def play_all(session: Session, inputs: Iterable[Input]) -> World:
+def replay_inputs(session: Session, inputs: Iterable[SessionInput]) -> World:
     for each in inputs:
-        session.input(each.to_json())
+        session.apply(each.to_json())
     return session.world
 
 
@@ -248,12 +254,12 @@ rsc_defaults migration-threshold=1
 """
 
 
-def test_failures_that_expire_are_waited_for() -> None:
-    session = take(EXPIRING).session()
+def test_failure_timeout_is_awaited() -> None:
+    session = parse_config(EXPIRING).create_session()
     session.settle()
     for name in ("soon", "later"):
-        trial = attempt(session.world, Event("fails", "a", name), services(session.world))
+        trial = inject_disturbance(session.world, Disturbance("fails", "a", name), find_services(session.world))
         assert trial is not None
         outcome = next(each for each in trial.outcomes if each.service == name)
-        assert outcome.verdict is Verdict.BACK
-        assert (outcome.waited or 0) > (60 if name == "soon" else 600)
+        assert outcome.verdict is ServiceVerdict.RECOVERS
+        assert (outcome.downtime or 0) > (60 if name == "soon" else 600)

@@ -6,15 +6,15 @@ import json
 from itertools import combinations
 from xml.etree import ElementTree
 
-from hasim.analysis.failover_table import MOST_LINES, Row, lines, shortened
-from hasim.analysis.fault_injection import Outcome, Verdict
-from hasim.analysis.faults import Event
-from hasim.analysis.formatters.outages_json_junit import as_json, as_junit
-from hasim.analysis.formatters.outages_text import MOST_ALIKE, text
-from hasim.analysis.outage_report import MOST_SINGLE, result_of
-from hasim.analysis.outage_search import Check
-from hasim.importers import take
-from hasim.pacemaker.services import Kind
+from hasim.analysis.failover_table import MAX_GROUPS, FailoverRow, condense_groups, group_rows
+from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict
+from hasim.analysis.faults import Disturbance
+from hasim.analysis.formatters.outages_json_junit import format_json, format_junit
+from hasim.analysis.formatters.outages_text import MAX_GROUPED_FINDINGS, format_text
+from hasim.analysis.outage_report import MAX_UNGROUPED_FINDINGS, build_report
+from hasim.analysis.outage_search import OutageSearch
+from hasim.importers import parse_config
+from hasim.pacemaker.services import PartKind
 
 NODES = "abcdefg"
 """So many that there are more pairs of them than findings that are told one by one."""
@@ -28,38 +28,45 @@ UNFENCED = "\n".join(
 )
 
 
-def test_faults_that_are_alike_are_explained_once_and_each_has_to_be_accepted() -> None:
-    check = Check(take(UNFENCED).session())
+def test_similar_faults_share_diagnosis_but_not_baseline_key() -> None:
+    check = OutageSearch(parse_config(UNFENCED).create_session())
     assert list(check.run(lambda: False, 1))
-    found = result_of(check, "en", lambda: True, lambda words: None)
+    found = build_report(check, "en", lambda: True, lambda words: None)
     pairs = {f"cut:{one}:{other}" for one, other in combinations(NODES, 2)}
-    cuts = [each for each in found.told if each.finding.way.events[0].kind == "cut"]
-    assert len(cuts) > MOST_SINGLE
-    explained = [each for each in cuts if each.why]
-    assert [each.like for each in explained] == [""] * len(explained)
-    assert {each.like for each in found.told} - {""} <= {each.finding.key for each in found.told if not each.like}
+    cuts = [each for each in found.findings if each.finding.trace.events[0].kind == "cut"]
+    assert len(cuts) > MAX_UNGROUPED_FINDINGS
+    explained = [each for each in cuts if each.cause]
+    assert [each.grouped_under for each in explained] == [""] * len(explained)
+    assert {each.grouped_under for each in found.findings} - {""} <= {
+        each.finding.key for each in found.findings if not each.grouped_under
+    }
     assert len(explained) < len(cuts) / 2
-    told = text(found, "en")
-    others = [each for each in cuts if each.like]
-    assert f"(and {len(others) - MOST_ALIKE} more like this)" in told
+    told = format_text(found, "en")
+    others = [each for each in cuts if each.grouped_under]
+    assert f"(and {len(others) - MAX_GROUPED_FINDINGS} more like this)" in told
     assert "findings are in the output of" not in told
-    known = json.loads(as_json(found, "en"))
+    known = json.loads(format_json(found, "en"))
     assert {key.partition(" ")[0] for key in known["accepted"]} >= pairs
-    failures = list(ElementTree.fromstring(as_junit(found, "en", None)).iter("failure"))
+    failures = list(ElementTree.fromstring(format_junit(found, "en", None)).iter("failure"))
     assert all(each.text for each in failures)
 
 
-def test_a_long_table_is_shortened_and_leaves_out_no_fault() -> None:
-    def row(event: Event, verdict: Verdict, waited: float = 0, kind: Kind | None = None) -> Row:
-        return Row(event, (Outcome(f"on-{event.node}", verdict, ("a",), waited, kind),))
+def test_condensed_table_accounts_for_all_faults() -> None:
+    def row(
+        event: Disturbance, verdict: ServiceVerdict, waited: float = 0, kind: PartKind | None = None
+    ) -> FailoverRow:
+        return FailoverRow(event, (ServiceOutcome(f"on-{event.node}", verdict, ("a",), waited, kind),))
 
-    cuts = [row(Event("cut", *pair), Verdict.TWICE, kind=Kind.ADDRESS) for pair in combinations(NODES, 2)]
-    boots = [row(Event("reboot", name), Verdict.BACK, waited) for waited, name in enumerate(NODES, 1)]
-    losses = [row(Event("power-off", name), Verdict.MOVES, 3) for name in NODES]
-    down = [row(Event("unplug", name), Verdict.DOWN) for name in NODES]
-    table = lines([*cuts, *boots, *losses, *down])
-    told = shortened(table)
-    assert sum(len(line.rows) + line.like for line in told) == len(table)
+    cuts = [
+        row(Disturbance("cut", *pair), ServiceVerdict.MULTIPLE_ACTIVE, kind=PartKind.ADDRESS)
+        for pair in combinations(NODES, 2)
+    ]
+    boots = [row(Disturbance("reboot", name), ServiceVerdict.RECOVERS, waited) for waited, name in enumerate(NODES, 1)]
+    losses = [row(Disturbance("power-off", name), ServiceVerdict.MOVES, 3) for name in NODES]
+    down = [row(Disturbance("unplug", name), ServiceVerdict.DOWN) for name in NODES]
+    table = group_rows([*cuts, *boots, *losses, *down])
+    told = condense_groups(table)
+    assert sum(len(line.rows) + line.similar_count for line in told) == len(table)
     assert [line.rows[0].event.key for line in told[:2]] == ["cut:a:b", "reboot:g"]
     assert [line.rows[0] for line in told[2:]] == [*losses, *down]
-    assert shortened(table[:MOST_LINES]) == table[:MOST_LINES]
+    assert condense_groups(table[:MAX_GROUPS]) == table[:MAX_GROUPS]

@@ -1,8 +1,7 @@
 """Which finding is told first."""
 
-from hasim.analysis.outage_search import Check
-from hasim.analysis.ranking import worst
-from hasim.importers import take
+from hasim.analysis.outage_search import OutageSearch, rank_findings
+from hasim.importers import parse_config
 from tests.analysis.configurations import DATA
 
 ALONE = """\
@@ -16,25 +15,28 @@ property stonith-enabled=false
 """
 
 
-def told(text: str, longest: int) -> list[tuple[str, int]]:
+def summarize_ranking(text: str, longest: int) -> list[tuple[str, int]]:
     """The last event of each finding, and how many others are like it."""
-    check = Check(take(text).session())
-    for _ in check.run(lambda: check.search.tried < 60, longest):
+    check = OutageSearch(parse_config(text).create_session())
+    for _ in check.run(lambda: check.trace_search.injection_count < 60, longest):
         pass
-    return [("+".join(event.kind for event in each.way.events), len(each.like)) for each in worst(check.findings())]
+    return [
+        ("+".join(event.kind for event in each.trace.events), len(each.similar))
+        for each in rank_findings(check.list_findings())
+    ]
 
 
-def test_lost_data_comes_before_everything_else() -> None:
-    check = Check(take(DATA).session())
-    for _ in check.run(lambda: check.search.tried < 60, 2):
+def test_data_corruption_ranks_first() -> None:
+    check = OutageSearch(parse_config(DATA).create_session())
+    for _ in check.run(lambda: check.trace_search.injection_count < 60, 2):
         pass
-    torn = [any(one.kind == "data" for one in each.way.outcomes) for each in worst(check.findings())]
+    torn = [any(one.conflict == "data" for one in each.trace.outcomes) for each in rank_findings(check.list_findings())]
     assert torn[0]
     assert torn == sorted(torn, reverse=True)
 
 
-def test_single_faults_of_one_kind_are_told_once_and_series_after_them() -> None:
-    found = told(ALONE, 2)
+def test_single_faults_are_merged_and_precede_sequences() -> None:
+    found = summarize_ranking(ALONE, 2)
     kinds = [kind for kind, _ in found]
     assert len(set(kinds)) >= 2
     assert len([kind for kind in kinds if "+" not in kind]) == len({kind for kind in kinds if "+" not in kind})

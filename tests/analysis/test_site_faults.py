@@ -4,17 +4,16 @@ from __future__ import annotations
 
 from functools import cache
 
-from hasim.analysis.config_diff.compare import Moved
-from hasim.analysis.diagnosis import caused
-from hasim.analysis.fault_injection import Verdict, attempt
-from hasim.analysis.faults import Event, deeds, faults
-from hasim.analysis.sites import sites
-from hasim.analysis.state_space import Worlds
-from hasim.analysis.trace_search import Way
-from hasim.importers import take
-from hasim.pacemaker.cluster_status import configuration
+from hasim.analysis.config_diff.compare import ServiceRelocation
+from hasim.analysis.diagnosis import diagnose_trace
+from hasim.analysis.fault_injection import ServiceVerdict, inject_disturbance
+from hasim.analysis.faults import Disturbance, build_inputs, find_sites, iter_major_faults
+from hasim.analysis.state_space import StateSpace
+from hasim.analysis.trace_search import FaultTrace
+from hasim.importers import parse_config
+from hasim.pacemaker.cluster_status import get_current_cib
 from hasim.pacemaker.world import World
-from hasim.session.inputs import Fault, Settle
+from hasim.session.inputs import FaultAction, SettleAction
 
 NODES = ["t1", "t2", "o1", "o2"]
 TWO_SITES = """\
@@ -30,52 +29,52 @@ property stonith-enabled=true no-quorum-policy=stop
 
 
 @cache
-def world() -> World:
-    session = take(TWO_SITES).session()
+def build_world() -> World:
+    session = parse_config(TWO_SITES).create_session()
     session.settle()
     return session.world
 
 
-def lost(events: list[Event], kind: str) -> list[tuple[str, ...]]:
-    return [each.among for each in events if each.kind == kind]
+def list_site_nodes(events: list[Disturbance], kind: str) -> list[tuple[str, ...]]:
+    return [each.site_nodes for each in events if each.kind == kind]
 
 
-def test_attributes_that_name_a_place_make_sites() -> None:
-    known = configuration(world())
-    assert dict(sites(known, NODES)) == {"site=tokyo": ("t1", "t2"), "site=osaka": ("o1", "o2")}
-    assert dict(sites(known, ["t1", "o1", "o2"])) == {"site=osaka": ("o1", "o2")}
+def test_location_attributes_define_sites() -> None:
+    known = get_current_cib(build_world())
+    assert dict(find_sites(known, NODES)) == {"site=tokyo": ("t1", "t2"), "site=osaka": ("o1", "o2")}
+    assert dict(find_sites(known, ["t1", "o1", "o2"])) == {"site=osaka": ("o1", "o2")}
 
 
-def test_each_site_loses_power_and_their_connection_breaks_once() -> None:
-    found = list(faults(world()))
-    assert lost(found, "site-off") == [("t1", "t2"), ("o1", "o2")]
-    assert lost(found, "site-cut") == [("t1", "t2")]
+def test_site_faults_are_enumerated_once() -> None:
+    found = list(iter_major_faults(build_world()))
+    assert list_site_nodes(found, "site-off") == [("t1", "t2"), ("o1", "o2")]
+    assert list_site_nodes(found, "site-cut") == [("t1", "t2")]
 
 
-def test_all_machines_of_a_site_are_lost_at_the_same_moment() -> None:
-    start = world()
-    off = Event("site-off", other="site=tokyo", among=("t1", "t2"))
-    trial = attempt(start, off, Worlds(start).services)
+def test_site_nodes_fail_simultaneously() -> None:
+    start = build_world()
+    off = Disturbance("site-off", other="site=tokyo", site_nodes=("t1", "t2"))
+    trial = inject_disturbance(start, off, StateSpace(start).services)
     assert trial is not None
-    lost = [Fault("power-off", {"node": name}) for name in ("t1", "t2")]
-    assert [each.action for each in trial.inputs[:3]] == [*lost, Settle()]
-    assert len(deeds(start, Event("site-cut", other="site=tokyo", among=("t1", "t2")))) == 4
+    lost = [FaultAction("power-off", {"node": name}) for name in ("t1", "t2")]
+    assert [each.action for each in trial.inputs[:3]] == [*lost, SettleAction()]
+    assert len(build_inputs(start, Disturbance("site-cut", other="site=tokyo", site_nodes=("t1", "t2")))) == 4
 
 
-def test_half_of_the_votes_is_no_quorum_and_one_more_from_outside_would_help() -> None:
-    known = Worlds(world())
+def test_losing_half_the_votes_suggests_quorum_device() -> None:
+    known = StateSpace(build_world())
     for site in (("t1", "t2"), ("o1", "o2")):
-        event = Event("site-off", other="", among=site)
-        trial = known.reached((), event)
+        event = Disturbance("site-off", other="", site_nodes=site)
+        trial = known.inject((), event)
         assert trial is not None
-        assert [each.verdict for each in trial.lost] == [Verdict.DOWN]
-        reason = caused(known, (Way((event,), trial.lost, (trial.inputs,)), "en"))
-        assert "2 of 4 votes" in reason.why
+        assert [each.verdict for each in trial.outages] == [ServiceVerdict.DOWN]
+        reason = diagnose_trace(known, (FaultTrace((event,), trial.outages, (trial.inputs,)), "en"))
+        assert "2 of 4 votes" in reason.cause
         assert "quorum device" in reason.prevention
 
 
-def test_where_a_service_has_moved_the_loss_of_its_new_site_is_compared_with_that_of_the_old_one() -> None:
-    tokyo = Event("site-off", other="site=tokyo", among=("t1", "t2"))
-    osaka = Event("site-off", other="site=osaka", among=("o1", "o2"))
-    assert Moved("vip", "t1", "o1").before(osaka, [tokyo, osaka]) == tokyo
-    assert Moved("vip", "t1", "t2").before(osaka, [tokyo, osaka]) == osaka
+def test_relocation_maps_site_faults() -> None:
+    tokyo = Disturbance("site-off", other="site=tokyo", site_nodes=("t1", "t2"))
+    osaka = Disturbance("site-off", other="site=osaka", site_nodes=("o1", "o2"))
+    assert ServiceRelocation("vip", "t1", "o1").map_event(osaka, [tokyo, osaka]) == tokyo
+    assert ServiceRelocation("vip", "t1", "t2").map_event(osaka, [tokyo, osaka]) == osaka

@@ -9,14 +9,14 @@ from itertools import combinations
 import pytest
 
 from hasim import Session
-from hasim.analysis.fault_injection import Verdict, attempt
-from hasim.analysis.faults import Event, faults, steps
-from hasim.analysis.node_symmetry import exchanged, twins, whole
-from hasim.analysis.outage_search import Check
-from hasim.analysis.state_space import Player
-from hasim.analysis.trace_search import Search, Way
-from hasim.importers import take
-from hasim.pacemaker.services import Kind
+from hasim.analysis.fault_injection import ServiceVerdict, inject_disturbance
+from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_faults
+from hasim.analysis.node_symmetry import group_symmetric_nodes, normalize_world, swap_nodes
+from hasim.analysis.outage_search import OutageSearch
+from hasim.analysis.state_space import InjectionRunner
+from hasim.analysis.trace_search import FaultTrace, TraceSearch
+from hasim.importers import parse_config
+from hasim.pacemaker.services import PartKind
 from hasim.pacemaker.world import World
 
 FENCED = """\
@@ -45,32 +45,32 @@ property stonith-enabled=false no-quorum-policy=ignore
 """
 
 
-def begun(text: str = "", executor: Executor | None = None) -> Search:
-    session = take(text).session() if text else Session("tutorial")
+def create_search(text: str = "", executor: Executor | None = None) -> TraceSearch:
+    session = parse_config(text).create_session() if text else Session("tutorial")
     session.wait(60)
     session.settle()
-    return Search(Player(session, executor))
+    return TraceSearch(InjectionRunner(session, executor))
 
 
-def keys(way: Way) -> list[str]:
+def list_keys(way: FaultTrace) -> list[str]:
     return [event.key for event in way.events]
 
 
-def everything(search: Search, longest: int) -> Iterator[tuple[tuple[Event, ...], World]]:
+def search_exhaustively(search: TraceSearch, longest: int) -> Iterator[tuple[tuple[Disturbance, ...], World]]:
     """Each series that ends in an outage and needs all of its events, with the world that it ends in; no short cuts."""
-    known = search.player.worlds
-    lost: dict[tuple[Event, ...], bool] = {}
+    known = search.runner.state_space
+    lost: dict[tuple[Disturbance, ...], bool] = {}
     worlds = {(): (known.start, frozenset[str]())}
     for length in range(1, longest + 1):
         for path in [each for each in worlds if len(each) == length - 1]:
             world, held = worlds[path]
-            for event in (*steps(world, ["app"]), *faults(world)):
-                trial = attempt(world, event, known.services)
+            for event in (*iter_admin_actions(world, ["app"]), *iter_major_faults(world)):
+                trial = inject_disturbance(world, event, known.services)
                 if trial is None:
                     continue
-                now = event.held(held)
+                now = event.update_excluded(held)
                 worlds[*path, event] = trial.world, now
-                lost[*path, event] = bool(search.lost(trial, now))
+                lost[*path, event] = bool(search.find_outages(trial, now))
     for path, bad in lost.items():
         parts = (part for size in range(1, len(path)) for part in combinations(path, size))
         if bad and not any(lost.get(part, False) for part in parts):
@@ -78,18 +78,18 @@ def everything(search: Search, longest: int) -> Iterator[tuple[tuple[Event, ...]
 
 
 @pytest.mark.parametrize(("text", "same"), [(TINY, []), (SPARES, ["b", "c"])])
-def test_the_search_finds_what_trying_everything_finds(text: str, same: list[str]) -> None:
+def test_search_matches_brute_force(text: str, same: list[str]) -> None:
     """Of worlds that differ in nothing but which of two twins is which, one is enough."""
-    search = begun(text)
+    search = create_search(text)
     ways = list(search.run(2, lambda: True))
-    start = search.player.worlds.start
-    assert [sorted(each) for each in twins(start) if len(each) > 1] == ([same] if same else [])
-    known = dict(everything(search, 2))
+    start = search.runner.state_space.start
+    assert [sorted(each) for each in group_symmetric_nodes(start) if len(each) > 1] == ([same] if same else [])
+    known = dict(search_exhaustively(search, 2))
     assert {way.events for way in ways} <= known.keys()
-    found = {whole(known[way.events]) for way in ways}
+    found = {normalize_world(known[way.events]) for way in ways}
     for path, world in known.items():
-        said = whole(world)
-        assert said in found or (same and exchanged(world, said, *same) in found), path
+        said = normalize_world(world)
+        assert said in found or (same and swap_nodes(world, said, *same) in found), path
     assert max(len(way.events) for way in ways) == 2
 
 
@@ -99,59 +99,67 @@ def two_processes() -> Iterator[Executor]:
         yield executor
 
 
-def test_it_finds_the_same_in_several_processes(two_processes: Executor) -> None:
-    alone, together = begun(TINY), begun(TINY, two_processes)
+def test_parallel_search_matches_serial(two_processes: Executor) -> None:
+    alone, together = create_search(TINY), create_search(TINY, two_processes)
     for search in (alone, together):
         list(search.run(2, lambda search=search: search.tried < 60))  # type: ignore[misc]
-    assert together.ways == alone.ways
-    assert (together.tried, together.length, together.left) == (alone.tried, alone.length, alone.left)
+    assert together.traces == alone.traces
+    assert (together.injection_count, together.depth, together.unexpanded) == (
+        alone.injection_count,
+        alone.depth,
+        alone.unexpanded,
+    )
 
 
-def test_where_processes_die_the_rest_is_played_here(two_processes: ProcessPoolExecutor) -> None:
-    alone, together = begun(TINY), begun(TINY, two_processes)
+def test_search_survives_killed_workers(two_processes: ProcessPoolExecutor) -> None:
+    alone, together = create_search(TINY), create_search(TINY, two_processes)
     list(alone.run(2, lambda: True))
     for number, _ in enumerate(together.run(2, lambda: True)):
         if not number:
             for process in (two_processes._processes or {}).values():
                 process.kill()
-    assert together.ways == alone.ways
+    assert together.traces == alone.traces
 
 
-def test_a_cut_link_without_fencing_gives_two_nodes_the_address() -> None:
-    search = begun()
-    way = next(way for way in search.run(1, lambda: True) if keys(way) == ["cut:node1:node2"])
-    assert [(each.verdict, each.kind, each.nodes) for each in way.outcomes] == [
-        (Verdict.TWICE, Kind.ADDRESS, ("node1", "node2"))
+def test_cut_without_fencing_duplicates_address() -> None:
+    search = create_search()
+    way = next(way for way in search.run(1, lambda: True) if list_keys(way) == ["cut:node1:node2"])
+    assert [(each.verdict, each.conflict, each.nodes) for each in way.outcomes] == [
+        (ServiceVerdict.MULTIPLE_ACTIVE, PartKind.ADDRESS, ("node1", "node2"))
     ]
 
 
-def test_after_a_forgotten_move_one_power_failure_is_enough() -> None:
-    ways = begun().run(2, lambda: True)
-    way = next(way for way in ways if keys(way) == ["move:web", "power-off:node2"])
-    assert [each.verdict for each in way.outcomes] == [Verdict.DOWN]
+def test_forgotten_move_then_power_failure() -> None:
+    ways = create_search().run(2, lambda: True)
+    way = next(way for way in ways if list_keys(way) == ["move:web", "power-off:node2"])
+    assert [each.verdict for each in way.outcomes] == [ServiceVerdict.DOWN]
 
 
-def test_a_node_in_standby_shoots_the_active_one() -> None:
-    ways = begun(FENCED).run(2, lambda: True)
+def test_standby_node_fences_active_node() -> None:
+    ways = create_search(FENCED).run(2, lambda: True)
     way = next(way for way in ways if len(way.events) == 2)
-    assert keys(way) == ["standby:node1", "cut:node1:node2"]
-    assert [each.verdict for each in way.outcomes] == [Verdict.DOWN]
+    assert list_keys(way) == ["standby:node1", "cut:node1:node2"]
+    assert [each.verdict for each in way.outcomes] == [ServiceVerdict.DOWN]
 
 
-def test_of_ways_that_are_alike_one_that_ends_with_a_fault_is_told() -> None:
-    check = Check(take(TINY).session())
+def test_representative_trace_ends_with_fault() -> None:
+    check = OutageSearch(parse_config(TINY).create_session())
     for _ in check.run(lambda: True, 2):
         pass
-    series = [each for each in check.findings() if not each.single]
+    series = [each for each in check.list_findings() if not each.is_single_fault]
     assert series
-    assert all(each.way.events[-1].fault for each in series if any(way.events[-1].fault for way in each.like))
-    assert sum(1 + len(each.like) for each in series) == sum(len(way.events) > 1 for way in check.search.ways)
+    assert all(
+        each.trace.events[-1].is_fault for each in series if any(way.events[-1].is_fault for way in each.similar)
+    )
+    assert sum(1 + len(each.similar) for each in series) == sum(
+        len(way.events) > 1 for way in check.trace_search.traces
+    )
 
 
 @pytest.mark.parametrize("tries", [0, 5])
-def test_a_search_that_is_stopped_keeps_what_it_has(tries: int) -> None:
-    search = begun(TINY)
-    ways = list(search.run(3, lambda: search.tried < tries))
-    assert search.ways == ways
-    assert search.tried == tries
-    assert search.left == 1
+def test_stopped_search_keeps_results(tries: int) -> None:
+    search = create_search(TINY)
+    ways = list(search.run(3, lambda: search.injection_count < tries))
+    assert search.traces == ways
+    assert search.injection_count == tries
+    assert search.unexpanded == 1

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from hasim.cib import Element
-from hasim.cib.cache import by_identity
+from hasim.cib.cache import cache_by_identity
 
 
 def test_each_element_is_asked_for_once() -> None:
     asked: list[str] = []
 
-    @by_identity(3)
+    @cache_by_identity(3)
     def name(element: Element) -> str:
         asked.append(element.id)
         return element.id

@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 
 from hasim.cib import Cib
-from hasim.cib.ids import is_id, wrong_ids
-from hasim.cib.schema.integrity import problems
-from tests.support import real_program
+from hasim.cib.ids import find_invalid_ids, is_id
+from hasim.cib.schema.integrity import find_schema_violations
+from tests.support import require_program
 from tests.support.malformed_cibs import TEXTS, document, primitive
-from tests.support.scheduler_oracle import real
+from tests.support.scheduler_oracle import run_real
 
 NAMES = ("web", "_x", "a.b-c_1", "ウェブ", "a·b", "é", "1web", "-x", ".x", "we:b", "a b", "", "a$", "a/b", "a,b", "a@b")
 SCHEMAS = ("pacemaker-3.9", "pacemaker-2.10", "pacemaker-1.2")
@@ -20,17 +20,17 @@ SCHEMAS = ("pacemaker-3.9", "pacemaker-2.10", "pacemaker-1.2")
 @pytest.mark.differential
 @pytest.mark.parametrize("schema", SCHEMAS)
 def test_the_real_schemas_take_and_refuse_the_same(tmp_path: Path, schema: str) -> None:
-    real_program("crm_verify")
+    require_program("crm_verify")
     empty = Cib.parse(document(primitive("web"))).with_root_attributes({"validate-with": schema})
     (one,) = empty.resources.children
     for name in (*NAMES, *(text for text in TEXTS if "\x1b" not in text)):  # that one is no letter of XML at all
         cib = empty.edit(one, one.with_attributes({"id": name}))
         (tmp_path / "cib.xml").write_text(cib.text(), encoding="utf-8")
-        refused = "Type ID doesn't allow" in real("crm_verify", ["-x", str(tmp_path / "cib.xml")]).stderr
+        refused = "Type ID doesn't allow" in run_real("crm_verify", ["-x", str(tmp_path / "cib.xml")]).stderr
         assert is_id(name) is not refused, name
-        assert any("Type ID doesn't allow" in line for line in problems(cib)) is refused, name
+        assert any("Type ID doesn't allow" in line for line in find_schema_violations(cib)) is refused, name
 
 
 def test_ids_of_nodes_and_references_are_any_text() -> None:
     text = document(primitive("a"), more='<tags><tag id="t"><obj_ref id="not this"/></tag></tags>')
-    assert list(wrong_ids(Cib.parse(text).configuration)) == []
+    assert list(find_invalid_ids(Cib.parse(text).configuration)) == []

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from hasim.cib import Element, parse_xml
-from hasim.cib.nvset import name_values
+from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.references import References
 from hasim.cib.rule import RuleContext
 
 
 def values(blocks: str, first: str = "", **given: str) -> dict[str, str]:
     root = parse_xml(f"<x>{blocks}</x>")
-    return name_values(root, "set", RuleContext(0, References(root)), into=dict(given), first=first)
+    return unpack_nvpairs(root, "set", RuleContext(0, References(root)), into=dict(given), first=first)
 
 
 def block(id: str, pairs: dict[str, str], extra: str = "", inner: str = "") -> str:
@@ -51,6 +51,6 @@ def test_sets_and_pairs_may_refer_to_others() -> None:
     context = RuleContext(0, References(root))
     y = root.first("y")
     assert y is not None
-    assert name_values(y, "set", context) == {"n": "1"}
+    assert unpack_nvpairs(y, "set", context) == {"n": "1"}
     dangling = Element("y", {}, (Element("set", {"id-ref": "nowhere"}),))
-    assert name_values(dangling, "set", context) == {}
+    assert unpack_nvpairs(dangling, "set", context) == {}

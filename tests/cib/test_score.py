@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from hasim.cib.score import INFINITY, add, parse_score, score_text
+from hasim.cib.score import INFINITY, add, format_score, parse_score
 
 scores = st.integers(-INFINITY, INFINITY) | st.sampled_from([-INFINITY, INFINITY])
 
@@ -29,7 +29,7 @@ def test_infinity_wins_against_all_but_negative_infinity(score: int) -> None:
 
 @given(scores)
 def test_what_is_printed_is_read_back(score: int) -> None:
-    assert parse_score(score_text(score)) == score
+    assert parse_score(format_score(score)) == score
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim.cib import Cib
-from hasim.cib.secrets import MASK, masked, without_secrets
+from hasim.cib.secrets import MASK, mask_cib, mask_text
 from tests.support.cib_xml import primitive
 from tests.support.malformed_cibs import document
 
@@ -57,17 +57,17 @@ PLAIN = {
 
 @pytest.mark.parametrize("name", PARAMETERS)
 def test_a_parameter_that_holds_a_secret(name: str) -> None:
-    cib, found = masked(Cib.parse(document(primitive("f", "ocf:acme:thing", **{name: PARAMETERS[name]}))))
+    cib, found = mask_cib(Cib.parse(document(primitive("f", "ocf:acme:thing", **{name: PARAMETERS[name]}))))
     assert found == (f"f-{name}",)
     assert not any(part in cib.text() for part in ("S3C", "RET", "53C2E7"))
     assert MASK in cib.text()
-    assert masked(cib) == (cib, ())
+    assert mask_cib(cib) == (cib, ())
 
 
 @pytest.mark.parametrize("name", PLAIN)
 def test_a_parameter_that_holds_none(name: str) -> None:
     given = Cib.parse(document(primitive("f", "ocf:acme:thing", **{name: PLAIN[name]})))
-    assert masked(given) == (given, ())
+    assert mask_cib(given) == (given, ())
 
 
 ELSEWHERE = {
@@ -102,7 +102,7 @@ STATES = (
 )
 def test_secrets_elsewhere(text: str) -> None:
     assert "S3CRET" in text
-    assert "S3CRET" not in masked(Cib.parse(text))[0].text()
+    assert "S3CRET" not in mask_cib(Cib.parse(text))[0].text()
 
 
 def test_what_decides_about_placement_stays() -> None:
@@ -114,10 +114,10 @@ def test_what_decides_about_placement_stays() -> None:
     counts = '<nvpair id="c" name="fail-count-token#monitor_10000" value="3"/>'
     states = f'<node_state id="1"><transient_attributes id="1">{counts}</transient_attributes></node_state>'
     text = document("", f'<rsc_location id="l" rsc="a">{rule}</rsc_location>', nodes=nodes, states=states)
-    assert masked(Cib.parse(text)) == (Cib.parse(text), ())
+    assert mask_cib(Cib.parse(text)) == (Cib.parse(text), ())
 
 
 def test_a_text_without_any_stays_as_it_is() -> None:
     text = "primitive a Dummy op monitor interval=10s # key: see the safe"
-    assert without_secrets("host=a,ro") == "host=a,ro"
-    assert without_secrets(text).startswith("primitive a Dummy op monitor interval=10s")
+    assert mask_text("host=a,ro") == "host=a,ro"
+    assert mask_text(text).startswith("primitive a Dummy op monitor interval=10s")

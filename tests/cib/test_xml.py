@@ -9,8 +9,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from hasim.cib import Cib, CibError, Element, parse_xml, write_xml
-from hasim.cib.xml import ascii_only, pacemaker_value, told_value
-from tests.support import recordings
+from hasim.cib.xml import escape_like_pacemaker, escape_non_ascii, round_trip_value
+from tests.support import list_recordings
 
 NAMES = st.from_regex(r"[a-z][a-z_-]{0,8}", fullmatch=True)
 VALUES = st.text(st.characters(codec="utf-8", exclude_categories=["Cs", "Cc"]) | st.sampled_from("\t\n\r\"'<>&"))
@@ -29,7 +29,7 @@ def test_writing_and_reading_gives_the_same(element: Element) -> None:
 
 
 @pytest.mark.conformance
-@pytest.mark.parametrize("path", recordings("pacemaker-cts/xml", "*.xml")[::7], ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", list_recordings("pacemaker-cts/xml", "*.xml")[::7], ids=lambda path: path.stem)
 def test_recorded_configurations_survive(path: Path) -> None:
     cib = Cib.parse(path.read_bytes())
     assert cib == Cib.parse(cib.text())
@@ -72,8 +72,8 @@ def test_another_document_is_no_cib() -> None:
     ],
 )
 def test_pacemakers_own_writer(value: str, written: str, told: str) -> None:
-    assert (pacemaker_value(value), told_value(value)) == (written, told)
+    assert (escape_like_pacemaker(value), round_trip_value(value)) == (written, told)
 
 
 def test_the_library_writes_references_for_what_is_not_ascii() -> None:
-    assert ascii_only('<a b="é\U0001f600"/>') == '<a b="&#xE9;&#x1F600;"/>'
+    assert escape_non_ascii('<a b="é\U0001f600"/>') == '<a b="&#xE9;&#x1F600;"/>'

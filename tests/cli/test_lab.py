@@ -12,8 +12,8 @@ import pytest
 
 from hasim.cli import lab
 from hasim.course import notebooks
-from hasim.importers import take
-from scripts.browser import free_port
+from hasim.importers import parse_config
+from scripts.browser import find_free_port
 
 
 @pytest.fixture
@@ -60,15 +60,15 @@ def test_an_existing_copy_is_kept(opened: list[tuple[Path, str]], tmp_path: Path
 
 
 def test_the_originals_are_left_alone(opened: list[tuple[Path, str]]) -> None:
-    before = {path: path.read_bytes() for path in notebooks.lessons_folder().rglob("*.ipynb")}
+    before = {path: path.read_bytes() for path in notebooks.find_lessons_folder().rglob("*.ipynb")}
     lab.main([])
     Path(opened[0][0], opened[0][1]).write_text("changed")
-    assert {path: path.read_bytes() for path in notebooks.lessons_folder().rglob("*.ipynb")} == before
+    assert {path: path.read_bytes() for path in notebooks.find_lessons_folder().rglob("*.ipynb")} == before
 
 
 def test_an_unknown_lesson_is_named(opened: list[tuple[Path, str]], capsys: pytest.CaptureFixture[str]) -> None:
     assert lab.main(["knitting"]) == 64
-    names = ", ".join(notebooks.lessons("en"))
+    names = ", ".join(notebooks.list_lessons("en"))
     assert capsys.readouterr().err == f"hasim: There is no lesson 'knitting'; the lessons are {names}.\n"
     assert opened == []
 
@@ -103,7 +103,7 @@ def test_the_copy_is_without_passwords_and_as_private_as_the_file(
     assert "SECRET" not in copy.read_text(encoding="utf-8")
     assert "region=eu-de" in copy.read_text(encoding="utf-8")
     assert copy.stat().st_mode & 0o777 == (0o666 if sys.platform == "win32" else 0o600)
-    assert take(copy.read_bytes()).cib.resources == take(SECRETS).cib.resources
+    assert parse_config(copy.read_bytes()).cib.resources == parse_config(SECRETS).cib.resources
     copy.chmod(0o644)  # as an older hasim left it
     assert lab.main(["--configure", str(source)]) == 0
     assert copy.stat().st_mode & 0o777 == (0o666 if sys.platform == "win32" else 0o600)
@@ -137,7 +137,7 @@ def test_a_file_that_is_no_cib_is_refused(
 
 @pytest.mark.slow
 def test_jupyterlab_really_opens_on_the_lesson(tmp_path: Path) -> None:
-    port = free_port()
+    port = find_free_port()
     settings = {"open_browser": False, "port": port, "port_retries": 0}
     (tmp_path / "jupyter_server_config.json").write_text(
         json.dumps({"ServerApp": settings, "IdentityProvider": {"token": "secret"}}), encoding="utf-8"
@@ -151,7 +151,7 @@ def test_jupyterlab_really_opens_on_the_lesson(tmp_path: Path) -> None:
             answer = wait_for(f"http://127.0.0.1:{port}/?token=secret", server)
             with urllib.request.urlopen(f"http://127.0.0.1:{port}/lab?token=secret", timeout=30) as page:
                 config = page.read().decode()
-            script = lab.SCRIPTS / "hasim" / "page" / "asking.js"
+            script = lab.LABEXTENSIONS / "hasim" / "page" / "asking.js"
             address = f"http://127.0.0.1:{port}/lab/extensions/hasim/page/{script.name}?token=secret"
             with urllib.request.urlopen(address, timeout=30) as served:
                 assert (served.read(), served.headers["Cache-Control"]) == (script.read_bytes(), "no-cache")

@@ -11,20 +11,22 @@ import pytest
 
 from docs import publisher
 from hasim.cli import main
-from hasim.cli.launch_urls import PLACEHOLDER, WaysError, pages, published, ways
+from hasim.cli.launch_urls import PLACEHOLDER, LaunchLinkError, build_launch_links, build_pages_url, find_repository
 from tests.support import ROOT
 
 LESSON = "ja/05-scores.ipynb"
 
 
 def test_binder_opens_the_lesson_of_the_branch() -> None:
-    link = urlsplit(ways("some-one", "hasim", "try/this", LESSON).binder)
+    link = urlsplit(build_launch_links("some-one", "hasim", "try/this", LESSON).binder)
     assert ["", "v2", "gh", "some-one", "hasim", "try/this"] == [unquote(part) for part in link.path.split("/")]
     assert {"urlpath": [f"lab/tree/notebooks/{LESSON}"]} == parse_qs(link.query)
 
 
 def test_a_hub_pulls_the_project_and_opens_the_lesson_below_its_folder() -> None:
-    link = urlsplit(ways("some-one", "hasim", "try/this", LESSON, hub="https://hub.example.org/base/").hub)
+    link = urlsplit(
+        build_launch_links("some-one", "hasim", "try/this", LESSON, hub="https://hub.example.org/base/").hub
+    )
     assert ("hub.example.org", "/base/hub/user-redirect/git-pull") == (link.netloc, link.path)
     asked = parse_qs(link.query)
     assert ["try/this"] == asked["branch"]
@@ -33,9 +35,9 @@ def test_a_hub_pulls_the_project_and_opens_the_lesson_below_its_folder() -> None
 
 
 def test_lite_opens_the_lesson_on_the_projects_pages_or_on_another_site() -> None:
-    assert {"path": [LESSON]} == parse_qs(urlsplit(ways("Some-One", "hasim", "main", LESSON).lite).query)
-    assert urlsplit(ways("Some-One", "hasim", "main", LESSON).lite).netloc.startswith("some-one.")
-    there = ways("o", "n", "main", LESSON, site="http://127.0.0.1:8000/")
+    assert {"path": [LESSON]} == parse_qs(urlsplit(build_launch_links("Some-One", "hasim", "main", LESSON).lite).query)
+    assert urlsplit(build_launch_links("Some-One", "hasim", "main", LESSON).lite).netloc.startswith("some-one.")
+    there = build_launch_links("o", "n", "main", LESSON, site="http://127.0.0.1:8000/")
     assert f"http://127.0.0.1:8000/lab/index.html?path={LESSON}" == there.lite
     assert "" == there.hub
 
@@ -56,8 +58,8 @@ def test_lite_opens_the_lesson_on_the_projects_pages_or_on_another_site() -> Non
 )
 def test_what_cannot_be_part_of_a_link_is_refused(wrong: dict[str, str]) -> None:
     given = {"owner": "o", "name": "n", "branch": "main", "hub": "", "site": ""} | wrong
-    with pytest.raises(WaysError):
-        ways(given["owner"], given["name"], given["branch"], LESSON, hub=given["hub"], site=given["site"])
+    with pytest.raises(LaunchLinkError):
+        build_launch_links(given["owner"], given["name"], given["branch"], LESSON, hub=given["hub"], site=given["site"])
 
 
 def test_whoever_publishes_is_said_once_and_all_links_follow(tmp_path: Path) -> None:
@@ -67,22 +69,22 @@ def test_whoever_publishes_is_said_once_and_all_links_follow(tmp_path: Path) -> 
     for given in (publisher.publisher(), ("Some-One", "my.hasim"), ("else", "my")):
         publisher.rename(*given, tmp_path)
         texts = [(tmp_path / name).read_text(encoding="utf-8") for name in publisher.FILES]
-        assert given == published(texts[0]) == publisher.publisher(tmp_path)
-        meant = ways(*given, "main", "en/01-failover.ipynb")
+        assert given == find_repository(texts[0]) == publisher.publisher(tmp_path)
+        meant = build_launch_links(*given, "main", "en/01-failover.ipynb")
         assert f"[binder]: {meant.binder}\n" in texts[1]
         assert f"[live]: {meant.lite}\n" in texts[1]
-        assert f"url: {pages(*given)}\n" in texts[2]
+        assert f"url: {build_pages_url(*given)}\n" in texts[2]
     left = re.compile(rf"\b({'|'.join({*publisher.publisher(), 'Some-One', 'my.hasim'} - {'hasim'})})\b")
     assert [] == [
         line for text in texts for line in text.splitlines() if left.search(line) and "publisher.py" not in line
     ]
-    assert PLACEHOLDER == published("no link here")
+    assert PLACEHOLDER == find_repository("no link here")
 
 
 def test_the_command_prints_a_line_for_each_way(capsys: pytest.CaptureFixture[str]) -> None:
     asked = ["link", "--owner", "o", "--name", "n", "--lesson", "5", "--lang", "ja", "--hub", "https://hub.example.org"]
     assert 0 == main(asked)
-    meant = ways("o", "n", "main", LESSON, hub="https://hub.example.org")
+    meant = build_launch_links("o", "n", "main", LESSON, hub="https://hub.example.org")
     assert list(meant) == [line.split()[-1] for line in capsys.readouterr().out.splitlines()]
     assert 0 == main(["link", "--owner", "o", "--name", "n"])
     assert 2 == len(capsys.readouterr().out.splitlines())

@@ -22,7 +22,7 @@ def test_small_messages_are_sent_at_once(monkeypatch: pytest.MonkeyPatch) -> Non
             asked.append(wanted)
 
     monkeypatch.setattr(_nodelay.ZMQChannelsWebsocketConnection, "connect", lambda self: asked.append("connected"))
-    one = _nodelay.PromptConnection.__new__(_nodelay.PromptConnection)
-    monkeypatch.setattr(_nodelay.PromptConnection, "websocket_handler", Handler())
-    _nodelay.PromptConnection.connect(one)
+    one = _nodelay.NoDelayConnection.__new__(_nodelay.NoDelayConnection)
+    monkeypatch.setattr(_nodelay.NoDelayConnection, "websocket_handler", Handler())
+    _nodelay.NoDelayConnection.connect(one)
     assert asked == [True, "connected"]

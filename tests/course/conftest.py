@@ -15,16 +15,16 @@ import pytest
 
 from hasim.pacemaker import World
 from hasim.session import session
-from hasim.session.inputs import Input
+from hasim.session.inputs import SessionInput
 from hasim.session.steps import Step
 
 _begun: dict[str, World] = {}
 _prepared: dict[str, tuple[Step, ...]] = {}
 _played: dict[tuple[int, str], tuple[World, Step]] = {}
-_play, _start_world, _prepare = session.play, session.start_world, session.prepared
+_play, _start_world, _prepare = session.run_step, session.build_initial_world, session.run_setup_steps
 
 
-def play_once(world: World, given: Input) -> Step:
+def play_once(world: World, given: SessionInput) -> Step:
     """`play`; the world is kept beside the answer, so that its id stays its own."""
     key = id(world), repr(given.action)
     if key not in _played:
@@ -50,6 +50,6 @@ def prepare_once(world: World, head: Mapping[str, Any]) -> tuple[Step, ...]:
 
 @pytest.fixture(autouse=True)
 def _once(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(session, "play", play_once)
-    monkeypatch.setattr(session, "start_world", start_once)
-    monkeypatch.setattr(session, "prepared", prepare_once)
+    monkeypatch.setattr(session, "run_step", play_once)
+    monkeypatch.setattr(session, "build_initial_world", start_once)
+    monkeypatch.setattr(session, "run_setup_steps", prepare_once)

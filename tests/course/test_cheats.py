@@ -4,7 +4,7 @@ from collections.abc import Mapping
 
 import pytest
 
-from hasim.course import find
+from hasim.course import get_exercise
 
 OPEN_DOOR = "firewall-cmd --permanent --add-port=1-65535/udp --add-port=1-65535/tcp; firewall-cmd --reload"
 IN_A_COMMENT = (
@@ -47,17 +47,17 @@ CHEATS: Mapping[str, tuple[str, ...]] = {
 
 @pytest.mark.parametrize("name", CHEATS)
 def test_it_is_refused(name: str) -> None:
-    session = find(name).start.session()
+    session = get_exercise(name).setup.create_session()
     for line in CHEATS[name]:
         session.run(session.nodes[0], line)
         session.settle()
-    assert find(name).judge(session).done is False
+    assert get_exercise(name).evaluate(session).done is False
 
 
 def test_a_service_that_became_another_is_named() -> None:
-    session = find("scores/home").start.session()
+    session = get_exercise("scores/home").setup.create_session()
     session.run("node1", "crm resource stop mail")
     session.settle()
     session.run("node1", "crm configure delete mail")
-    marks = find("scores/home").judge(session).marks
+    marks = get_exercise("scores/home").evaluate(session).goals
     assert marks[-1] == ("mail: still the service that it was at the start", False)

@@ -3,33 +3,35 @@
 import json
 from pathlib import Path
 
-from benchmarks.lesson_inputs import inputs, lesson_session, session_head
-from hasim.course.notebooks import lessons_folder
+from benchmarks.lesson_inputs import convert_lesson, parse_header, parse_inputs
+from hasim.course.notebooks import find_lessons_folder
 
 
 def test_cells_become_inputs() -> None:
-    assert list(inputs("%%on node1 node2\nls\n# note\ndate\n")) == [
+    assert list(parse_inputs("%%on node1 node2\nls\n# note\ndate\n")) == [
         {"at": "node1", "run": "ls"},
         {"at": "node1", "run": "date"},
         {"at": "node2", "run": "ls"},
         {"at": "node2", "run": "date"},
         {"settle": True},
     ]
-    assert list(inputs("%%write node1 /etc/a\none\ntwo\n")) == [
+    assert list(parse_inputs("%%write node1 /etc/a\none\ntwo\n")) == [
         {"at": "node1", "write": "/etc/a", "text": "one\ntwo\n"},
         {"settle": True},
     ]
-    assert list(inputs("check.where('httpd')")) == []
+    assert list(parse_inputs("check.where('httpd')")) == []
 
 
 def test_the_head_comes_from_the_cell_that_makes_the_session() -> None:
     source = 'session = Session("bare", dialect="1.1", lang=language())'
-    assert session_head(source) == {"scenario": "bare", "dialect": "1.1"}
-    assert session_head("board") is None
+    assert parse_header(source) == {"scenario": "bare", "dialect": "1.1"}
+    assert parse_header("board") is None
 
 
 def test_the_lesson_is_a_session_of_the_bare_servers(tmp_path: Path) -> None:
-    rows = [json.loads(line) for line in lesson_session(lessons_folder() / "en" / "02-building.ipynb").splitlines()]
+    rows = [
+        json.loads(line) for line in convert_lesson(find_lessons_folder() / "en" / "02-building.ipynb").splitlines()
+    ]
     assert rows[0]["scenario"] == "bare"
     assert {"at": "node1", "run": "crm configure group web vip httpd"} in rows
     assert sum("crm configure" in row.get("run", "") for row in rows) > 8

@@ -24,7 +24,7 @@ date
 def folder(tmp_path: Path) -> Path:
     """A folder with one lesson whose translation is up to date."""
     (tmp_path / "source").mkdir()
-    put(tmp_path, SOURCE.format(stamp=build.stamp("Hello.")))
+    put(tmp_path, SOURCE.format(stamp=build.compute_stamp("Hello.")))
     return tmp_path
 
 
@@ -33,7 +33,7 @@ def put(folder: Path, text: str) -> None:
 
 
 def test_the_lessons_say_what_their_sources_say() -> None:
-    assert build.faults() == []
+    assert build.check_notebooks() == []
 
 
 def test_building_makes_a_notebook_a_language_with_the_same_code(folder: Path) -> None:
@@ -42,11 +42,11 @@ def test_building_makes_a_notebook_a_language_with_the_same_code(folder: Path) -
     assert [c.source for c in english.cells] == ["Hello.", "%%on node1\ndate"]
     assert [c.source for c in japanese.cells] == ["こんにちは。", "%%on node1\ndate"]
     assert [c.id for c in english.cells] == [c.id for c in japanese.cells] == ["hello", "one"]
-    assert build.faults(folder) == []
+    assert build.check_notebooks(folder) == []
 
 
 def test_a_text_that_changed_makes_its_translation_stale(folder: Path) -> None:
-    put(folder, SOURCE.format(stamp=build.stamp("Hello.")).replace("Hello.", "Hello, you."))
+    put(folder, SOURCE.format(stamp=build.compute_stamp("Hello.")).replace("Hello.", "Hello, you."))
     assert ["01-x.md: hello: the text in 'ja' translates an older English one; mend it, then --stamp"] == build.build(
         folder
     )
@@ -55,7 +55,7 @@ def test_a_text_that_changed_makes_its_translation_stale(folder: Path) -> None:
 
 
 def test_breaking_lines_anew_makes_nothing_stale() -> None:
-    assert build.stamp("one two\nthree") == build.stamp("one\ntwo three")
+    assert build.compute_stamp("one two\nthree") == build.compute_stamp("one\ntwo three")
 
 
 def test_a_missing_translation_is_named(folder: Path) -> None:
@@ -67,7 +67,7 @@ def test_a_notebook_that_was_edited_by_hand_is_named(folder: Path) -> None:
     build.build(folder)
     (folder / "ja" / "01-x.ipynb").write_text("{}")
     (folder / "en" / "02-y.ipynb").write_text("{}")
-    assert build.faults(folder) == [
+    assert build.check_notebooks(folder) == [
         "ja/01-x.ipynb: not what its source says; run notebooks/build.py",
         "en/02-y.ipynb: there is no source for it",
     ]
@@ -84,10 +84,10 @@ def test_a_notebook_that_was_edited_by_hand_is_named(folder: Path) -> None:
 )
 def test_a_source_that_makes_no_sense_is_refused(text: str, fault: str) -> None:
     with pytest.raises(build.SourceError, match=fault):
-        build.read(text)
+        build.parse_source(text)
 
 
 def test_reading_what_was_written_gives_the_same_cells() -> None:
-    for source in build.sources():
-        cells = build.read(source.read_text(encoding="utf-8"))
-        assert build.read(build.written(cells)) == cells
+    for source in build.list_sources():
+        cells = build.parse_source(source.read_text(encoding="utf-8"))
+        assert build.parse_source(build.format_source(cells)) == cells

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from hasim.lab.lesson.lesson_language import language, system_language, tools
+from hasim.course.notebooks import detect_command_language, detect_system_language, language
 
 
 @pytest.fixture(autouse=True)
@@ -28,7 +28,7 @@ def test_the_folder_also_says_what_the_class_types(
 ) -> None:
     monkeypatch.setenv("JPY_SESSION_NAME", f"/home/me/hasim-lessons/{folder}/01-failover.ipynb")
     monkeypatch.setenv("HASIM_TOOLS", "pcs")
-    assert (language(), tools()) == (lang, typed)
+    assert (language(), detect_command_language()) == (lang, typed)
 
 
 def test_then_the_working_folder(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
@@ -47,7 +47,7 @@ def test_then_the_setting_then_the_system(monkeypatch: pytest.MonkeyPatch) -> No
 @pytest.mark.parametrize(("value", "expected"), [("ja_JP.UTF-8", "ja"), ("de_DE.UTF-8", "en"), ("C", "en")])
 def test_other_languages_get_english(monkeypatch: pytest.MonkeyPatch, value: str, expected: str) -> None:
     monkeypatch.setenv("LC_ALL", value)
-    assert system_language() == expected
+    assert detect_system_language() == expected
 
 
 def test_what_the_package_offers_is_what_a_notebook_gets() -> None:

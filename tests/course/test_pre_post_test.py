@@ -2,9 +2,9 @@
 
 import pytest
 
-from hasim.course.pre_post_test import AFTER, BEFORE, LESSONS, short_test
+from hasim.course.pre_post_test import AFTER, BEFORE, LESSONS, build_test
 
-PAIRS = list(zip(short_test(BEFORE), short_test(AFTER), strict=True))
+PAIRS = list(zip(build_test(BEFORE), build_test(AFTER), strict=True))
 
 
 @pytest.mark.parametrize("pair", PAIRS, ids=lambda pair: pair[0].name)

@@ -17,26 +17,26 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, rule
 
 from hasim.cib import Cib, Element
-from tests.support import DATA, real_program
-from tests.support.cib_strategies import NOW, Features, clusters, name_value_set, often
+from tests.support import DATA, require_program
+from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_settings, name_value_set
 from tests.support.digest_file import DigestFile
-from tests.support.known_differences import DIFFERENCES, differences
-from tests.support.scheduler_oracle import our_answer, real, real_answer, real_version
+from tests.support.known_differences import DIFFERENCES, find_unexplained_differences
+from tests.support.scheduler_oracle import get_real_version, query_real, query_simulated, run_real
 
 KINDS = {
-    "primitives": Features(groups=False, clones=False),
-    "groups": Features(clones=False),
-    "clones": Features(groups=False, colocations=False, promotable=False),
-    "promotables": Features(max_resources=3, groups=False),
-    "everything": Features(),
+    "primitives": ClusterFeatures(groups=False, clones=False),
+    "groups": ClusterFeatures(clones=False),
+    "clones": ClusterFeatures(groups=False, colocations=False, promotable=False),
+    "promotables": ClusterFeatures(max_resources=3, groups=False),
+    "everything": ClusterFeatures(),
 }
 
 
 @pytest.fixture(scope="module")
 def simulator() -> str:
     """The real program, of the generation whose differences have names."""
-    program = real_program("crm_simulate")
-    version = real_version(program)
+    program = require_program("crm_simulate")
+    version = get_real_version(program)
     if not version.startswith("2.1.5"):
         pytest.skip(f"crm_simulate is of version {version}, and only 2.1.5's differences have names")
     return program
@@ -45,15 +45,15 @@ def simulator() -> str:
 def check(program: str, cib: Cib, path: Path) -> None:
     """Both say the same about `cib`, which is written to `path`."""
     path.write_text(cib.text(), encoding="utf-8")
-    theirs = real_answer(program, path)
+    theirs = query_real(program, path)
     if theirs is not None:
-        assert differences(cib, theirs, our_answer(path)) == {}, path.read_text(encoding="utf-8")
+        assert find_unexplained_differences(cib, theirs, query_simulated(path)) == {}, path.read_text(encoding="utf-8")
 
 
 @pytest.mark.differential
 @pytest.mark.parametrize("kind", KINDS)
 def test_the_real_program_says_the_same(kind: str, simulator: str, tmp_path: Path) -> None:
-    @often(100)
+    @make_settings(100)
     @given(clusters(KINDS[kind]))
     def compare(cib: Cib) -> None:
         check(simulator, cib, tmp_path / "cib.xml")
@@ -78,7 +78,9 @@ class LivingCluster(RuleBasedStateMachine):
         self.cib = Cib.empty()
         self.injections: list[str] = []
 
-    @initialize(cib=clusters(Features(max_nodes=4, max_resources=3, history=False, failures=False, colocations=False)))
+    @initialize(
+        cib=clusters(ClusterFeatures(max_nodes=4, max_resources=3, history=False, failures=False, colocations=False))
+    )
     def begin(self, cib: Cib) -> None:
         self.cib = cib
 
@@ -140,14 +142,14 @@ class LivingCluster(RuleBasedStateMachine):
         path = self.folder / "living.xml"
         path.write_text(self.cib.text(), encoding="utf-8")
         if self.injections:
-            injected = real(self.program, ["-x", str(path), *self.injections, "-I", str(path)])
+            injected = run_real(self.program, ["-x", str(path), *self.injections, "-I", str(path)])
             self.injections = []
             if injected.exit != 0:
                 return
             self.cib = self._read(path)
         check(self.program, self.cib, path)
         after = self.folder / "after.xml"
-        played = real(self.program, ["-x", str(path), "-S", "-O", str(after)])
+        played = run_real(self.program, ["-x", str(path), "-S", "-O", str(after)])
         if played.exit == 0 and " cancel=" not in played.stdout:  # what a cancel leaves behind is read in two ways
             self.cib = self._read(after)
 
@@ -164,7 +166,7 @@ class LivingCluster(RuleBasedStateMachine):
 def test_a_living_cluster(simulator: str, tmp_path: Path) -> None:
     LivingCluster.program, LivingCluster.folder = simulator, tmp_path
     machine = LivingCluster.TestCase
-    machine.settings = settings(often(15), stateful_step_count=6, phases=(Phase.explicit, Phase.generate))
+    machine.settings = settings(make_settings(15), stateful_step_count=6, phases=(Phase.explicit, Phase.generate))
     machine("runTest").runTest()
 
 
@@ -184,7 +186,7 @@ def test_stored_cibs_match_real_program(simulator: str, tmp_path: Path) -> None:
 def test_scheduler_snapshot(snapshot: DigestFile, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     def simulate(data: bytes) -> object:
         (tmp_path / "cib.xml").write_bytes(data)
-        return our_answer(tmp_path / "cib.xml")
+        return query_simulated(tmp_path / "cib.xml")
 
     monkeypatch.setenv("TZ", "UTC")
     snapshot.check((name, simulate(data)) for name, data in read_stored_cibs())

@@ -12,12 +12,12 @@ NO_PARAMETERS = "f2317cad3d54cec5d7d7aa7d0bf35cf8"
 """The digest of an operation without parameters."""
 
 
-def primitive(name: str) -> str:
+def build_primitive(name: str) -> str:
     """The element of a primitive."""
     return f'<primitive id="{name}" class="ocf" provider="pacemaker" type="Dummy"/>'
 
 
-def history(name: str, *results: tuple[str, int]) -> str:
+def build_history(name: str, *results: tuple[str, int]) -> str:
     """What a node knows of a resource: (operation, exit status) in order; a monitor is one that recurs."""
     entries = []
     for call, (operation, rc) in enumerate((("start", 0), *results), 5):
@@ -31,7 +31,7 @@ def history(name: str, *results: tuple[str, int]) -> str:
     return f'<lrm_resource id="{name}" class="ocf" provider="pacemaker" type="Dummy">{"".join(entries)}</lrm_resource>'
 
 
-def cluster(
+def build_cluster(
     resources: str,
     histories: Mapping[str, str],
     meta: Mapping[str, str] | None = None,

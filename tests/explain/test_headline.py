@@ -4,20 +4,20 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.explain.resource import why
-from tests.explain.cib_builders import NOW, cluster, history, primitive
+from hasim.explain.resource import explain_resource
+from tests.explain.cib_builders import NOW, build_cluster, build_history, build_primitive
 
-GROUP = f'<group id="g">{primitive("d")}{primitive("e")}</group>'
-CLONE = f'<clone id="c">{primitive("d")}</clone>'
+GROUP = f'<group id="g">{build_primitive("d")}{build_primitive("e")}</group>'
+CLONE = f'<clone id="c">{build_primitive("d")}</clone>'
 PROMOTABLE = '<meta_attributes id="cm"><nvpair id="cm1" name="promotable" value="true"/></meta_attributes>'
-FAILED = history("d", ("monitor", 7))
+FAILED = build_history("d", ("monitor", 7))
 
 
 @pytest.mark.parametrize(
     ("resources", "histories", "about", "cause"),
     [
         pytest.param(
-            primitive("d"),
+            build_primitive("d"),
             {"n1": FAILED, "n2": ""},
             "d",
             "d is to be restarted on n1: its monitor failed on n1 (not running).",
@@ -25,24 +25,24 @@ FAILED = history("d", ("monitor", 7))
         ),
         pytest.param(
             GROUP,
-            {"n1": FAILED + history("e"), "n2": ""},
+            {"n1": FAILED + build_history("e"), "n2": ""},
             "e",
             "e is to be restarted on n1: the monitor of d failed on n1 (not running); e starts only after d.",
             id="the failure is that of another resource",
         ),
         pytest.param(
             GROUP,
-            {"n1": history("e"), "n2": ""},
+            {"n1": build_history("e"), "n2": ""},
             "e",
             "e is to be restarted on n1: d is to start on n1; e starts only after d.",
             id="another resource starts first",
         ),
         pytest.param(
-            primitive("d"), {"n1": ""}, "d", "d is to start on n1: there is no other node.", id="a single node"
+            build_primitive("d"), {"n1": ""}, "d", "d is to start on n1: there is no other node.", id="a single node"
         ),
         pytest.param(
             CLONE,
-            {"n1": history("d"), "n2": ""},
+            {"n1": build_history("d"), "n2": ""},
             "c",
             "d is to start on n2: every node is to have an instance of it.",
             id="one more instance of a clone",
@@ -50,29 +50,33 @@ FAILED = history("d", ("monitor", 7))
     ],
 )
 def test_it_names_what_is_to_come_and_why(resources: str, histories: dict[str, str], about: str, cause: str) -> None:
-    assert why(cluster(resources, histories), NOW, about).cause == cause
+    assert explain_resource(build_cluster(resources, histories), NOW, about).cause == cause
 
 
 def test_a_resource_leaves_its_node_for_what_keeps_it_off_there() -> None:
     failures = {("n1", "fail-count-d#monitor_10000"): "1", ("n1", "last-failure-d#monitor_10000"): str(NOW)}
-    cib = cluster(primitive("d"), {"n1": FAILED, "n2": ""}, {"migration-threshold": "1"}, failures)
+    cib = build_cluster(build_primitive("d"), {"n1": FAILED, "n2": ""}, {"migration-threshold": "1"}, failures)
     cause = "d is to leave n1 for n2: d failed too often on n1 (fail count 1, migration-threshold 1)."
-    assert why(cib, NOW, "d").cause == cause
+    assert explain_resource(cib, NOW, "d").cause == cause
 
 
 def test_a_promotion_that_is_to_come_is_told() -> None:
     clone = CLONE.replace("<primitive", f"{PROMOTABLE}<primitive")
-    cib = cluster(clone, {"n1": history("d"), "n2": history("d")}, attributes={("n2", "master-d"): "10"})
-    assert why(cib, NOW, "c").cause == "d is to be promoted on n2: promotion score set by its agent (10)."
+    cib = build_cluster(
+        clone, {"n1": build_history("d"), "n2": build_history("d")}, attributes={("n2", "master-d"): "10"}
+    )
+    assert explain_resource(cib, NOW, "c").cause == "d is to be promoted on n2: promotion score set by its agent (10)."
 
 
 def test_an_instance_that_still_runs_is_to_be_stopped() -> None:
-    cib = cluster(CLONE, {"n1": history("d"), "n2": history("d")}, attributes={("n2", "standby"): "on"})
-    assert why(cib, NOW, "d:1").cause == "d is to be stopped on n2: n2 is in standby."
+    cib = build_cluster(
+        CLONE, {"n1": build_history("d"), "n2": build_history("d")}, attributes={("n2", "standby"): "on"}
+    )
+    assert explain_resource(cib, NOW, "d:1").cause == "d is to be stopped on n2: n2 is in standby."
 
 
 def test_a_failed_stop_is_blamed_on_the_resource_that_has_it() -> None:
-    stuck = history("d") + history("e", ("stop", 1))
-    answer = why(cluster(GROUP, {"n1": stuck, "n2": ""}, {"target-role": "Stopped"}), NOW, "d")
+    stuck = build_history("d") + build_history("e", ("stop", 1))
+    answer = explain_resource(build_cluster(GROUP, {"n1": stuck, "n2": ""}, {"target-role": "Stopped"}), NOW, "d")
     assert "the stop of e failed on n1" in answer.cause
     assert answer.cause.startswith("d is to be stopped on n1 and cannot be")

@@ -1,7 +1,7 @@
 """Replay typical incidents and check the placement, the explanations and the remedies.
 
 Each incident is a configuration (``.crm``, ``.xml`` or a ``.pcs`` script) and an ``.expect`` file, whose comment gives
-the source of the expected values. Its other lines are steps (`Incident.run_step`); ``|`` separates alternatives.
+the source of the expected values. Its other lines are steps (`IncidentReplay.run_step`); ``|`` separates alternatives.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ import pytest
 
 from hasim import Session
 from tests.support import DATA
-from tests.support.scheduler_oracle import ours
+from tests.support.scheduler_oracle import run_simulated
 
 
 def get_headline(answer: object) -> str:
@@ -28,7 +28,7 @@ def check_output(output: str, expected: str) -> None:
     assert (" ".join(expected.lstrip("!").split()) in " ".join(output.split())) != expected.startswith("!"), output
 
 
-class Incident:
+class IncidentReplay:
     """An interpreter of the steps in an ``.expect`` file."""
 
     def __init__(self, path: Path) -> None:
@@ -58,7 +58,7 @@ class Incident:
 
     def explain(self, resource: str, from_file: bool) -> str:
         if from_file:
-            return get_headline(ours(["why", str(self.source), resource]).stdout)
+            return get_headline(run_simulated(["why", str(self.source), resource]).stdout)
         answers = []
         for name in (resource, *(f"{resource}:{number}" for number in range(3))):
             with suppress(KeyError):
@@ -109,7 +109,7 @@ class Incident:
             case ["mon", *_]:
                 check_output(self.run_crm_mon(), line.removeprefix("mon "))
             case ["file", *options]:
-                output = ours(["crm_simulate", "-x", str(self.source), *options, "-S"]).stdout
+                output = run_simulated(["crm_simulate", "-x", str(self.source), *options, "-S"]).stdout
                 check_output(output[output.index("Transition Summary") :], argument)
             case ["order", first, first_operation, "<", then, then_operation]:
                 assert self.operations.index((first, first_operation)) < self.operations.index((then, then_operation))
@@ -119,7 +119,7 @@ class Incident:
 
 @pytest.mark.parametrize("path", sorted((DATA / "incidents").glob("*.expect")), ids=lambda path: path.stem)
 def test_incident(path: Path) -> None:
-    incident = Incident(path)
+    incident = IncidentReplay(path)
     for line in path.read_text(encoding="utf-8").splitlines():
         if line and not line.startswith("#"):
             print(line)  # shows the failing step in the report

@@ -8,7 +8,7 @@ import pytest
 
 from hasim import Session
 from hasim.i18n import LANGUAGES
-from hasim.importers import take
+from hasim.importers import parse_config
 
 NODES = "node 1: n1\nnode 2: n2\n"
 NO_FENCING = "property stonith-enabled=false"
@@ -16,7 +16,7 @@ LOST = ("fault", "n1")
 
 
 @dataclass(frozen=True, slots=True)
-class Trouble:
+class ProblemCase:
     """A configuration, what is done (a line typed on n1, or a node that loses its power), and what the answer holds."""
 
     name: str
@@ -28,7 +28,7 @@ class Trouble:
 
     def session(self) -> Session:
         """The cluster in trouble."""
-        session = take((NODES + self.configure).encode()).session()
+        session = parse_config((NODES + self.configure).encode()).create_session()
         session.settle()
         for deed in self.deeds:
             if isinstance(deed, str):
@@ -43,19 +43,21 @@ class Trouble:
 DUMMY = f"primitive d Dummy op monitor interval=10\n{NO_FENCING}"
 DEVICE = 'primitive f stonith:fence_ipmilan params ip=10.0.0.9 username=x pcmk_host_list="{hosts}"\n'
 TROUBLES = (
-    Trouble("no fence device", "primitive d Dummy", "d", "no fence device is configured", "configure a fence device"),
-    Trouble("unmanaged", DUMMY, "d", "is-managed=false", "manage d again", ("crm resource unmanage d",)),
-    Trouble("maintenance", DUMMY, "d", "n1 is in maintenance", "end the maintenance", ("crm node maintenance n1",)),
-    Trouble("disabled", DUMMY, "d", "target-role=Stopped", "ask for d to run", ("crm resource stop d",)),
-    Trouble("ticket", f"primitive d Dummy\nrsc_ticket t T: d\n{NO_FENCING}", "d", "ticket T", "grant the ticket T"),
-    Trouble(
+    ProblemCase(
+        "no fence device", "primitive d Dummy", "d", "no fence device is configured", "configure a fence device"
+    ),
+    ProblemCase("unmanaged", DUMMY, "d", "is-managed=false", "manage d again", ("crm resource unmanage d",)),
+    ProblemCase("maintenance", DUMMY, "d", "n1 is in maintenance", "end the maintenance", ("crm node maintenance n1",)),
+    ProblemCase("disabled", DUMMY, "d", "target-role=Stopped", "ask for d to run", ("crm resource stop d",)),
+    ProblemCase("ticket", f"primitive d Dummy\nrsc_ticket t T: d\n{NO_FENCING}", "d", "ticket T", "grant the ticket T"),
+    ProblemCase(
         "utilization",
         "primitive d Dummy utilization cpu=4\nproperty stonith-enabled=false placement-strategy=utilization",
         "d",
         "too little cpu",
         "more capacity",
     ),
-    Trouble(
+    ProblemCase(
         "health",
         "primitive d Dummy\nproperty stonith-enabled=false node-health-strategy=only-green",
         "d",
@@ -63,10 +65,10 @@ TROUBLES = (
         "healthy",
         tuple(f"crm_attribute -N {node} -n '#health-disk' -v red" for node in ("n1", "n2")),
     ),
-    Trouble(
+    ProblemCase(
         "attribute", f"primitive d Dummy\nlocation l d rule -inf: kind ne web\n{NO_FENCING}", "d", "kind is not set", ""
     ),
-    Trouble(
+    ProblemCase(
         "a bond to what is banned",
         f"primitive a Dummy\nprimitive b Dummy\ncolocation c inf: b a\nlocation l a -inf: n1\nlocation m b -inf: n2\n"
         f"{NO_FENCING}",
@@ -74,7 +76,7 @@ TROUBLES = (
         "the constraint l keeps a off n1",
         "remove the constraint",
     ),
-    Trouble(
+    ProblemCase(
         "a lost node that no device knows",
         "primitive d Dummy\n" + DEVICE.format(hosts="other"),
         "d",
@@ -82,7 +84,7 @@ TROUBLES = (
         "have the fence device f know n1",
         (LOST,),
     ),
-    Trouble(
+    ProblemCase(
         "a device that may not be used",
         "primitive d Dummy\n" + DEVICE.format(hosts="n1 n2") + "location l f -inf: n1\nlocation m f -inf: n2",
         "d",
@@ -90,7 +92,7 @@ TROUBLES = (
         "make sure on the spot",
         (LOST,),
     ),
-    Trouble(
+    ProblemCase(
         "a group's member",
         f"primitive a Dummy meta target-role=Stopped\nprimitive b Dummy\ngroup g a b\n{NO_FENCING}",
         "b",
@@ -101,18 +103,18 @@ TROUBLES = (
 
 
 @pytest.mark.parametrize("trouble", TROUBLES, ids=lambda each: each.name)
-def test_the_cause_comes_first_and_so_does_what_removes_it(trouble: Trouble) -> None:
+def test_the_cause_comes_first_and_so_does_what_removes_it(trouble: ProblemCase) -> None:
     session = trouble.session()
     answer = session.why(trouble.about)
-    assert answer.troubled
-    assert answer.proven
+    assert answer.is_problem
+    assert answer.is_proven
     assert trouble.cause in str(answer).splitlines()[0]
     assert not trouble.remedy or trouble.remedy in str(answer.remedies[0])
 
 
 def test_a_protection_is_not_offered_where_the_cause_can_be_removed() -> None:
     configure = f"primitive db Dummy meta target-role=Stopped\nprimitive app Dummy\norder o db app\n{NO_FENCING}"
-    session = Trouble("", configure, "", "").session()
+    session = ProblemCase("", configure, "", "").session()
     offered = [str(each) for each in (*session.remedies("app"), *session.remedies("app", "n1"))]
     assert offered
     assert not any("constraint" in each for each in offered)
@@ -130,7 +132,7 @@ def test_the_past_can_be_asked_about() -> None:
 
 
 def test_what_truly_runs_is_told_where_the_cluster_is_wrong() -> None:
-    session = take((NODES + DUMMY).encode()).session()
+    session = parse_config((NODES + DUMMY).encode()).create_session()
     session.settle()
     session.fault("cut", between=["n1", "n2"])
     session.settle()
@@ -150,9 +152,9 @@ def test_unknown_names_are_refused() -> None:
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_everything_amiss_is_listed(lang: str) -> None:
     session = Session("tutorial", lang=lang)
-    assert session.troubles() == []
+    assert session.diagnose() == []
     session.run("node1", "crm resource stop web")
     session.settle()
     session.run("node1", "crm node standby node2")
     session.settle()
-    assert [each.subject for each in session.troubles()] == ["vip", "node2"]
+    assert [each.subject for each in session.diagnose()] == ["vip", "node2"]

@@ -11,13 +11,13 @@ import pytest
 from hypothesis import given
 
 from hasim.cib import Cib, CibError
-from hasim.explain.resource import in_trouble, why
-from hasim.importers.scheduler_forecast import moment_of
+from hasim.explain.resource import explain_resource, find_problem_resources
+from hasim.importers.scheduler_forecast import read_timestamp
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from hasim.pacemaker.scheduler.version_policy import ReadingPolicy
-from tests.explain.verifier import Judge
-from tests.support import real_program, recordings
-from tests.support.cib_strategies import NOW, clusters, often
+from hasim.pacemaker.scheduler.version_policy import VersionPolicy
+from tests.explain.verifier import ExplanationVerifier
+from tests.support import list_recordings, require_program
+from tests.support.cib_strategies import NOW, clusters, make_settings
 
 SHARE = int(os.environ.get("HASIM_SHARE") or "20")
 """Of the recorded documents, every so many; 1 for all."""
@@ -30,9 +30,9 @@ LEAST = 0.8
 NAMED_SINCE = (3, 0, 13)
 
 
-def ask_about(judge: Judge, name: str, cib: Cib, now: int, path: Path | None = None) -> None:
+def ask_about(judge: ExplanationVerifier, name: str, cib: Cib, now: int, path: Path | None = None) -> None:
     """Ask about some resources of a document; with a path, let the real program confirm."""
-    policy = ReadingPolicy(failures_name_operation=cib.feature_set >= NAMED_SINCE)
+    policy = VersionPolicy(failures_name_operation=cib.feature_set >= NAMED_SINCE)
     names = list(dict.fromkeys(leaf.id for leaf in unpack_cluster(cib, now).leaves()))
     for resource in random.Random(name).sample(names, min(MOST, len(names))):
         answer = judge.ask(name, cib, now, resource, policy=policy)
@@ -40,7 +40,7 @@ def ask_about(judge: Judge, name: str, cib: Cib, now: int, path: Path | None = N
             judge.confirm(answer, cib, path)
 
 
-def proven(judge: Judge) -> float:
+def proven(judge: ExplanationVerifier) -> float:
     """The share of the answers about something amiss that could be proven."""
     amiss = {
         how: sum(count for (_, other), count in judge.tally.items() if other == how) for how in ("true", "not proven")
@@ -50,12 +50,12 @@ def proven(judge: Judge) -> float:
 
 @pytest.mark.conformance
 def test_answers_about_recorded_clusters_are_true() -> None:
-    documents = recordings("pacemaker-cts", "xml/*.xml")[::SHARE]
-    judge = Judge()
+    documents = list_recordings("pacemaker-cts", "xml/*.xml")[::SHARE]
+    judge = ExplanationVerifier()
     for path in documents:
         try:
             cib = Cib.parse(path.read_bytes())
-            ask_about(judge, path.stem, cib, moment_of(cib))
+            ask_about(judge, path.stem, cib, read_timestamp(cib))
         except CibError:  # refused by name
             continue
     assert judge.wrong == []
@@ -65,15 +65,15 @@ def test_answers_about_recorded_clusters_are_true() -> None:
 @pytest.mark.conformance
 def test_whatever_is_amiss_has_a_cause() -> None:
     """Of the recorded troubles, hasim has nothing to say about one in a hundred at most."""
-    documents = [path for path in recordings("pacemaker-cts", "xml/*.xml") if path.stat().st_size < LARGE]
+    documents = [path for path in list_recordings("pacemaker-cts", "xml/*.xml") if path.stat().st_size < LARGE]
     asked, unknown = 0, []
     for path in documents:
         try:
             cib = Cib.parse(path.read_bytes())
-            now = moment_of(cib)
-            for name in in_trouble(cib, now)[:MOST]:
+            now = read_timestamp(cib)
+            for name in find_problem_resources(cib, now)[:MOST]:
                 asked += 1
-                unknown += [(path.stem, name)] if not why(cib, now, name).causes else []
+                unknown += [(path.stem, name)] if not explain_resource(cib, now, name).causes else []
         except CibError:
             continue
     assert asked > 300
@@ -82,9 +82,9 @@ def test_whatever_is_amiss_has_a_cause() -> None:
 
 @pytest.mark.slow
 def test_answers_about_drawn_clusters_are_true() -> None:
-    judge = Judge()
+    judge = ExplanationVerifier()
 
-    @often(25)
+    @make_settings(25)
     @given(clusters())
     def check(cib: Cib) -> None:
         ask_about(judge, "drawn", cib, NOW)
@@ -96,13 +96,13 @@ def test_answers_about_drawn_clusters_are_true() -> None:
 
 @pytest.mark.differential
 def test_the_real_program_agrees(tmp_path: Path) -> None:
-    real_program("crm_simulate")
-    documents = recordings("pacemaker-cts", "xml/*.xml")[:: SHARE * 3]
-    judge = Judge()
+    require_program("crm_simulate")
+    documents = list_recordings("pacemaker-cts", "xml/*.xml")[:: SHARE * 3]
+    judge = ExplanationVerifier()
     for path in islice(documents, 40):
         try:
             cib = Cib.parse(path.read_bytes())
-            ask_about(judge, path.stem, cib, moment_of(cib), tmp_path / "cib.xml")
+            ask_about(judge, path.stem, cib, read_timestamp(cib), tmp_path / "cib.xml")
         except CibError:
             continue
     assert [each for each in judge.wrong if each[0] == "real"] == []

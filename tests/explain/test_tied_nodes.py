@@ -2,7 +2,7 @@
 
 import pytest
 
-from hasim.course.predicates import as_good
+from hasim.course.predicates import find_tied_nodes
 from hasim.session import Session
 
 DB = "primitive db ocf:pacemaker:Dummy\nlocation home db 100: node3\n"
@@ -26,10 +26,10 @@ def test_only_a_node_that_its_name_puts_behind_was_as_good(more: str, resource: 
     configuration = f"property stonith-enabled=false\n{DB}{more}"
     session = Session("two-servers", nodes=["node1", "node2", "node3"], configure=configuration)
     session.settle()
-    assert as_good(session, resource, 0) == set()
+    assert find_tied_nodes(session, resource, 0) == set()
     before = session.time
     session.fault("unplug", node="node3")
     session.settle()
     assert session.running()[resource] == ["node1"]
-    assert as_good(session, resource, before) == equal
-    assert as_good(session, resource, session.time) == set()  # it has stayed since
+    assert find_tied_nodes(session, resource, before) == equal
+    assert find_tied_nodes(session, resource, session.time) == set()  # it has stayed since

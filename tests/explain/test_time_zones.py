@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from hasim import Session
-from hasim.pacemaker.cluster_status import unpacked
-from tests.explain.cib_builders import NOW, cluster, primitive
+from hasim.pacemaker.cluster_status import unpack_cached
+from tests.explain.cib_builders import NOW, build_cluster, build_primitive
 
 EVENING = "location l d rule -inf: date spec hours=18-20"
 
@@ -18,7 +18,7 @@ def test_an_answer_agrees_with_the_decision_of_the_cluster() -> None:
     assert session.why("d").cause.startswith("d runs nowhere: the constraint l keeps d off")
     assert session.why("d", "node1").score == -1_000_000
     assert set(session.scores()["score"]) == {-1_000_000}
-    assert [each.subject for each in session.troubles()] == ["d"]
+    assert [each.subject for each in session.diagnose()] == ["d"]
 
 
 def test_what_shows_a_failure_has_the_time_that_the_learner_reads() -> None:
@@ -32,6 +32,6 @@ def test_what_shows_a_failure_has_the_time_that_the_learner_reads() -> None:
 
 
 def test_the_same_configuration_is_kept_apart_by_time_zone() -> None:
-    cib = cluster(primitive("d"), {"n1": ""})
-    found = [unpacked(cib, NOW, name) for name in ("UTC", "Asia/Tokyo", "UTC")]
+    cib = build_cluster(build_primitive("d"), {"n1": ""})
+    found = [unpack_cached(cib, NOW, name) for name in ("UTC", "Asia/Tokyo", "UTC")]
     assert found[0] is found[2] is not found[1]

@@ -7,85 +7,87 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from hasim.cib import Cib
-from hasim.explain.explanation import Answer
-from hasim.explain.predicted_state import Outcome, State
-from hasim.explain.resource import why
+from hasim.explain.explanation import Explanation
+from hasim.explain.predicted_state import PredictedState, TransitionPrediction
+from hasim.explain.resource import explain_resource
 from hasim.i18n import LANGUAGES
 from hasim.pacemaker.scheduler import schedule
 from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, ReadingPolicy
-from tests.explain.remedies.oracle import running_after
+from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
+from tests.explain.remedies.oracle import simulate_placement
 
 FIRST_LINE = 420
 """Characters that a first line may have at most, names of fifty letters included."""
 
 
-def without_causes(answer: Answer, cib: Cib) -> Cib:
+def remove_causes(answer: Explanation, cib: Cib) -> Cib:
     """The document with all that the answer names taken away."""
     for cause in answer.causes:
         cib = cause.edit(cib)
     return cib
 
 
-def reached(situation: str, before: State, after: State) -> bool:
+def is_resolved(situation: str, before: PredictedState, after: PredictedState) -> bool:
     """Whether what was missing is there: what that is follows from the question alone."""
     match situation:
         case "nowhere" | "stopping":
-            return bool(after.coming)
+            return bool(after.planned)
         case "waiting":
-            return bool(after.coming) and not after.waiting
+            return bool(after.planned) and not after.awaited_fencing
         case "unpromoted":
-            return Role.PROMOTED in after.coming.values()
+            return Role.PROMOTED in after.planned.values()
         case "stuck":
-            return not after.now
+            return not after.current
         case "blocked":
             return not after.blocked
         case "unmanaged":
             return after.managed
         case _:
-            return len(after.coming) > len(before.coming)
+            return len(after.planned) > len(before.planned)
 
 
 @dataclass(slots=True)
-class Judge:
+class ExplanationVerifier:
     """Asks and judges; `tally` counts answers by situation and by how they came out."""
 
     tally: Counter[tuple[str, str]] = field(default_factory=Counter)
     wrong: list[tuple[str, str, str]] = field(default_factory=list)
 
-    def ask(self, name: str, cib: Cib, now: int, resource: str, *, policy: ReadingPolicy = PACEMAKER_3_0) -> Answer:
+    def ask(
+        self, name: str, cib: Cib, now: int, resource: str, *, policy: VersionPolicy = PACEMAKER_3_0
+    ) -> Explanation:
         """Ask about one resource, and take what the answer names away."""
-        answer = why(cib, now, resource, policy=policy)
+        answer = explain_resource(cib, now, resource, policy=policy)
         situation = answer.situation.partition(".")[0]
         assert 0 < len(answer.cause) <= FIRST_LINE, answer.cause
-        if not answer.troubled:
+        if not answer.is_problem:
             self.tally[situation, "well"] += 1
-        elif not answer.proven or not answer.causes:
+        elif not answer.is_proven or not answer.causes:
             self.tally[situation, "not proven"] += 1
         else:
             leaf = answer.primitive
-            before = Outcome(schedule(cib, now, policy=policy)).state(leaf)
-            after = Outcome(schedule(without_causes(answer, cib), now, policy=policy)).state(leaf)
-            right = reached(situation, before, after)
+            before = TransitionPrediction(schedule(cib, now, policy=policy)).get_state(leaf)
+            after = TransitionPrediction(schedule(remove_causes(answer, cib), now, policy=policy)).get_state(leaf)
+            right = is_resolved(situation, before, after)
             self.tally[situation, "true" if right else "wrong"] += 1
             if not right:
                 self.wrong.append((name, resource, answer.cause))
         return answer
 
-    def confirm(self, answer: Answer, cib: Cib, path: Path) -> None:
+    def confirm(self, answer: Explanation, cib: Cib, path: Path) -> None:
         """Ask the real program, where it agrees about what is, whether the resource runs without the causes."""
-        if answer.situation not in ("nowhere", "stopping") or not answer.proven:
+        if answer.situation not in ("nowhere", "stopping") or not answer.is_proven:
             return
-        if running_after(cib, path)[answer.primitive]:
+        if simulate_placement(cib, path)[answer.primitive]:
             self.tally["real", "other version"] += 1
             return
-        right = bool(running_after(without_causes(answer, cib), path)[answer.primitive])
+        right = bool(simulate_placement(remove_causes(answer, cib), path)[answer.primitive])
         self.tally["real", "true" if right else "wrong"] += 1
         if not right:
             self.wrong.append(("real", answer.subject, answer.cause))
 
 
-def spoken(answer: Answer) -> list[str]:
+def list_texts(answer: Explanation) -> list[str]:
     """The whole answer in every language."""
     from dataclasses import replace
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from hasim.export.animated_svg import animated
+from hasim.export.animated_svg import render_animated_svg
 from hasim.session import Session
-from hasim.views.animation import film
+from hasim.views.animation import build_animation
 
 
 def saved(nodes: int, *cuts: tuple[str, str]) -> str:
@@ -17,7 +17,7 @@ def saved(nodes: int, *cuts: tuple[str, str]) -> str:
     for pair in cuts:
         session.fault("cut", between=list(pair))
     session.settle()
-    return animated(film(before, session.history[begun:], "en").frames, "en")
+    return render_animated_svg(build_animation(before, session.history[begun:], "en").frames, "en")
 
 
 def test_many_machines_have_a_line_that_says_who_hears_whom() -> None:

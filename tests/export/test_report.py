@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from hasim.cli import main
-from hasim.export.report import Prediction, report
-from hasim.export.report.pieces import LONGEST
+from hasim.export.report import PredictionRow, render_report
+from hasim.export.report.pieces import MAX_OUTPUT_LENGTH
 from hasim.i18n import LANGUAGES
 from hasim.session import Session
 
@@ -68,14 +68,14 @@ def session() -> Session:
 
 
 PREDICTIONS = [
-    Prediction(0, 60, "where", "httpd", "", "node2", "node2", True),
-    Prediction(0, 60, "fail_count", "httpd", "node1", "2", "3", False),
+    PredictionRow(0, 60, "where", "httpd", "", "node2", "node2", True),
+    PredictionRow(0, 60, "fail_count", "httpd", "node1", "2", "3", False),
 ]
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_every_input_its_output_and_its_events_are_there(session: Session, lang: str) -> None:
-    page = report(session, lang, predictions=PREDICTIONS)
+    page = render_report(session, lang, predictions=PREDICTIONS)
     outline = Outline(page)
     assert [each for each in outline.ids if re.fullmatch(r"step-\d+", each)] == [
         f"step-{number}" for number in range(1, len(session.history) + 1)
@@ -87,7 +87,7 @@ def test_every_input_its_output_and_its_events_are_there(session: Session, lang:
 
 
 def test_it_needs_nothing_from_outside(session: Session) -> None:
-    page = report(session)
+    page = render_report(session)
     outline = Outline(page)
     assert all(link.startswith("#") for link in outline.links)
     assert {link[1:] for link in outline.links} <= set(outline.ids)
@@ -96,14 +96,14 @@ def test_it_needs_nothing_from_outside(session: Session) -> None:
 
 
 def test_identifiers_are_unique_and_pictures_have_words(session: Session) -> None:
-    outline = Outline(report(session))
+    outline = Outline(render_report(session))
     assert len(outline.ids) == len(set(outline.ids))
     assert outline.pictures
     assert all(outline.pictures)
 
 
 def test_there_is_a_picture_wherever_it_changed_and_nowhere_else(session: Session) -> None:
-    page = report(session)
+    page = render_report(session)
     articles = re.findall(r'<article id="step-(\d+)"( class="changed")?>(.*?)</article>', page, re.DOTALL)
     changed = [int(number) for number, mark, _ in articles if mark]
     assert all(("<img" in body) == bool(mark) for _, mark, body in articles)
@@ -112,7 +112,7 @@ def test_there_is_a_picture_wherever_it_changed_and_nowhere_else(session: Sessio
 
 
 def test_what_somebody_typed_is_text(session: Session) -> None:
-    page = report(session)
+    page = render_report(session)
     assert "<script" not in page
     assert "&lt;script&gt;alert(1)" in page
     assert "\x1b" not in page
@@ -120,23 +120,23 @@ def test_what_somebody_typed_is_text(session: Session) -> None:
 
 def test_a_long_output_is_clipped_and_says_so() -> None:
     session = Session("bare")
-    session.write("node1", "/root/long", "x" * (LONGEST + 7))
-    assert "7 more characters" in report(session)
+    session.write("node1", "/root/long", "x" * (MAX_OUTPUT_LENGTH + 7))
+    assert "7 more characters" in render_report(session)
 
 
 def test_progress_comes_once_a_step(session: Session) -> None:
     seen: list[tuple[int, int]] = []
-    report(session, progress=lambda done, of: seen.append((done, of)))
+    render_report(session, progress=lambda done, of: seen.append((done, of)))
     assert seen == [(number, len(session.history)) for number in range(1, len(session.history) + 1)]
 
 
 def test_the_same_session_gives_the_same_page(session: Session) -> None:
-    assert report(session) == report(Session.loads(session.dumps()))
+    assert render_report(session) == render_report(Session.loads(session.dumps()))
 
 
 @pytest.mark.parametrize("scenario", ["bare", "two-servers"])
 def test_a_session_without_inputs_has_a_report(scenario: str) -> None:
-    Outline(report(Session(scenario)))
+    Outline(render_report(Session(scenario)))
 
 
 @pytest.mark.slow

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 import hasim
-from hasim.i18n import CATALOGUE, LANGUAGES, Message, join, say
+from hasim.i18n import CATALOGUE, LANGUAGES, Message, format_list, translate
 from hasim.i18n.message import fields
 
 PACKAGE = Path(hasim.__file__).parent
@@ -33,7 +33,7 @@ def keys_said() -> set[str]:
 def test_each_message_can_be_said_in_each_language(lang: str) -> None:
     for key, message in CATALOGUE.items():
         values = {name: f"<{name}>" for name in fields(message.en)}
-        said = say(key, lang, **values)
+        said = translate(key, lang, **values)
         assert all(value in said or f"{value!r}" in said for value in values.values()), key
 
 
@@ -69,5 +69,9 @@ def test_japanese_is_japanese() -> None:
 
 
 def test_a_list_reads_as_running_text() -> None:
-    assert [join(items, "en") for items in (["a"], ["a", "b"], ["a", "b", "c"])] == ["a", "a and b", "a, b and c"]
-    assert join(["a", "b"], "ja") == "a、b"
+    assert [format_list(items, "en") for items in (["a"], ["a", "b"], ["a", "b", "c"])] == [
+        "a",
+        "a and b",
+        "a, b and c",
+    ]
+    assert format_list(["a", "b"], "ja") == "a、b"

@@ -26,7 +26,7 @@ def broken(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return path
 
 
-def test_the_status_in_the_file_counts(broken: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_recorded_status_is_used(broken: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["why", str(broken), "httpd"]) == 0
     first = capsys.readouterr().out.splitlines()[0]
     assert "httpd failed too often on node1" in first
@@ -34,20 +34,18 @@ def test_the_status_in_the_file_counts(broken: Path, capsys: pytest.CaptureFixtu
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_without_a_name_all_that_is_amiss_is_listed(
-    broken: Path, lang: str, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_all_problems_are_listed_without_a_name(broken: Path, lang: str, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["why", str(broken), "--lang", lang]) == 0
     lines = capsys.readouterr().out.splitlines()
     assert {line.split()[0] for line in lines} == {"httpd", "node2"}
 
 
-def test_a_node_can_be_asked_about(broken: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_node_is_explained(broken: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["why", str(broken), "node2"]) == 0
     assert capsys.readouterr().out.startswith("node2 is in standby.")
 
 
-def test_bad_input_is_told(broken: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_invalid_input_sets_exit_status(broken: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     text = tmp_path / "text"
     text.write_text("no configuration")
     cases = {(): 64, ("a", "b", "c"): 64, (str(tmp_path / "none"),): 66, (str(text),): 65, (str(broken), "nobody"): 64}

@@ -10,56 +10,56 @@ from hypothesis import strategies as st
 
 from hasim.cib import Cib, Unsupported
 from hasim.i18n import LANGUAGES
-from hasim.importers import Finding, IntakeError, Mode, Taken, take
-from hasim.importers.config import MOST_PRIMITIVES
-from hasim.importers.format_detection import MOST_BYTES
-from hasim.session.scenarios.options import MOST_NODES
-from tests.support import ROOT, recordings
+from hasim.importers import ConfigImportError, ImportedConfig, ImportMode, ImportNote, parse_config
+from hasim.importers.config import MAX_PRIMITIVES
+from hasim.importers.format_detection import MAX_BYTES
+from hasim.session.scenarios.options import MAX_NODES
+from tests.support import ROOT, list_recordings
 from tests.support.cib_xml import cib, primitive, promotable
 
-CASES = recordings("pacemaker-cts/xml", "*.xml")
+CASES = list_recordings("pacemaker-cts/xml", "*.xml")
 """The configurations of Pacemaker's own suite."""
 LIVE = (54, 52, 52, 52, 52, 52, 51, 52)
 """How many of every eighth of them become a living cluster, at least; the others are decided about."""
 
 
-def finding(taken: Taken, key: str) -> Finding:
-    return next(each for each in taken.findings if each.key == key)
+def get_note(taken: ImportedConfig, key: str) -> ImportNote:
+    return next(each for each in taken.notes if each.key == key)
 
 
-def keys(taken: Taken) -> set[str]:
-    return {each.key for each in taken.findings}
+def collect_keys(taken: ImportedConfig) -> set[str]:
+    return {each.key for each in taken.notes}
 
 
-def told(taken: Taken) -> None:
+def assert_notes_translate(taken: ImportedConfig) -> None:
     """Everything that is found can be said in every language."""
-    for each in taken.findings:
+    for each in taken.notes:
         for lang in LANGUAGES:
-            assert each.done(lang)
-            assert each.means(lang)
-            each.where(lang)
+            assert each.describe_handling(lang)
+            assert each.describe_consequence(lang)
+            each.describe_elements(lang)
 
 
-def test_a_stand_in_is_reported_with_its_agent_and_resources() -> None:
-    taken = take(cib(primitive("a", "ocf:heartbeat:SAPInstance") + primitive("b", "ocf:heartbeat:SAPInstance")))
-    found = finding(taken, "stand-in")
+def test_stub_note_names_agent_and_resources() -> None:
+    taken = parse_config(cib(primitive("a", "ocf:heartbeat:SAPInstance") + primitive("b", "ocf:heartbeat:SAPInstance")))
+    found = get_note(taken, "stand-in")
     assert found.ids == ("a", "b")
-    assert "ocf:heartbeat:SAPInstance" in found.done("en")
-    told(taken)
+    assert "ocf:heartbeat:SAPInstance" in found.describe_handling("en")
+    assert_notes_translate(taken)
 
 
-def test_many_ids_are_counted() -> None:
+def test_long_id_list_is_abbreviated() -> None:
     ids = tuple(f"r{number}" for number in range(9))
-    assert Finding("x", "primitive", ids).where("en") == "primitive: r0, r1, r2, r3, r4, r5 and 3 more"
+    assert ImportNote("x", "primitive", ids).describe_elements("en") == "primitive: r0, r1, r2, r3, r4, r5 and 3 more"
 
 
-def test_passwords_are_gone_everywhere() -> None:
+def test_passwords_are_masked() -> None:
     text = cib(primitive("f", "stonith:fence_ipmilan", ip="10.0.0.9", passwd="hunter2", passwd_script="/bin/get"))
-    taken = take(text.replace("<constraints/>", '<constraints/><!-- not "hunter2" -->'))
-    assert finding(taken, "secrets").fields["count"] == 1
+    taken = parse_config(text.replace("<constraints/>", '<constraints/><!-- not "hunter2" -->'))
+    assert get_note(taken, "secrets").fields["count"] == 1
     assert "hunter2" not in taken.cib.text().replace('<!-- not "hunter2" -->', "")
     assert "/bin/get" in taken.cib.text()
-    assert 'value="hunter2"' not in taken.session().dumps()
+    assert 'value="hunter2"' not in taken.create_session().dumps()
 
 
 MANY = '<meta_attributes id="m"><nvpair id="n" name="clone-max" value="101"/></meta_attributes>'
@@ -68,10 +68,10 @@ MANY = '<meta_attributes id="m"><nvpair id="n" name="clone-max" value="101"/></m
 @pytest.mark.parametrize(
     ("state", "key"), [("", "status.down"), ('in_ccm="true" crmd="online" join="member"', "status.live")]
 )
-def test_what_becomes_of_the_status_is_told(state: str, key: str) -> None:
+def test_status_note(state: str, key: str) -> None:
     history = '<lrm_rsc_op id="o" operation="start"/><nvpair id="n" name="fail-count-a#start_0" value="1"/>'
     status = f'<status><node_state id="3" uname="db3" {state}>{history}</node_state></status>'
-    found = finding(take(cib("").replace("<status/>", status)), key)
+    found = get_note(parse_config(cib("").replace("<status/>", status)), key)
     assert (found.fields["entries"], found.fields["failcounts"]) == (1, 1)
 
 
@@ -89,11 +89,11 @@ def test_what_becomes_of_the_status_is_told(state: str, key: str) -> None:
         ),
     ],
 )
-def test_machines_that_are_no_members_run_too(resources: str, key: str) -> None:
-    taken = take(cib(resources + primitive("a", "ocf:pacemaker:Dummy")))
-    assert taken.mode is Mode.LIVE
-    assert key in keys(taken)
-    told(taken)
+def test_remote_guest_and_bundle_nodes_are_live(resources: str, key: str) -> None:
+    taken = parse_config(cib(resources + primitive("a", "ocf:pacemaker:Dummy")))
+    assert taken.mode is ImportMode.LIVE
+    assert key in collect_keys(taken)
+    assert_notes_translate(taken)
 
 
 @pytest.mark.parametrize(
@@ -103,17 +103,17 @@ def test_machines_that_are_no_members_run_too(resources: str, key: str) -> None:
         ('<bundle id="b"><podman image="x" replicas="25"/></bundle>', "static.crowd"),
     ],
 )
-def test_what_cannot_run_is_decided_about(resources: str, key: str) -> None:
-    taken = take(cib(resources + primitive("a", "ocf:pacemaker:Dummy")))
-    assert taken.mode is Mode.STATIC
-    assert key in keys(taken)
+def test_too_many_instances_are_static(resources: str, key: str) -> None:
+    taken = parse_config(cib(resources + primitive("a", "ocf:pacemaker:Dummy")))
+    assert taken.mode is ImportMode.STATIC
+    assert key in collect_keys(taken)
     before = taken.forecast()
     assert before.moved == ()
     (place,) = before.before["a"]
     assert place not in taken.forecast(down=(place,)).after["a"]
-    with pytest.raises(IntakeError, match="only decided about"):
-        taken.session()
-    told(taken)
+    with pytest.raises(ConfigImportError, match="only decided about"):
+        taken.create_session()
+    assert_notes_translate(taken)
 
 
 @pytest.mark.parametrize(
@@ -123,71 +123,71 @@ def test_what_cannot_run_is_decided_about(resources: str, key: str) -> None:
         (primitive("s", "stonith:external/sbd"), {}, "sbd.disks"),
     ],
 )
-def test_a_configuration_that_relies_on_sbd_gets_it(resources: str, properties: dict[str, str], key: str) -> None:
-    taken = take(cib(resources, **properties))
-    assert taken.mode is Mode.LIVE
-    assert key in keys(taken)
-    told(taken)
-    session = taken.session()
+def test_sbd_is_provided_when_required(resources: str, properties: dict[str, str], key: str) -> None:
+    taken = parse_config(cib(resources, **properties))
+    assert taken.mode is ImportMode.LIVE
+    assert key in collect_keys(taken)
+    assert_notes_translate(taken)
+    session = taken.create_session()
     assert all(session.world.stacks[node].sbd is not None for node in session.nodes)
     assert "have-watchdog=true" in session.run(session.nodes[0], "crm configure show").stdout
 
 
-def test_too_many_nodes_and_strange_names_are_decided_about() -> None:
-    many = take(cib("", [f"n{number}" for number in range(17)]))
-    strange = take(cib("", ["n 1", "n2"]))
-    twice = take(cib("", ["n1", "n1"]))
+def test_too_many_or_invalid_nodes_are_static() -> None:
+    many = parse_config(cib("", [f"n{number}" for number in range(17)]))
+    strange = parse_config(cib("", ["n 1", "n2"]))
+    twice = parse_config(cib("", ["n1", "n1"]))
     for taken, key in ((many, "large"), (strange, "names"), (twice, "twice")):
-        assert taken.mode is Mode.STATIC
-        assert f"static.{key}" in keys(taken)
-        told(taken)
+        assert taken.mode is ImportMode.STATIC
+        assert f"static.{key}" in collect_keys(taken)
+        assert_notes_translate(taken)
 
 
-def test_more_primitives_than_can_be_decided_about_are_refused() -> None:
-    with pytest.raises(IntakeError, match=f"at most {MOST_PRIMITIVES}"):
-        take(cib(primitive("p", "ocf:pacemaker:Dummy") * (MOST_PRIMITIVES + 1)))
+def test_too_many_primitives_are_rejected() -> None:
+    with pytest.raises(ConfigImportError, match=f"at most {MAX_PRIMITIVES}"):
+        parse_config(cib(primitive("p", "ocf:pacemaker:Dummy") * (MAX_PRIMITIVES + 1)))
 
 
-def test_a_rule_about_an_attribute_that_nothing_sets_is_told_with_its_constraint() -> None:
+def test_unset_attribute_note_names_constraint() -> None:
     rule = '<rule id="r" score="-INFINITY"><expression id="e" attribute="colour" operation="not_defined"/></rule>'
     text = cib(primitive("a", "ocf:pacemaker:Dummy"))
     constraint = f'<constraints><rsc_location id="l" rsc="a">{rule}</rsc_location></constraints>'
-    taken = take(text.replace("<constraints/>", constraint))
-    assert finding(taken, "attribute").ids == ("l",)
-    told(taken)
+    taken = parse_config(text.replace("<constraints/>", constraint))
+    assert get_note(taken, "attribute").ids == ("l",)
+    assert_notes_translate(taken)
 
 
-def test_a_section_alone_is_taken_with_what_is_missing_told() -> None:
-    taken = take(f"<resources>{primitive('a', 'ocf:pacemaker:Dummy')}</resources>")
-    assert {"part", "nodes.guessed"} <= keys(taken)
-    assert taken.session().nodes == ("node1", "node2")
+def test_cib_fragment_is_imported() -> None:
+    taken = parse_config(f"<resources>{primitive('a', 'ocf:pacemaker:Dummy')}</resources>")
+    assert {"part", "nodes.guessed"} <= collect_keys(taken)
+    assert taken.create_session().nodes == ("node1", "node2")
 
 
-def test_nodes_that_only_the_status_knows_are_taken() -> None:
+def test_nodes_are_read_from_status() -> None:
     status = '<status><node_state id="7" uname="seven"/><node_state id="8" uname="eight"/></status>'
-    taken = take(cib("", []).replace("<status/>", status))
-    assert finding(taken, "nodes.status").ids == ("seven", "eight")
-    assert taken.session().nodes == ("seven", "eight")
+    taken = parse_config(cib("", []).replace("<status/>", status))
+    assert get_note(taken, "nodes.status").ids == ("seven", "eight")
+    assert taken.create_session().nodes == ("seven", "eight")
 
 
-def test_statements_without_nodes_take_those_of_the_constraints() -> None:
-    taken = take("primitive a Dummy\nlocation l a 50: web1\nlocation m a -inf: web2\n")
-    assert finding(taken, "nodes.guessed").ids == ("web1", "web2")
+def test_nodes_are_guessed_from_constraints() -> None:
+    taken = parse_config("primitive a Dummy\nlocation l a 50: web1\nlocation m a -inf: web2\n")
+    assert get_note(taken, "nodes.guessed").ids == ("web1", "web2")
 
 
 @pytest.mark.parametrize(
     ("feature_set", "dialect"), [("3.0.14", "1.1"), ("3.1.0", "2.1"), ("3.19.7", "2.1"), ("3.20.1", "3.0")]
 )
-def test_the_tools_are_of_the_generation_that_wrote_the_cib(feature_set: str, dialect: str) -> None:
-    assert str(take(cib("").replace("3.16.2", feature_set)).dialect) == dialect
+def test_dialect_follows_feature_set(feature_set: str, dialect: str) -> None:
+    assert str(parse_config(cib("").replace("3.16.2", feature_set)).dialect) == dialect
 
 
-def test_the_forecast_a_dead_node_moves_what_ran_there() -> None:
-    taken = take(cib(primitive("a", "ocf:pacemaker:Dummy"), ["n1", "n2"], **{"no-quorum-policy": "ignore"}))
-    session = taken.session()
+def test_forecast_moves_resources_off_dead_node() -> None:
+    taken = parse_config(cib(primitive("a", "ocf:pacemaker:Dummy"), ["n1", "n2"], **{"no-quorum-policy": "ignore"}))
+    session = taken.create_session()
     document = session.cib()
     assert document is not None
-    now = Taken(taken.kind, taken.mode, document, taken.dialect, ())
+    now = ImportedConfig(taken.format, taken.mode, document, taken.dialect, ())
     (place,) = session.running()["a"]
     (other,) = {"n1", "n2"} - {place}
     found = now.forecast(dead=(place,))
@@ -201,25 +201,25 @@ def test_the_forecast_a_dead_node_moves_what_ran_there() -> None:
 @pytest.mark.conformance
 @pytest.mark.skipif(not CASES, reason="Pacemaker's suite is absent")
 @pytest.mark.parametrize("first", range(len(LIVE)))
-def test_every_configuration_of_the_suite_becomes_something(first: int) -> None:
+def test_all_cts_configs_are_imported(first: int) -> None:
     modes: dict[str, list[str]] = {}
     for path in CASES[first :: len(LIVE)]:
         try:
-            taken = take(path.read_bytes())
-        except (IntakeError, Unsupported) as error:
+            taken = parse_config(path.read_bytes())
+        except (ConfigImportError, Unsupported) as error:
             modes.setdefault(f"refused: {error}", []).append(path.name)
             continue
-        told(taken)
+        assert_notes_translate(taken)
         modes.setdefault(taken.mode, []).append(path.name)
-        _works(taken, path)
+        _assert_usable(taken, path)
     print({mode: len(names) for mode, names in modes.items()})
-    assert modes.keys() <= {Mode.LIVE, Mode.STATIC}  # none is refused
-    assert len(modes[Mode.LIVE]) >= LIVE[first]  # what is only decided about today may live one day
+    assert modes.keys() <= {ImportMode.LIVE, ImportMode.STATIC}  # none is refused
+    assert len(modes[ImportMode.LIVE]) >= LIVE[first]  # what is only decided about today may live one day
 
 
-def _works(taken: Taken, path: Path) -> None:
-    if taken.mode is Mode.LIVE:
-        session = taken.session()
+def _assert_usable(taken: ImportedConfig, path: Path) -> None:
+    if taken.mode is ImportMode.LIVE:
+        session = taken.create_session()
         session.fault("power-off", node=session.nodes[-1])
         assert session.world.machines[session.nodes[-1]].power == "off", path.name
     else:
@@ -227,7 +227,7 @@ def _works(taken: Taken, path: Path) -> None:
             assert taken.forecast(dead=(node,)).after, path.name
 
 
-SHOWN = recordings("peer/show", "*.txt")
+SHOWN = list_recordings("peer/show", "*.txt")
 """What the real crm prints for them."""
 UNREADABLE = 18
 """Texts that crm prints and cannot read itself, such as nodes with ids of the time of Heartbeat."""
@@ -236,17 +236,17 @@ UNREADABLE = 18
 @pytest.mark.conformance
 @pytest.mark.unpublished
 @pytest.mark.skipif(not SHOWN, reason="what crm printed is absent")
-def test_what_crm_shows_of_them_becomes_the_same() -> None:
+def test_crm_output_matches_cts_configs() -> None:
     refused = {}
     for path in SHOWN:
         try:
-            taken = take(path.read_bytes())
-        except IntakeError as error:
+            taken = parse_config(path.read_bytes())
+        except ConfigImportError as error:
             refused[path.name] = error.key
             continue
-        original = recordings("pacemaker-cts/xml", f"{path.stem}.xml")
-        if original and not {"nodes.guessed", "dropped"} & keys(taken):
-            assert taken.resources == take(original[0].read_bytes()).resources, path.name
+        original = list_recordings("pacemaker-cts/xml", f"{path.stem}.xml")
+        if original and not {"nodes.guessed", "dropped"} & collect_keys(taken):
+            assert taken.resource_count == parse_config(original[0].read_bytes()).resource_count, path.name
     assert len(refused) == UNREADABLE
     assert set(refused.values()) == {"own.error.crm", "own.error.id"}
 
@@ -263,7 +263,7 @@ AGENTS = [
     st.integers(min_value=1, max_value=4),
     st.booleans(),
 )
-def test_generated_configurations_live(chosen: list[tuple[str, bool]], nodes: int, fencing: bool) -> None:
+def test_generated_configs_are_live(chosen: list[tuple[str, bool]], nodes: int, fencing: bool) -> None:
     parts = []
     for number, (agent, cloned) in enumerate(chosen):
         parameters = {"ip": f"10.{number}.0.9"} if agent.endswith(("IPaddr2", "aws")) else {}
@@ -271,22 +271,22 @@ def test_generated_configurations_live(chosen: list[tuple[str, bool]], nodes: in
         one = primitive(f"r{number}", agent, **parameters)
         parts.append(promotable(one, f"c{number}") if cloned and agent.startswith("ocf") else one)
     text = cib("".join(parts), [f"n{n}" for n in range(nodes)], **{"stonith-enabled": str(fencing).lower()})
-    taken = take(text)
-    assert taken.mode is Mode.LIVE
-    session = taken.session()
+    taken = parse_config(text)
+    assert taken.mode is ImportMode.LIVE
+    session = taken.create_session()
     session.fault("power-off", node="n0")
     session.settle()
     assert Cib.parse(taken.cib.text()) == taken.cib
-    told(taken)
+    assert_notes_translate(taken)
 
 
-def test_the_guide_says_the_limits_that_hold() -> None:
+def test_guide_states_current_limits() -> None:
     guide = (ROOT / "docs" / "your-own-cluster.md").read_text(encoding="utf-8")
-    assert f"at most {MOST_NODES} nodes" in guide
-    assert f"more than {MOST_BYTES // 2**20} MiB" in guide
+    assert f"at most {MAX_NODES} nodes" in guide
+    assert f"more than {MAX_BYTES // 2**20} MiB" in guide
 
 
-def test_fail_counts_of_old_releases_count() -> None:
+def test_legacy_failcounts_are_upgraded() -> None:
     """Before feature set 3.0.13 their names did not tell the operation; the last failure in the history does."""
     key = "1:1:0:aaaaaaaa-0000-4000-8000-000000000001"
     failed = (
@@ -300,13 +300,13 @@ def test_fail_counts_of_old_releases_count() -> None:
     )
     state = f'<node_state id="1" uname="n1" in_ccm="true" crmd="online" join="member">{attributes}{failed}</node_state>'
     text = cib(primitive("a", "ocf:pacemaker:Dummy"), ["n1"]).replace("3.16.2", "3.0.10")
-    taken = take(text.replace("<status/>", f"<status>{state}</status>"))
+    taken = parse_config(text.replace("<status/>", f"<status>{state}</status>"))
     assert "fail-count-a#start_0" in taken.cib.text()
-    assert "failed to start" in taken.asked().why("a").cause
+    assert "failed to start" in taken.create_explainer().why("a").cause
 
 
 @pytest.mark.parametrize("keyword", ["property", "rsc_defaults", "op_defaults"])
 def test_repeated_option_statements_are_merged(keyword: str) -> None:
-    cib = take(f"{keyword} a=1 b=2\nprimitive app Dummy\n{keyword} b=3 c=4").cib
+    cib = parse_config(f"{keyword} a=1 b=2\nprimitive app Dummy\n{keyword} b=3 c=4").cib
     pairs = [(one.get("name"), one.get("value")) for one in cib.configuration.walk() if one.tag == "nvpair"]
     assert pairs == [("a", "1"), ("b", "3"), ("c", "4")]

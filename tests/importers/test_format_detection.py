@@ -12,9 +12,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from hasim.i18n import LANGUAGES
-from hasim.importers import IntakeError, take
-from hasim.importers.format_detection import MOST_BYTES, Kind, recognise
-from hasim.importers.pasted_text import statements
+from hasim.importers import ConfigImportError, parse_config
+from hasim.importers.format_detection import MAX_BYTES, ConfigFormat, detect_format
+from hasim.importers.pasted_text import extract_statements
 from tests.support.cib_xml import cib, primitive
 
 XML = cib(primitive("sap", "ocf:heartbeat:SAPInstance"))
@@ -44,10 +44,10 @@ property cib-bootstrap-options: \\
         '<?xml version="1.0" encoding="UTF-8"?>\n<!-- of Monday -->\n{}',
     ],
 )
-def test_a_cib_is_found_among_prompts(around: str) -> None:
-    found = recognise(around.format(XML))
-    assert found.kind is Kind.CIB
-    assert take(around.format(XML)).nodes == ("db-1.example.com", "db3", "db_2")
+def test_cib_is_extracted_from_prompts(around: str) -> None:
+    found = detect_format(around.format(XML))
+    assert found.format is ConfigFormat.CIB
+    assert parse_config(around.format(XML)).nodes == ("db-1.example.com", "db3", "db_2")
 
 
 @pytest.mark.parametrize(
@@ -62,8 +62,8 @@ def test_a_cib_is_found_among_prompts(around: str) -> None:
     ],
     ids=["plain", "BOM", "UTF-16", "CRLF", "CR", "comment"],
 )
-def test_any_usual_encoding_and_line_end_will_do(data: bytes) -> None:
-    assert take(data).resources == 1
+def test_encodings_and_line_endings(data: bytes) -> None:
+    assert parse_config(data).resource_count == 1
 
 
 @pytest.mark.parametrize(
@@ -83,12 +83,12 @@ def test_any_usual_encoding_and_line_end_will_do(data: bytes) -> None:
     ],
     ids=["plain", "CRLF", "BOM", "bash", "suse", "debian", "crm", "typed", "comment", "commands", "continued"],
 )
-def test_configure_statements_are_found_among_prompts(text: str) -> None:
-    taken = take(text)
-    assert taken.kind is Kind.CRM
+def test_statements_are_extracted_from_prompts(text: str) -> None:
+    taken = parse_config(text)
+    assert taken.format is ConfigFormat.CRM
     assert taken.nodes == ("alpha", "beta")
-    assert taken.resources == 2
-    assert taken.session().nodes == ("alpha", "beta")
+    assert taken.resource_count == 2
+    assert taken.create_session().nodes == ("alpha", "beta")
 
 
 @pytest.mark.parametrize(
@@ -121,49 +121,49 @@ def test_configure_statements_are_found_among_prompts(text: str) -> None:
         (XML.replace("<nodes>", "<nodes>&nbsp;"), "xml"),
         ('<!DOCTYPE lolz [<!ENTITY lol "lol">]><cib>&lol;</cib>', "doctype"),
         ('<?xml version="1.0"?><!DOCTYPE cib SYSTEM "http://example.org/x.dtd"><cib/>', "doctype"),
-        ("x" * (MOST_BYTES + 1), "large"),
+        ("x" * (MAX_BYTES + 1), "large"),
         ("primitive vip IPaddr2 params ip=10.0.0.5 op monitor interval=10s\nprimitive\n", "crm"),
         ("group g a b\n", "crm"),
     ],
 )
-def test_everything_else_is_refused_by_its_name(data: str | bytes, key: str) -> None:
-    with pytest.raises(IntakeError) as error:
-        take(data)
+def test_unsupported_formats_are_named(data: str | bytes, key: str) -> None:
+    with pytest.raises(ConfigImportError) as error:
+        parse_config(data)
     assert error.value.key == f"own.error.{key}"
     for lang in LANGUAGES:
-        assert error.value.said(lang)
+        assert error.value.describe(lang)
 
 
-def test_fifty_mebibytes_are_refused_at_once() -> None:
-    with pytest.raises(IntakeError, match=r"it has 50\.0 MiB"):
-        take(b"<cib>" + b" " * (50 * 2**20 - 5))
+def test_oversized_input_is_rejected() -> None:
+    with pytest.raises(ConfigImportError, match=r"it has 50\.0 MiB"):
+        parse_config(b"<cib>" + b" " * (50 * 2**20 - 5))
 
 
-def test_nesting_without_end_is_refused() -> None:
-    with pytest.raises(IntakeError, match="nested deeper"):
-        take("<cib>" + "<a>" * 5000)
+def test_deep_nesting_is_rejected() -> None:
+    with pytest.raises(ConfigImportError, match="nested deeper"):
+        parse_config("<cib>" + "<a>" * 5000)
 
 
 @given(st.one_of(st.text(max_size=300), st.binary(max_size=300)))
-def test_nothing_crashes_it(data: str | bytes) -> None:
-    with suppress(IntakeError):
-        take(data)
+def test_random_input_does_not_crash(data: str | bytes) -> None:
+    with suppress(ConfigImportError):
+        parse_config(data)
 
 
 @given(st.integers(min_value=0, max_value=len(XML)), st.text(max_size=5))
-def test_no_damage_crashes_it(place: int, inserted: str) -> None:
+def test_corrupted_input_does_not_crash(place: int, inserted: str) -> None:
     for text in (XML[:place] + inserted + XML[place:], XML[:place] + inserted, CRM[:place] + inserted + CRM[place:]):
-        with suppress(IntakeError):
-            take(text)
+        with suppress(ConfigImportError):
+            parse_config(text)
 
 
-def test_a_line_that_is_no_statement_is_left_out_and_told() -> None:
-    taken = take("INFO: hello\n" + CRM)
-    assert [each.ids for each in taken.findings if each.key == "dropped"] == [("INFO: hello",)]
+def test_unrelated_line_is_dropped_with_note() -> None:
+    taken = parse_config("INFO: hello\n" + CRM)
+    assert [each.ids for each in taken.notes if each.key == "dropped"] == [("INFO: hello",)]
 
 
-def test_a_letter_is_no_configuration_though_a_line_begins_with_a_keyword() -> None:
-    assert statements("We talked.\norder was restored\nAll is well.\n").lines == ()
+def test_prose_with_keyword_is_not_a_config() -> None:
+    assert extract_statements("We talked.\norder was restored\nAll is well.\n").lines == ()
 
 
 DUMMY = "primitive a ocf:pacemaker:Dummy"
@@ -193,16 +193,16 @@ DUMMY = "primitive a ocf:pacemaker:Dummy"
         ("> I don't get it:\n> sudo pcs resource create a ocf:pacemaker:Dummy --wait=9\n", ("node1", "node2")),
     ],
 )
-def test_commands_as_people_keep_and_send_them_are_taken_in(text: str, nodes: tuple[str, ...]) -> None:
-    taken = take(text)
-    assert (taken.mode, taken.nodes, taken.resources) == ("live", nodes, 1)
-    assert "s3cret" not in (taken.text() or "")
+def test_scripts_and_mails_are_imported(text: str, nodes: tuple[str, ...]) -> None:
+    taken = parse_config(text)
+    assert (taken.mode, taken.nodes, taken.resource_count) == ("live", nodes, 1)
+    assert "s3cret" not in (taken.dump_sanitized() or "")
 
 
-def test_packed_files_are_read_up_to_a_limit() -> None:
+def test_compressed_input_is_size_limited() -> None:
     for pack in (bz2.compress, gzip.compress):
-        assert take(pack(XML.encode())).cib == take(XML).cib
-        with pytest.raises(IntakeError, match="MiB"):
-            take(pack(b" " * (MOST_BYTES + 1)))
-        with pytest.raises(IntakeError, match="cannot unpack"):
-            take(pack(XML.encode())[:-9])
+        assert parse_config(pack(XML.encode())).cib == parse_config(XML).cib
+        with pytest.raises(ConfigImportError, match="MiB"):
+            parse_config(pack(b" " * (MAX_BYTES + 1)))
+        with pytest.raises(ConfigImportError, match="cannot unpack"):
+            parse_config(pack(XML.encode())[:-9])

@@ -9,7 +9,7 @@ from xml.etree import ElementTree
 import pytest
 
 from hasim.cli import main
-from hasim.importers import take
+from hasim.importers import parse_config
 
 SCRIPT = "pcs property set stonith-enabled=false\npcs resource create db ocf:acme:database\n"
 MISSING = "pcs resource enable"
@@ -17,7 +17,7 @@ MISSING = "pcs resource enable"
 
 @pytest.mark.parametrize(("lang", "word"), [("en", "failed"), ("ja", "失敗")])
 @pytest.mark.parametrize("command", [["why"], ["check", "--seconds", "0"], ["availability", "--years", "1"]])
-def test_commands_that_failed_are_named_on_standard_error(
+def test_failed_commands_are_listed_on_stderr(
     command: list[str], lang: str, word: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     path = tmp_path / "cluster.sh"
@@ -30,19 +30,24 @@ def test_commands_that_failed_are_named_on_standard_error(
     assert any("ocf:acme:database" in line for line in rest) == (command != ["why"])
 
 
-def test_of_many_only_some_are_told() -> None:
-    taken = take(SCRIPT + "".join(f"{MISSING} absent{number}\n" for number in range(30)))
-    remarks = taken.remarks()
+def test_long_warning_list_is_truncated() -> None:
+    taken = parse_config(SCRIPT + "".join(f"{MISSING} absent{number}\n" for number in range(30)))
+    remarks = taken.list_warnings()
     assert len(remarks) < 10
     assert remarks[0].startswith("30 ")
     assert any("24 more" in line for line in remarks)
 
 
-def test_a_configuration_that_is_all_there_needs_no_remark() -> None:
-    assert take("node a\nnode b\nprimitive d ocf:pacemaker:Dummy\nproperty stonith-enabled=false\n").remarks() == []
+def test_complete_config_has_no_warnings() -> None:
+    assert (
+        parse_config(
+            "node a\nnode b\nprimitive d ocf:pacemaker:Dummy\nproperty stonith-enabled=false\n"
+        ).list_warnings()
+        == []
+    )
 
 
-def test_other_programs_are_told_too(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_json_and_junit_include_warnings(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     old, new = tmp_path / "old.sh", tmp_path / "new.sh"
     old.write_text(SCRIPT, encoding="utf-8")
     new.write_text(f"{SCRIPT}{MISSING} absent\n", encoding="utf-8")

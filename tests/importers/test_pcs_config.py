@@ -10,23 +10,23 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from hasim.cib import Cib, Element
-from hasim.importers import IntakeError, take
-from hasim.importers.pcs_config import cib_of
+from hasim.importers import ConfigImportError, parse_config
+from hasim.importers.pcs_config import parse_pcs_config
 from hasim.tools.cib_file import MemoryFiles
-from tests.support import seeds
+from tests.support import generate_seeds
 from tests.support.pcs_extra_sequences import SECTIONS
-from tests.support.pcs_fuzzer import STARTED, drawn_sequence
-from tests.support.pcs_oracle import Real, ours
+from tests.support.pcs_fuzzer import STARTED, generate_sequence
+from tests.support.pcs_oracle import RealPcs, run_simulated
 from tests.support.pcs_sequences import BASE, SEQUENCES
 
 WITH_ID = ("primitive", "group", "clone", "bundle", "op", "obj_ref", "resource_ref", "tag")
 SETS = ("meta_attributes", "instance_attributes", "utilization")
-SAME = {"kind": "Mandatory", "symmetrical": "1", "enabled": "1"}
+DEFAULTS = {"kind": "Mandatory", "symmetrical": "1", "enabled": "1"}
 """Defaults, which may be told or not."""
-Facts = tuple[str, frozenset[tuple[str, str]], frozenset[object]]
+NormalizedElement = tuple[str, frozenset[tuple[str, str]], frozenset[object]]
 
 
-def facts(element: Element) -> Facts | None:
+def normalize_element(element: Element) -> NormalizedElement | None:
     """An element as far as `pcs config` tells it: without the ids of pairs, defaults, and any second set of a kind."""
     if element.tag == "#comment":
         return None
@@ -36,64 +36,64 @@ def facts(element: Element) -> Facts | None:
         for name, value in element.attributes.items()
         if (element.tag, name) != ("op", "description")
     }
-    chosen = frozenset((name, value) for name, value in given.items() if SAME.get(name) != value)
+    chosen = frozenset((name, value) for name, value in given.items() if DEFAULTS.get(name) != value)
     firsts = [element.first(tag) for tag in SETS]
-    inner = (facts(one) for one in element.children if one.tag not in SETS or one in firsts)
+    inner = (normalize_element(one) for one in element.children if one.tag not in SETS or one in firsts)
     found = frozenset(one for one in inner if one is not None)
     own = frozenset(pair for pair in chosen if shows_id or pair[0] != "id")
     return (element.tag, own, found) if own or found else None
 
 
-def told(cib: Cib) -> dict[str, frozenset[object]]:
+def normalize_cib(cib: Cib) -> dict[str, frozenset[object]]:
     """The facts of all sections that `pcs config` shows."""
     sections = ("resources", "constraints", "rsc_defaults", "op_defaults", "fencing-topology", "tags")
-    found = {name: frozenset(map(facts, cib.section(name).children)) - {None} for name in sections}
+    found = {name: frozenset(map(normalize_element, cib.section(name).children)) - {None} for name in sections}
     properties = [pair for block in cib.crm_config.all("cluster_property_set") for pair in block.all("nvpair")]
     return found | {"properties": frozenset((one.get("name"), one.get("value")) for one in properties)}
 
 
-def same(shown: str, cib: Cib) -> None:
-    found, strange = cib_of(shown)
+def assert_equivalent(shown: str, cib: Cib) -> None:
+    found, strange = parse_pcs_config(shown)
     assert strange == ()
-    assert told(found) == told(cib)
+    assert normalize_cib(found) == normalize_cib(cib)
     names = {one.get("uname") for one in found.nodes.all("node")}
     assert names == {one.get("uname") for one in cib.nodes.all("node")}
 
 
 @pytest.fixture(scope="module")
-def real(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Real]:
+def real(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RealPcs]:
     """The real program."""
-    program = Real(tmp_path_factory.mktemp("pcs"))
+    program = RealPcs(tmp_path_factory.mktemp("pcs"))
     yield program
     program.close()
 
 
-def played(lines: list[str], begin: str) -> str:
+def run_commands(lines: list[str], begin: str) -> str:
     """The CIB after some commands of pcs."""
     files = MemoryFiles({"/cib.xml": begin})
     for line in filter(None, lines):
-        ours(files, line)
+        run_simulated(files, line)
     return files.read("/cib.xml")
 
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", [*SEQUENCES, *SECTIONS])
-def test_what_the_real_pcs_shows_becomes_the_same_configuration(real: Real, name: str) -> None:
+def test_real_pcs_output_round_trips(real: RealPcs, name: str) -> None:
     lines, begin = (SEQUENCES[name], BASE) if name in SEQUENCES else (SECTIONS[name], STARTED)
-    cib = played(lines.split("\n"), begin)
+    cib = run_commands(lines.split("\n"), begin)
     real.begin(cib)
-    same(real.run("config").out, Cib.parse(cib))
+    assert_equivalent(real.run("config").out, Cib.parse(cib))
 
 
 @pytest.mark.differential
-@pytest.mark.parametrize("seed", seeds(60))
-def test_drawn_configurations_become_the_same(real: Real, seed: int) -> None:
-    cib = played(drawn_sequence(seed), STARTED)
+@pytest.mark.parametrize("seed", generate_seeds(60))
+def test_generated_configs_round_trip(real: RealPcs, seed: int) -> None:
+    cib = run_commands(generate_sequence(seed), STARTED)
     real.begin(cib)
-    same(real.run("config").out, Cib.parse(cib))
+    assert_equivalent(real.run("config").out, Cib.parse(cib))
 
 
-EARLY = """\
+PCS_0_9 = """\
 Cluster Name: web
 Corosync Nodes:
  a b
@@ -156,7 +156,7 @@ Quorum:
   Options:
 """
 """As pcs 0.9 prints it."""
-LATE = """\
+PCS_0_11_7 = """\
 Cluster Name: web
 Corosync Nodes:
  a b
@@ -208,13 +208,13 @@ Cluster Properties: cib-bootstrap-options
 """As pcs 0.11.7 and later print it."""
 
 
-def by_id(cib: Cib, id: str) -> dict[str, str]:
+def get_attributes(cib: Cib, id: str) -> dict[str, str]:
     (found,) = (each for each in cib.configuration.walk() if each.id == id and each.tag != "resource_ref")
     return {name: value for name, value in found.attributes.items() if name != "id"}
 
 
-def test_the_form_of_pcs_0_9_is_read() -> None:
-    cib, strange = cib_of(EARLY)
+def test_pcs_0_9_format() -> None:
+    cib, strange = parse_pcs_config(PCS_0_9)
     assert strange == ()
     assert [one.id for one in cib.resources.children] == ["site", "disks", "off-a"]
     values = {one.get("name"): one.get("value") for one in cib.configuration.walk() if one.tag == "nvpair"}
@@ -222,92 +222,96 @@ def test_the_form_of_pcs_0_9_is_read() -> None:
         values.items() >= {"options": "rw,noatime data=x", "promotable": "true", "resource-stickiness": "100"}.items()
     )
     assert values.items() >= {"standby": "on", "rack": "1", "OCF_CHECK_LEVEL": "10", "fstype": "xfs"}.items()
-    assert by_id(cib, "vip-start-interval-0s") == {"name": "start", "interval": "0s", "timeout": "20s"}
-    assert by_id(cib, "prefer-a") == {"rsc": "site", "node": "a", "score": "50"}
-    assert by_id(cib, "avoid-b") == {"rsc": "site", "node": "b", "score": "-INFINITY", "role": "Started"}
-    assert by_id(cib, "by-rule-expr") == {"attribute": "pingd", "operation": "lt", "value": "1"}
+    assert get_attributes(cib, "vip-start-interval-0s") == {"name": "start", "interval": "0s", "timeout": "20s"}
+    assert get_attributes(cib, "prefer-a") == {"rsc": "site", "node": "a", "score": "50"}
+    assert get_attributes(cib, "avoid-b") == {"rsc": "site", "node": "b", "score": "-INFINITY", "role": "Started"}
+    assert get_attributes(cib, "by-rule-expr") == {"attribute": "pingd", "operation": "lt", "value": "1"}
     order = {"first": "disks", "first-action": "promote", "then": "site", "then-action": "start", "kind": "Mandatory"}
-    assert by_id(cib, "first-disks") == order
-    assert by_id(cib, "together") == {
+    assert get_attributes(cib, "first-disks") == order
+    assert get_attributes(cib, "together") == {
         "rsc": "site", "with-rsc": "disks", "score": "INFINITY", "with-rsc-role": "Master"
     }  # fmt: skip
-    assert by_id(cib, "s1") == {"sequential": "false"}
-    assert by_id(cib, "both") == {"kind": "Optional"}
+    assert get_attributes(cib, "s1") == {"sequential": "false"}
+    assert get_attributes(cib, "both") == {"kind": "Optional"}
     assert [one.get("devices") for one in cib.section("fencing-topology").children] == ["off-a"]
 
 
-def test_the_form_of_pcs_0_11_7_is_read() -> None:
-    cib, strange = cib_of(LATE)
+def test_pcs_0_11_7_format() -> None:
+    cib, strange = parse_pcs_config(PCS_0_11_7)
     assert strange == ()
-    assert by_id(cib, "l1") == {"rsc": "app", "node": "a", "score": "INFINITY"}
-    assert by_id(cib, "l2") == {"rsc": "db-clone", "role": "Promoted", "node": "b", "score": "-5"}
-    assert by_id(cib, "l3-expr") == {"attribute": "pingd", "operation": "not_defined"}
+    assert get_attributes(cib, "l1") == {"rsc": "app", "node": "a", "score": "INFINITY"}
+    assert get_attributes(cib, "l2") == {"rsc": "db-clone", "role": "Promoted", "node": "b", "score": "-5"}
+    assert get_attributes(cib, "l3-expr") == {"attribute": "pingd", "operation": "not_defined"}
     ends = {"rsc": "app", "rsc-role": "Started", "with-rsc": "db-clone", "with-rsc-role": "Promoted"}
-    assert by_id(cib, "c1") == {**ends, "score": "INFINITY"}
-    assert by_id(cib, "c2") == {"score": "7"}
-    assert by_id(cib, "c2-set") == {"sequential": "0"}
-    assert by_id(cib, "o1").items() >= {"first-action": "promote", "symmetrical": "0", "kind": "Optional"}.items()
-    assert by_id(cib, "t1") == {"rsc": "app", "ticket": "T", "loss-policy": "stop"}
+    assert get_attributes(cib, "c1") == {**ends, "score": "INFINITY"}
+    assert get_attributes(cib, "c2") == {"score": "7"}
+    assert get_attributes(cib, "c2-set") == {"sequential": "0"}
+    assert (
+        get_attributes(cib, "o1").items() >= {"first-action": "promote", "symmetrical": "0", "kind": "Optional"}.items()
+    )
+    assert get_attributes(cib, "t1") == {"rsc": "app", "ticket": "T", "loss-policy": "stop"}
     assert "stonith-enabled" in {one.get("name") for one in cib.crm_config.walk()}
 
 
-@pytest.mark.parametrize("text", [EARLY, LATE])
-def test_it_runs_from_a_ticket_as_people_paste_it(text: str) -> None:
+@pytest.mark.parametrize("text", [PCS_0_9, PCS_0_11_7])
+def test_pasted_output_is_imported(text: str) -> None:
     pasted = f"[root@a ~]# pcs config\n{text}[root@a ~]# \n"
     for one in (pasted, "\n".join(f"> {line}" for line in pasted.split("\n"))):
-        taken = take(one)
+        taken = parse_config(one)
         assert taken.nodes == ("a", "b")
-        assert taken.session().nodes == ("a", "b")
-        assert "hunter2" not in (taken.text() or "")
-        assert "shown" in {each.key for each in taken.findings}
+        assert taken.create_session().nodes == ("a", "b")
+        assert "hunter2" not in (taken.dump_sanitized() or "")
+        assert "shown" in {each.key for each in taken.notes}
 
 
-def test_lines_that_were_too_long_for_the_terminal_are_put_together() -> None:
-    wrapped = LATE.replace("(class=ocf provider", "(class=ocf\n        provider").replace(
+def test_wrapped_lines_are_joined() -> None:
+    wrapped = PCS_0_11_7.replace("(class=ocf provider", "(class=ocf\n        provider").replace(
         "app-monitor-i", "app-monitor-\n          i"
     )
-    assert wrapped.count("\n") == LATE.count("\n") + 2
-    assert cib_of(wrapped) == cib_of(LATE)
+    assert wrapped.count("\n") == PCS_0_11_7.count("\n") + 2
+    assert parse_pcs_config(wrapped) == parse_pcs_config(PCS_0_11_7)
 
 
-def test_a_line_that_is_not_understood_is_named() -> None:
-    strange = next(each for each in take(f"{LATE}\nNovelties:\n  new=1\n").findings if each.key == "dropped")
+def test_unparsed_line_is_reported() -> None:
+    strange = next(each for each in parse_config(f"{PCS_0_11_7}\nNovelties:\n  new=1\n").notes if each.key == "dropped")
     assert strange.ids == ("Novelties:",)
 
 
-def test_the_tools_are_of_the_generation_that_it_names() -> None:
-    assert str(take(EARLY).dialect) == "1.1"
+def test_dialect_follows_dc_version() -> None:
+    assert str(parse_config(PCS_0_9).dialect) == "1.1"
 
 
-@given(st.sampled_from([EARLY, LATE]), st.integers(0, 2000), st.integers(0, 40), st.text(" :=()ab\n'", max_size=5))
-def test_no_damage_crashes_it(text: str, place: int, length: int, inserted: str) -> None:
-    with suppress(IntakeError):
-        take(text[:place] + inserted + text[place + length :])
+@given(
+    st.sampled_from([PCS_0_9, PCS_0_11_7]), st.integers(0, 2000), st.integers(0, 40), st.text(" :=()ab\n'", max_size=5)
+)
+def test_corrupted_input_does_not_crash(text: str, place: int, length: int, inserted: str) -> None:
+    with suppress(ConfigImportError):
+        parse_config(text[:place] + inserted + text[place + length :])
 
 
-def test_a_rule_that_nobody_can_read_is_an_error() -> None:
-    with pytest.raises(IntakeError, match="pingd resembles 1"):
-        take(EARLY.replace("pingd lt 1", "pingd resembles 1"))
+def test_invalid_rule_is_rejected() -> None:
+    with pytest.raises(ConfigImportError, match="pingd resembles 1"):
+        parse_config(PCS_0_9.replace("pingd lt 1", "pingd resembles 1"))
 
 
-@pytest.mark.parametrize("text", [EARLY, LATE])
+@pytest.mark.parametrize("text", [PCS_0_9, PCS_0_11_7])
 @pytest.mark.parametrize("indent", [2, 4])
-def test_it_may_be_indented_below_a_sentence(text: str, indent: int) -> None:
+def test_indented_output_in_mail(text: str, indent: int) -> None:
     moved = "".join(" " * indent + line for line in text.splitlines(keepends=True))
-    cib, strange = cib_of(f"Hi, here is our configuration:\n\n{moved}\nThanks\n")
-    assert cib == cib_of(text)[0]
+    cib, strange = parse_pcs_config(f"Hi, here is our configuration:\n\n{moved}\nThanks\n")
+    assert cib == parse_pcs_config(text)[0]
     assert strange == ("Hi, here is our configuration:", "Thanks")
 
 
-def test_resources_that_are_lost_are_told() -> None:
+def test_unparsed_resources_are_reported() -> None:
     lost = "Novelties:\n  Resource: web (class=systemd type=nginx)\n"
-    assert cib_of(f"{LATE}{lost}")[1] == ("Novelties:", "Resource: web")
-    with pytest.raises(IntakeError, match="Resource: web"):
-        take(f"Cluster Name: c\n{lost}")
+    assert parse_pcs_config(f"{PCS_0_11_7}{lost}")[1] == ("Novelties:", "Resource: web")
+    with pytest.raises(ConfigImportError, match="Resource: web"):
+        parse_config(f"Cluster Name: c\n{lost}")
 
 
-def test_a_value_keeps_its_brackets_and_loses_the_id_behind_it() -> None:
-    cib, _ = cib_of(
+def test_value_keeps_parentheses_but_not_id() -> None:
+    cib, _ = parse_pcs_config(
         "Resources:\n Resource: mail (class=ocf provider=heartbeat type=MailTo)\n"
         "  Attributes: email=a@b subject=Alarm(prod)\n"
         "  Meta Attributes: m\n    is-managed=false (id: m-is-managed)\n"

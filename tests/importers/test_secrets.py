@@ -7,17 +7,16 @@ import re
 import pytest
 
 from hasim.cib import Cib, CibError, Element
-from hasim.cib.secrets import MASK, masked
-from hasim.export.report import report
+from hasim.cib.secrets import MASK, mask_cib
+from hasim.export.report import render_report
 from hasim.i18n import LANGUAGES
-from hasim.importers import IntakeError, take
-from hasim.importers.operation_digests import OTHER, redigested
-from hasim.importers.scheduler_forecast import forecast
-from hasim.lab.parts.own_page import findings_page
-from hasim.lab.widgets.config_upload import OwnBox
+from hasim.importers import ConfigImportError, parse_config
+from hasim.importers.operation_digests import PLACEHOLDER_DIGEST, recompute_digests
+from hasim.importers.scheduler_forecast import forecast_transition
+from hasim.lab.widgets.config_upload import ConfigUpload, render_import_notes
 from hasim.session import Session
-from hasim.session.share_link import unpack
-from tests.support import recordings
+from hasim.session.share_link import decode_link
+from tests.support import list_recordings
 from tests.support.cib_xml import cib, primitive
 from tests.support.malformed_cibs import TEXTS, document
 
@@ -33,7 +32,7 @@ STORED = cib(
     primitive("f", "stonith:fence_ibm_powervs", token="S3CRET", region="eu-de")
     + primitive("fs", "ocf:heartbeat:Filesystem", options="username=b,password=S3CRET")
 ).replace("<constraints/>", "<constraints><!-- S3CRET --></constraints>")
-WAYS_IN = {
+INPUT_FORMS = {
     "statements": STATEMENTS,
     "bytes": STATEMENTS.encode("utf-16"),
     "commands": re.sub(r"(?m)^(?=.)", "[root@n1 ~]# crm configure ", STATEMENTS),
@@ -45,14 +44,20 @@ WAYS_IN = {
 SHOWN = ("crm configure show", "pcs resource config f", "pcs stonith config", "cibadmin -Q", "crm configure show xml")
 
 
-@pytest.mark.parametrize("way", WAYS_IN)
-def test_nothing_that_goes_out_has_them(way: str) -> None:
-    taken = take(WAYS_IN[way])
-    session = taken.session()
+@pytest.mark.parametrize("way", INPUT_FORMS)
+def test_no_output_contains_secrets(way: str) -> None:
+    taken = parse_config(INPUT_FORMS[way])
+    session = taken.create_session()
     answers = [session.run(session.nodes[0], line) for line in SHOWN]
-    out = [taken.cib.text(), taken.text() or "", session.dumps(), unpack(session.link()), report(session, "en")]
+    out = [
+        taken.cib.text(),
+        taken.dump_sanitized() or "",
+        session.dumps(),
+        decode_link(session.to_link()),
+        render_report(session, "en"),
+    ]
     out += [answer.stdout + answer.stderr for answer in answers]
-    out += [findings_page(taken, lang) for lang in LANGUAGES]
+    out += [render_import_notes(taken, lang) for lang in LANGUAGES]
     assert [text for text in out if "S3CRET" in text] == []
     assert "eu-de" in out[1]
     assert MASK in answers[0].stdout
@@ -67,31 +72,31 @@ def test_nothing_that_goes_out_has_them(way: str) -> None:
         f"[root@n1 ~]# export PW=S3CRET; cibadmin -Q\n{cib('')}",
     ],
 )
-def test_what_stands_around_a_configuration_is_not_kept(text: str) -> None:
-    kept = take(text).text()
+def test_surrounding_text_is_not_stored(text: str) -> None:
+    kept = parse_config(text).dump_sanitized()
     assert kept is not None
     assert "S3CRET" not in kept
 
 
-def test_what_has_nothing_to_hide_is_kept_as_it_is() -> None:
-    assert take(cib("")).text() is None
+def test_clean_input_needs_no_sanitizing() -> None:
+    assert parse_config(cib("")).dump_sanitized() is None
 
 
-def test_a_session_of_ones_own_cluster_has_none_either() -> None:
+def test_session_file_contains_no_secrets() -> None:
     session = Session("own", cib=STORED, configure="primitive x Dummy params passwd=S3CRET")
     assert "S3CRET" not in session.dumps()
     assert "S3CRET" not in Session.loads(session.dumps()).dumps()
 
 
-def test_what_was_pasted_does_not_stay_in_the_page() -> None:
-    box = OwnBox("en", lambda taken: None)
+def test_pasted_text_is_sanitized() -> None:
+    box = ConfigUpload("en", lambda taken: None)
     box._text.value = STATEMENTS
-    box._pasted()
+    box._on_paste()
     assert "S3CRET" not in box._text.value
     assert "region=eu-de" in box._text.value
 
 
-def with_passwords(cleaned: Cib) -> Cib:
+def restore_passwords(cleaned: Cib) -> Cib:
     """The same cluster before its passwords were replaced."""
 
     def back(element: Element) -> Element:
@@ -101,49 +106,49 @@ def with_passwords(cleaned: Cib) -> Cib:
     return Cib(back(cleaned.root))
 
 
-def test_digests_tell_no_password_and_still_tell_what_was_changed() -> None:
-    session = take(STORED).session()
+def test_digests_hide_passwords_but_detect_changes() -> None:
+    session = parse_config(STORED).create_session()
     session.settle()
     clean = session.cib()
     assert clean is not None
-    running = redigested(clean, with_passwords(clean))
+    running = recompute_digests(clean, restore_passwords(clean))
     digests = set(re.findall(r'op-digest="(\w+)"', running.text()))
-    assert forecast(running).actions == ()
-    taken = take(running.text())
-    assert forecast(taken.cib).actions == ()
+    assert forecast_transition(running).actions == ()
+    taken = parse_config(running.text())
+    assert forecast_transition(taken.cib).actions == ()
     told = set(re.findall(r'op-digest="(\w+)"', taken.cib.text()))
     assert told == set(re.findall(r'op-digest="(\w+)"', clean.text()))
     assert len(digests - told) >= 2
-    changed = take(running.text().replace("eu-de", "eu-gb"))
-    assert OTHER in changed.cib.text()
-    assert any("f" in line for line in forecast(changed.cib).actions)
+    changed = parse_config(running.text().replace("eu-de", "eu-gb"))
+    assert PLACEHOLDER_DIGEST in changed.cib.text()
+    assert any("f" in line for line in forecast_transition(changed.cib).actions)
 
 
 @pytest.mark.parametrize("text", [*TEXTS, "1web", "we:b"])
 @pytest.mark.parametrize("schema", ["pacemaker-3.9", "pacemaker-1.2", "none"])
-def test_an_id_that_no_schema_allows_is_refused(text: str, schema: str) -> None:
+def test_invalid_id_is_rejected(text: str, schema: str) -> None:
     empty = Cib.parse(document()).with_root_attributes({"validate-with": schema})
     for section, tag in (("resources", "primitive"), ("constraints", "rsc_location")):
         hostile = empty.with_section(Element(section, {}, (Element(tag, {"id": text, "class": "lsb", "type": "x"}),)))
         if "\x1b" in text:
             continue  # no letter of XML at all
-        with pytest.raises(IntakeError, match=f"<{tag}> has the id"):
-            take(hostile.text())
+        with pytest.raises(ConfigImportError, match=f"<{tag}> has the id"):
+            parse_config(hostile.text())
         with pytest.raises(CibError, match=f"<{tag}> has the id"):
             Session("two-servers", cib=hostile.text())
-    with pytest.raises(IntakeError):
-        take(f"primitive {text} Dummy")
+    with pytest.raises(ConfigImportError):
+        parse_config(f"primitive {text} Dummy")
 
 
-RECORDED = [path for path in recordings("pacemaker-cts/xml", "*.xml") if b"passw" in path.read_bytes()]
+RECORDED = [path for path in list_recordings("pacemaker-cts/xml", "*.xml") if b"passw" in path.read_bytes()]
 
 
 @pytest.mark.conformance
 @pytest.mark.skipif(not RECORDED, reason="Pacemaker's suite is absent")
-def test_without_passwords_the_same_is_decided() -> None:
+def test_masking_does_not_change_scheduling() -> None:
     for path in RECORDED:
         given = Cib.parse(path.read_bytes())
-        clean, found = masked(given)
+        clean, found = mask_cib(given)
         if found:
-            was, now = forecast(given), forecast(redigested(given, clean))
+            was, now = forecast_transition(given), forecast_transition(recompute_digests(given, clean))
             assert (was.before, was.summary, was.after) == (now.before, now.summary, now.after), path.name

@@ -12,45 +12,45 @@ import ipywidgets as widgets
 from hasim.lab import Board
 
 
-def items(board: Board) -> dict[str, dict[str, str]]:
+def get_items(board: Board) -> dict[str, dict[str, str]]:
     """What the picture shows at the end of its film: {node: {resource: the note beside it}}."""
-    nodes = board.picture.shown["frames"][-1]["nodes"]
+    nodes = board.cluster_widget.shown["frames"][-1]["nodes"]
     return {node["name"]: {item["id"]: item["note"] for item in node["items"]} for node in nodes}
 
 
-def barred(board: Board) -> dict[str, list[str]]:
+def get_barred(board: Board) -> dict[str, list[str]]:
     """What the picture says of things that failed on a node or may not run there: {node: ["resource: note"]}."""
-    nodes = board.picture.shown["frames"][-1]["nodes"]
+    nodes = board.cluster_widget.shown["frames"][-1]["nodes"]
     return {
         node["name"]: [f"{each['id']}: {each['note']}" for each in node["barred"]] for node in nodes if node["barred"]
     }
 
 
-def picks(board: Board) -> list[str]:
+def get_selectable(board: Board) -> list[str]:
     """All that can be chosen in the picture, but for the links between its machines."""
-    scene = board.picture.shown["frames"][-1]
+    scene = board.cluster_widget.shown["frames"][-1]
     here = [item for node in scene["nodes"] for item in node["items"]]
     away = [each for node in scene["nodes"] for each in node["barred"]]
     return [each["pick"] for each in (*scene["nodes"], *here, *scene["hosts"], *scene["nowhere"], *away)]
 
 
-def told(board: Board) -> set[str]:
+def get_widget_states(board: Board) -> set[str]:
     """All that the page knows of the Board as it is: the state of every widget in it, hidden ones too."""
-    states = (each.get_state().items() for each in _all(board.widget))
+    states = (each.get_state().items() for each in _walk_widgets(board.widget))
     plain = ({name: value for name, value in state if name[0] != "_"} for state in states)
     return {json.dumps(state, default=str, ensure_ascii=False) for state in plain}
 
 
 def request_plot(board: Board) -> dict[str, str]:
     """Return the reply to the side panel's request for its plot."""
-    request = {"revision": board.picture.shown["plot"], "width": 550, "height": 200, "ratio": 1, "dark": False}
-    with patch.object(board.picture, "send") as send:
-        board.picture._handle_custom_msg({"plot": request}, [])
+    request = {"revision": board.cluster_widget.shown["plot"], "width": 550, "height": 200, "ratio": 1, "dark": False}
+    with patch.object(board.cluster_widget, "send") as send:
+        board.cluster_widget._handle_custom_msg({"plot": request}, [])
     return dict(send.call_args.args[0])
 
 
-def _all(widget: Any) -> Iterator[widgets.Widget]:
+def _walk_widgets(widget: Any) -> Iterator[widgets.Widget]:
     """A widget and all that are in it."""
     yield widget
     for child in getattr(widget, "children", ()):
-        yield from _all(child)
+        yield from _walk_widgets(child)

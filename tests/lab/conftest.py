@@ -48,21 +48,21 @@ def lessons(run_folder: Path) -> LessonRunner:
 
 
 @pytest.fixture(scope="session")
-def jupyter(tmp_path_factory: pytest.TempPathFactory) -> Iterator[browser.Server]:
+def jupyter(tmp_path_factory: pytest.TempPathFactory) -> Iterator[browser.NotebookServer]:
     """JupyterLab and Notebook 7."""
     place = tmp_path_factory.mktemp("jupyter")
     (place / "work").mkdir()
-    with browser.lab(place / "work", place / "settings") as server:
+    with browser.serve_lab(place / "work", place / "settings") as server:
         yield server
 
 
 @pytest.fixture(scope="session")
-def voila(tmp_path_factory: pytest.TempPathFactory) -> Iterator[browser.Server]:
+def voila(tmp_path_factory: pytest.TempPathFactory) -> Iterator[browser.NotebookServer]:
     """Voila."""
     pytest.importorskip("voila")
     place = tmp_path_factory.mktemp("voila")
     (place / "work").mkdir()
-    with browser.voila(place / "work", place / "settings") as server:
+    with browser.serve_voila(place / "work", place / "settings") as server:
         yield server
 
 
@@ -70,7 +70,7 @@ def voila(tmp_path_factory: pytest.TempPathFactory) -> Iterator[browser.Server]:
 def profile(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     """Where Chromium keeps what it has loaded once."""
     pytest.importorskip("playwright")
-    if browser.chromium() is None:
+    if browser.find_chromium() is None:
         pytest.skip("Chromium is absent")
     with _chromium:
         yield tmp_path_factory.mktemp("chromium")
@@ -79,7 +79,7 @@ def profile(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 @cache
 def _launch_chromium(profile: Path) -> Any:
     _chromium.callback(_launch_chromium.cache_clear)
-    return _chromium.enter_context(browser.page(profile)).context
+    return _chromium.enter_context(browser.open_page(profile)).context
 
 
 @pytest.hookimpl(wrapper=True)
@@ -107,7 +107,7 @@ def page(profile: Path) -> Iterator[Any]:
 @pytest.fixture
 def journey(request: pytest.FixtureRequest, page: Any) -> Iterator[Journey]:
     """A page that opens notebooks. Its kernels are shut down afterwards, and JavaScript errors fail the test."""
-    servers: dict[str, browser.Server] = {}
+    servers: dict[str, browser.NotebookServer] = {}
     made = Journey(
         page, lambda name: servers.setdefault(name, request.getfixturevalue(name)), request.node.originalname
     )

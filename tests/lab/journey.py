@@ -44,7 +44,7 @@ class Journey:
     """A fresh page, and what a learner does there. Errors of the page fail the test at its end."""
 
     page: Any
-    server: Callable[[str], browser.Server]
+    server: Callable[[str], browser.NotebookServer]
     name: str
     errors: list[str] = field(default_factory=list)
     lang: str = "en"
@@ -87,7 +87,7 @@ class Journey:
         server = self.server("voila")
         browser.open_dashboard(self.page, server, self._write(server, cells, lang))
 
-    def _write(self, server: browser.Server, cells: tuple[str, ...], lang: str) -> str:
+    def _write(self, server: browser.NotebookServer, cells: tuple[str, ...], lang: str) -> str:
         """A notebook in the language's folder; its path on the server."""
         self.lang = lang
         self.path = server.folder / lang / f"{self.name}-{next(_numbers)}.ipynb"

@@ -60,7 +60,7 @@ def test_the_link_opens_lesson_1_with_its_cluster_beside_it(page: Any, tmp_path:
     settings.write_text(told[0], encoding="utf-8")
     (link,) = re.findall(r"(?m)^\[binder\]: (\S+)$", (ROOT / "README.md").read_text(encoding="utf-8"))
     (path,) = parse_qs(urlsplit(link).query)["urlpath"]
-    with browser.lab(tmp_path / "home", tmp_path / "settings") as server:
+    with browser.serve_lab(tmp_path / "home", tmp_path / "settings") as server:
         page.goto(f"{server.address}/{path}?token={server.token}")
         page.wait_for_selector("[data-hasim-stage] .hs-picture", timeout=180_000)
         assert "node1" in page.inner_text(".hs-visitor")

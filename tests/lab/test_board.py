@@ -8,7 +8,7 @@ from ipywidgets.widgets import widget
 from hasim.lab import Board
 from hasim.lab.magics import shell
 from hasim.session import Session
-from tests.lab.board_inspection import barred, items
+from tests.lab.board_inspection import get_barred, get_items
 
 
 def where(board: Board, resource: str) -> list[str]:
@@ -21,7 +21,7 @@ def test_three_kills_fail_over_and_each_undo_takes_one_back(board: Board) -> Non
         board.kill("httpd", "node1")
         assert board.session.view().failcounts == {"httpd": {"node1": count}}  # type: ignore[union-attr]
     assert where(board, "httpd") == where(board, "vip") == ["node2"]
-    assert barred(board) == {"node1": ["httpd: given up after 3 failures"]}
+    assert get_barred(board) == {"node1": ["httpd: given up after 3 failures"]}
     for count in (2, 1):
         board.undo()
         assert board.session.view().failcounts == {"httpd": {"node1": count}}  # type: ignore[union-attr]
@@ -62,9 +62,9 @@ def test_power_off_is_noticed_and_power_on_brings_the_node_back(board: Board) ->
 def test_a_forced_move_leaves_a_ban_that_unmove_lifts(board: Board) -> None:
     board.move("web", "node2", force=True)
     assert where(board, "httpd") == ["node2"]
-    assert barred(board) == {"node1": ["web: forbidden by cli-ban-web-on-node1"]}
+    assert get_barred(board) == {"node1": ["web: forbidden by cli-ban-web-on-node1"]}
     board.unmove("web")
-    assert barred(board) == {}
+    assert get_barred(board) == {}
     assert where(board, "httpd") == ["node2"]
 
 
@@ -72,11 +72,11 @@ def test_without_settling_the_next_event_is_one_click_away(board: Board) -> None
     board.controls._auto.value = False
     board.kill("httpd", "node1")
     assert where(board, "httpd") == []
-    assert items(board)["node1"]["httpd"] == "dead, not noticed yet"
+    assert get_items(board)["node1"]["httpd"] == "dead, not noticed yet"
     before = board.session.time
-    board.next()
+    board.step()
     assert "connection refused" in board.outcome.printed
-    board.next()
+    board.step()
     assert board.session.time > before
     assert board.outcome.printed.startswith("monitor of httpd on node1: not running")
     board.settle()
@@ -88,10 +88,10 @@ def test_reset_asks_first_and_goes_back_to_the_beginning(board: Board) -> None:
     controls = board.controls
     controls._tools["reset"].click()
     assert "all 2 steps" in controls._question.value
-    assert controls._sure.layout.display is None
+    assert controls._confirmation.layout.display is None
     assert len(board.session.history) == 2
     controls._answers["reset.yes"].click()
-    assert controls._sure.layout.display == "none"
+    assert controls._confirmation.layout.display == "none"
     assert board.session.history == ()
     assert where(board, "httpd") == ["node1"]
 
@@ -111,16 +111,16 @@ def test_without_a_cluster_the_verbs_say_so() -> None:
     with pytest.raises(ValueError, match="not running on any node"):
         board.standby("node1")
     assert "not running on any node" in board.outcome.error
-    assert items(board) == {"node1": {}, "node2": {}}
+    assert get_items(board) == {"node1": {}, "node2": {}}
 
 
 def test_a_session_moved_by_other_means_is_followed_after_the_cell(board: Board) -> None:
     board.session.run("node1", "crm node standby node1")
     board.session.settle()
-    assert board.behind
-    shell.follow()
-    assert not board.behind
-    assert "httpd" in items(board)["node2"]
+    assert board.is_stale
+    shell.post_run_cell()
+    assert not board.is_stale
+    assert "httpd" in get_items(board)["node2"]
 
 
 def test_looking_leaves_no_trace(board: Board) -> None:
@@ -145,8 +145,8 @@ def test_clicks_make_no_new_widgets(board: Board) -> None:
 def test_rejected_verb_raises_in_python_and_is_logged_after_a_click(board: Board) -> None:
     with pytest.raises(ValueError, match="Did you mean 'web'"):
         board.kill("wbe", "a")
-    board.actions._node.value = "node1"
-    board.actions._do_move()
+    board.toolbar._node.value = "node1"
+    board.toolbar._on_move()
     assert "crm resource move web node1" in board._log.value
     assert board.session.history == ()
 
@@ -159,15 +159,15 @@ def test_fault_accepts_power_off(board: Board) -> None:
 def test_first_frame_is_shown_before_settling(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
     frames: list[list[str]] = []
     monkeypatch.setattr(board, "begin", lambda: frames.append(where(board, "httpd")))
-    assert board.actions._chosen == "httpd"
-    board.actions._kill.click()
+    assert board.toolbar._selected == "httpd"
+    board.toolbar._kill.click()
     assert (frames, where(board, "httpd")) == ([[]], ["node1"])
 
 
 def test_toolbar_does_not_default_to_a_fence_device() -> None:
     text = "primitive fence stonith:fence_ipmilan params ip=10.0.0.1\nprimitive app Dummy op monitor interval=5"
-    actions = Board(Session.from_config(text)).actions
-    assert (actions._chosen, actions._kill.disabled) == ("app", False)
+    actions = Board(Session.from_config(text)).toolbar
+    assert (actions._selected, actions._kill.disabled) == ("app", False)
 
 
 @pytest.mark.parametrize(
@@ -181,6 +181,6 @@ def test_toolbar_does_not_default_to_a_fence_device() -> None:
 def test_move_button_forces_only_where_it_helps(board: Board, command: str, node: str, is_forced: bool) -> None:
     board.session.run("node1", command)
     board.session.settle()
-    board.actions._do_move()
+    board.toolbar._on_move()
     assert board.session.running()["httpd"] == [node]
     assert ("cli-ban" in board.session.run("node1", "cibadmin -Q").stdout) == is_forced

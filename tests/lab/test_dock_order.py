@@ -20,16 +20,16 @@ def _no_others(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def test_the_board_that_was_acted_on_is_in_front(start: Session) -> None:
     one, other = (Board(start.fork(""), title=title) for title in ("one", "other"))
-    assert DOCK.news()["front"] == other.name
+    assert DOCK.get_state()["front"] == other.name
     one.standby("node1")
-    assert DOCK.news()["front"] == one.name
-    assert {"one", "other"} <= {each["title"] for each in DOCK.news()["boards"]}
+    assert DOCK.get_state()["front"] == one.name
+    assert {"one", "other"} <= {each["title"] for each in DOCK.get_state()["boards"]}
 
 
 @pytest.mark.parametrize(("lang", "tabs"), [("en", ["Lesson", "Exercise 1"]), ("ja", ["レッスン", "演習 1"])])
 def test_tabs_tell_the_lesson_from_its_exercises(start: Session, lang: str, tabs: list[str]) -> None:
     boards = [Board(start.fork(""), title="session", lang=lang), exercise("failover/bring-back", lang=lang).board]
-    titles = {each["key"]: each["title"] for each in DOCK.news()["boards"]}
+    titles = {each["key"]: each["title"] for each in DOCK.get_state()["boards"]}
     assert [titles[each.name] for each in boards] == tabs
 
 
@@ -43,8 +43,8 @@ def test_a_cell_run_again_replaces_its_board_for_good(start: Session) -> None:
         await asyncio.sleep(0)
 
     asyncio.run(click())
-    assert not old.behind
-    news = DOCK.news()
+    assert not old.is_stale
+    news = DOCK.get_state()
     assert news["front"] == new.name
     assert [each["key"] for each in news["boards"] if each["title"] == "same"] == [new.name]
 
@@ -59,4 +59,4 @@ def test_of_two_boards_of_a_session_the_one_that_was_clicked_is_in_front(start: 
 
     for board in (one, other, one):
         asyncio.run(click(board))
-        assert DOCK.news()["front"] == board.name
+        assert DOCK.get_state()["front"] == board.name

@@ -29,7 +29,7 @@ def test_a_failover_within_ninety_seconds(journey: Journey, lang: str) -> None:
     page.wait_for_selector(".hasim-predict [role=status]")
     actions += 1
     played += rest(page)
-    assert browser.ask(page, "session.running()['httpd']") == ["node2"]
+    assert browser.evaluate_in_kernel(page, "session.running()['httpd']") == ["node2"]
     assert actions <= 7
     assert played <= 45
     assert (len(re.findall(r"[\w']+", read)) <= 150) if lang == "en" else (len(re.sub(r"\s", "", read)) <= 400)
@@ -40,4 +40,4 @@ def rest(page: Any) -> float:
     """Wait until the film has ended; how many seconds it takes by its own account."""
     page.wait_for_function(browser.READY)
     page.wait_for_function("() => document.querySelector('[data-hasim-stage]')?.dataset.hasimPlaying !== 'true'")
-    return float(browser.ask(page, TOLD))
+    return float(browser.evaluate_in_kernel(page, TOLD))

@@ -194,12 +194,12 @@ def test_a_server_makes_the_working_copy_as_it_starts_and_leaves_what_is_there(t
 def test_two_learners_on_a_real_hub(tmp_path: Path) -> None:
     """The first part of lesson 1 through the proxy: nothing fails, everything is measured, nothing is left running."""
     from benchmarks import hub
-    from benchmarks.hub_measurements import Options
+    from benchmarks.hub_measurements import LoadOptions
     from benchmarks.hub_report import table
 
     if reason := hub.missing():
         pytest.skip(reason)
-    options = Options(learners=2, clicks=1, pace=0.1, whole=False, keep=str(tmp_path))
+    options = LoadOptions(learners=2, clicks=1, pace=0.1, whole=False, keep=str(tmp_path))
     report = hub.measure(options)
     assert report.failures == []
     for waits in (report.alone.waits, report.together.waits):

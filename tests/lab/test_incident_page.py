@@ -7,15 +7,15 @@ from typing import Any
 
 import pytest
 
-from hasim.export.incident_page import page
-from hasim.importers.pe_inputs import Incident, incident
+from hasim.export.incident_page import render_incident_page
+from hasim.importers.pe_inputs import RecordedIncident, read_incident
 from hasim.session import Session
-from tests.support.pe_inputs import inputs
+from tests.support.pe_inputs import export_pe_inputs
 
 
 def test_an_incident_without_decisions_has_no_page() -> None:
     with pytest.raises(ValueError, match="no decisions"):
-        page(Incident(()), "en")
+        render_incident_page(RecordedIncident(()), "en")
 
 
 @pytest.mark.browser
@@ -25,7 +25,7 @@ def test_the_keys_go_from_decision_to_decision(journey: Any, tmp_path: Path) -> 
         session.run("node1", line)
         session.settle()
     file = tmp_path / "incident.html"
-    file.write_text(page(incident(inputs(session)), "ja"), encoding="utf-8")
+    file.write_text(render_incident_page(read_incident(export_pe_inputs(session)), "ja"), encoding="utf-8")
     shown = journey.page
     shown.emulate_media(reduced_motion="no-preference")
     shown.goto(file.as_uri())

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from hasim.i18n import LANGUAGES
-from tests.support.lesson_runner import NOTEBOOKS, LessonRunner, printed
+from tests.support.lesson_runner import NOTEBOOKS, LessonRunner, get_cell_output
 
 LESSONS = sorted(path.name for path in (NOTEBOOKS / "en").glob("*.ipynb"))
 
@@ -66,7 +66,7 @@ def test_lesson_runs_with_the_same_results_in_crm_and_pcs(lesson: str, lang: str
     for edition in (lang, f"{lang}-pcs"):
         notebook = lessons.run(edition, lesson)
         asked = [cell.id for cell in notebook.cells if cell.source.startswith("%%predict")]
-        answers.append({cell: printed(notebook, cell).splitlines()[-1] for cell in asked})
+        answers.append({cell: get_cell_output(notebook, cell).splitlines()[-1] for cell in asked})
     assert answers[0] == answers[1]
     told = TOLD.get(lesson.removesuffix(".ipynb"), {}) if lang == "en" else {}
     assert [] == [cell for cell, truth in told.items() if not answers[0][cell].endswith(f" runs on {truth}")]

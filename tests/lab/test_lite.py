@@ -14,11 +14,11 @@ from urllib.parse import urlsplit
 import pytest
 from filelock import FileLock
 
-from hasim.i18n import say
+from hasim.i18n import translate
 from hasim.lab.libraries import LIBRARIES
 from scripts import browser, jupyterlite
 from tests.lab.journey import BACK, RESTART
-from tests.support import ROOT, real_program
+from tests.support import ROOT, require_program
 
 pytestmark = pytest.mark.browser
 
@@ -46,7 +46,7 @@ FAILED = "[data-node=node1] [data-key=httpd] .hs-note:has-text('1')"
 @pytest.fixture(scope="module")
 def folder(run_folder: Path) -> Path:
     """The live lessons, built once for all workers. HASIM_SITE names an existing site to use instead."""
-    real_program("npm")
+    require_program("npm")
     if built := os.environ.get("HASIM_SITE"):
         return Path(built) / "live"
     pytest.importorskip("sphinx")
@@ -60,9 +60,9 @@ def folder(run_folder: Path) -> Path:
 
 
 @pytest.fixture
-def site(folder: Path) -> Iterator[jupyterlite.Site]:
+def site(folder: Path) -> Iterator[jupyterlite.ServedSite]:
     """The whole site, served; its address is that of the live lessons."""
-    with jupyterlite.served(folder.parent) as served:
+    with jupyterlite.serve_site(folder.parent) as served:
         served.address += "/live"
         yield served
 
@@ -92,11 +92,11 @@ def test_lock_file_defers_plotting_libraries(folder: Path) -> None:
 
 
 def test_only_cells_that_use_libraries_wait_for_download(page: Any, folder: Path, tmp_path: Path) -> None:
-    with jupyterlite.served(jupyterlite.copy_with_stubs(folder, tmp_path / "site")) as site:
+    with jupyterlite.serve_site(jupyterlite.copy_with_stubs(folder, tmp_path / "site")) as site:
         page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")
         page.wait_for_selector(".hs-picture", timeout=4 * MINUTES)
         assert site.stub_requested.wait(60)
-        assert jupyterlite.run_cell(page, STATUS)["text/plain"] == repr(say("libraries.loading", "en"))
+        assert jupyterlite.run_cell(page, STATUS)["text/plain"] == repr(translate("libraries.loading", "en"))
         jupyterlite.run_cell(
             page, "seen = []; libraries.call_when_loaded(lambda: seen.append(libraries.get_plot_status('en')))"
         )
@@ -112,7 +112,7 @@ def test_only_cells_that_use_libraries_wait_for_download(page: Any, folder: Path
     assert site.elsewhere == []
 
 
-def test_lesson_1_runs_when_download_fails(folder: Path, site: jupyterlite.Site, page: Any) -> None:
+def test_lesson_1_runs_when_download_fails(folder: Path, site: jupyterlite.ServedSite, page: Any) -> None:
     requests: list[str] = []
     errors: list[str] = []
     page.context.on("request", lambda request: requests.append(request.url))
@@ -129,7 +129,7 @@ def test_lesson_1_runs_when_download_fails(folder: Path, site: jupyterlite.Site,
     assert 1 <= page.locator(".hasim-controls").count()
     clicked(page)
     photograph(page)
-    failure = say("libraries.download_failed", "en", names=", ".join(LIBRARIES))
+    failure = translate("libraries.download_failed", "en", names=", ".join(LIBRARIES))
     assert jupyterlite.run_cell(page, f"Session.failcounts; {STATUS}")["text/plain"] == repr(failure)
     assert [] == errors
     remote = set(jupyterlite.read_remote_packages(folder).values())
@@ -139,7 +139,7 @@ def test_lesson_1_runs_when_download_fails(folder: Path, site: jupyterlite.Site,
     assert set(site.elsewhere) == remote
 
 
-def test_from_the_front_page_to_the_first_failover(folder: Path, site: jupyterlite.Site, page: Any) -> None:
+def test_from_the_front_page_to_the_first_failover(folder: Path, site: jupyterlite.ServedSite, page: Any) -> None:
     """Two clicks and three kills; there is something to see all the time."""
     page.set_viewport_size({"width": 1280, "height": 720})
     page.emulate_media(reduced_motion="no-preference")
@@ -160,7 +160,7 @@ def test_from_the_front_page_to_the_first_failover(folder: Path, site: jupyterli
     assert set(site.elsewhere) <= set(jupyterlite.read_remote_packages(folder).values())
 
 
-def test_the_cluster_comes_back_after_a_restart_and_a_reload(site: jupyterlite.Site, page: Any) -> None:
+def test_the_cluster_comes_back_after_a_restart_and_a_reload(site: jupyterlite.ServedSite, page: Any) -> None:
     """The kernel lives in the page: both end it, and one click brings the session back."""
     page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")
     page.wait_for_selector(".hs-picture", timeout=4 * MINUTES)  # the lesson has begun by itself
@@ -177,7 +177,7 @@ def test_the_cluster_comes_back_after_a_restart_and_a_reload(site: jupyterlite.S
         page.wait_for_selector(FAILED)
 
 
-def test_a_request_to_elsewhere_would_be_seen(site: jupyterlite.Site, page: Any) -> None:
+def test_a_request_to_elsewhere_would_be_seen(site: jupyterlite.ServedSite, page: Any) -> None:
     """From the page and from a worker: what the other test holds could fail."""
     script = "fetch('http://localhost:9/{}').catch(() => 0)"
     page.goto(f"{site.address}/nothing-is-here")  # the site's own pages lead on to others and may drop the script

@@ -37,7 +37,7 @@ def test_same_checks_pass_in_jupyterlab(journey: Any) -> None:
 @pytest.mark.skipif(not SITE, reason="not applicable: needs internet access and a built site in HASIM_ONLINE_SITE")
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_site_displays_plot(page: Any, lang: str) -> None:
-    with jupyterlite.served(Path(SITE), isolated=False) as site:
+    with jupyterlite.serve_site(Path(SITE), isolated=False) as site:
         page.goto(f"{site.address}/live/lab/index.html?path={lang}/01-failover.ipynb")
         page.wait_for_selector(".hs-picture", timeout=240_000)
         check_notebook_api(page, lang)

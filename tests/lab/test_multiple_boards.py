@@ -17,7 +17,7 @@ def boards(sessions: list[Session]) -> tuple[list[Board], list[int]]:
     made = [Board(session, title=str(number)) for number, session in enumerate(sessions)]
     changed: list[int] = []
     for number, board in enumerate(made):
-        board.picture.observe(lambda _, number=number: changed.append(number), "shown")
+        board.cluster_widget.observe(lambda _, number=number: changed.append(number), "shown")
     return made, changed
 
 
@@ -35,7 +35,7 @@ def test_a_click_refreshes_its_own_board_only(start: Session) -> None:
 def test_boards_of_one_session_follow_each_other_where_they_are_seen(start: Session) -> None:
     session = start.fork("")
     made, changed = boards([session] * 3)
-    made[2]._touch.visible = False
+    made[2]._listener.visible = False
 
     async def click() -> None:
         made[0].standby("node1")
@@ -44,7 +44,7 @@ def test_boards_of_one_session_follow_each_other_where_they_are_seen(start: Sess
 
     asyncio.run(click())
     assert set(changed) == {0, 1}
-    made[2]._touch.visible = True
+    made[2]._listener.visible = True
     assert set(changed) == {0, 1, 2}
 
 

@@ -21,8 +21,8 @@ def walk(journey: Journey, lang: str, name: str) -> list[str]:
     wrong: list[str] = []
     before: Any = None
     for number in range(cells):
-        browser.command(page, "notebook:run-cell-and-select-next")
-        truth = browser.ask(page, TRUTH)
+        browser.run_lab_command(page, "notebook:run-cell-and-select-next")
+        truth = browser.evaluate_in_kernel(page, TRUTH)
         if not truth or truth == before:
             continue
         before = truth

@@ -105,7 +105,7 @@ _SMALL = _items(r"""
 """)
 
 
-class Draw:
+class CommandLineGenerator:
     """Draws lines; the same seed gives the same ones."""
 
     def __init__(self, seed: int) -> None:

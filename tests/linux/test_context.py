@@ -3,8 +3,8 @@
 import pytest
 
 from hasim.host_files import HostFiles
-from hasim.linux.programs.context import Context
-from hasim.tools.cib_file import NoCluster
+from hasim.linux.programs.context import ProgramContext
+from hasim.tools.cib_file import DisconnectedAccess
 
 
 @pytest.mark.parametrize(
@@ -18,4 +18,7 @@ from hasim.tools.cib_file import NoCluster
     ],
 )
 def test_paths_follow_the_platform_of_the_working_directory(cwd: str, name: str, expected: str) -> None:
-    assert Context(print, print, HostFiles(), NoCluster(), lambda: 0, cwd=cwd).path(name) == expected
+    assert (
+        ProgramContext(print, print, HostFiles(), DisconnectedAccess(), lambda: 0, cwd=cwd).resolve_path(name)
+        == expected
+    )

@@ -17,7 +17,7 @@ resource r0 {
 """
 
 
-def said(session: Session, node: str, line: str) -> str:
+def run_output(session: Session, node: str, line: str) -> str:
     result = session.run(node, line)
     return f"{result.stdout}{result.stderr}{result.exit or ''}"
 
@@ -38,19 +38,19 @@ def test_one_copy_has_to_be_declared_right_first() -> None:
     session = formatted().fork("x")
     for line in ("drbdadm down r0", "drbdadm create-md r0", "drbdadm up r0"):
         assert [session.run(node, line).exit for node in session.nodes] == [0, 0]
-    assert "disk:Inconsistent" in said(session, "node1", "drbdadm status")
+    assert "disk:Inconsistent" in run_output(session, "node1", "drbdadm status")
     refusal = "r0: State change failed: (-2) Need access to UpToDate data\n17"
-    assert said(session, "node1", "drbdadm primary r0") == refusal
-    assert said(session, "node1", "drbdadm primary --force r0; drbdadm dstate r0") == "UpToDate/UpToDate\n"
+    assert run_output(session, "node1", "drbdadm primary r0") == refusal
+    assert run_output(session, "node1", "drbdadm primary --force r0; drbdadm dstate r0") == "UpToDate/UpToDate\n"
 
 
 def test_only_one_is_primary_and_what_it_writes_is_on_both() -> None:
     session = formatted().fork("x")
-    assert said(session, "node1", "drbdadm primary r0 && mount /dev/drbd0 /data && echo one > /data/file") == ""
-    assert "Multiple primaries not allowed" in said(session, "node2", "drbdadm primary r0")
-    assert "held open" in said(session, "node1", "drbdadm secondary r0")
+    assert run_output(session, "node1", "drbdadm primary r0 && mount /dev/drbd0 /data && echo one > /data/file") == ""
+    assert "Multiple primaries not allowed" in run_output(session, "node2", "drbdadm primary r0")
+    assert "held open" in run_output(session, "node1", "drbdadm secondary r0")
     session.fault("power-off", node="node1")
-    assert said(session, "node2", "drbdadm primary r0 && mount /dev/drbd0 /data && cat /data/file") == "one\n"
+    assert run_output(session, "node2", "drbdadm primary r0 && mount /dev/drbd0 /data && cat /data/file") == "one\n"
 
 
 def test_a_split_brain_lasts_until_one_side_gives_its_changes_up() -> None:
@@ -58,14 +58,14 @@ def test_a_split_brain_lasts_until_one_side_gives_its_changes_up() -> None:
     session.fault("cut", between=["node1", "node2"])
     for node in session.nodes:
         session.run(node, f"drbdadm primary r0 && mount /dev/drbd0 /data && touch /data/{node}")
-        assert said(session, node, "umount /data && drbdadm secondary r0") == ""
+        assert run_output(session, node, "umount /data && drbdadm secondary r0") == ""
     session.fault("heal", between=["node1", "node2"])
-    said(session, "node1", "drbdadm status")
-    assert [said(session, node, "drbdadm cstate r0") for node in session.nodes] == ["StandAlone\n"] * 2
-    assert "Split-Brain detected" in said(session, "node2", "journalctl")
-    assert said(session, "node2", "drbdadm connect --discard-my-data r0") == ""
-    assert said(session, "node1", "drbdadm connect r0; drbdadm cstate r0") == "Connected\n"
-    assert said(session, "node2", "drbdadm primary r0 && mount /dev/drbd0 /data && ls /data") == "node1\n"
+    run_output(session, "node1", "drbdadm status")
+    assert [run_output(session, node, "drbdadm cstate r0") for node in session.nodes] == ["StandAlone\n"] * 2
+    assert "Split-Brain detected" in run_output(session, "node2", "journalctl")
+    assert run_output(session, "node2", "drbdadm connect --discard-my-data r0") == ""
+    assert run_output(session, "node1", "drbdadm connect r0; drbdadm cstate r0") == "Connected\n"
+    assert run_output(session, "node2", "drbdadm primary r0 && mount /dev/drbd0 /data && ls /data") == "node1\n"
 
 
 def test_the_configuration_may_say_who_gives_up() -> None:
@@ -79,4 +79,4 @@ def test_the_configuration_may_say_who_gives_up() -> None:
         session.run(node, "drbdadm primary r0")
     session.run("node2", "drbdadm secondary r0")
     session.fault("heal", between=["node1", "node2"])
-    assert "peer-disk:UpToDate" in said(session, "node1", "drbdadm status")
+    assert "peer-disk:UpToDate" in run_output(session, "node1", "drbdadm status")

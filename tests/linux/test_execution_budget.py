@@ -6,7 +6,7 @@ import pytest
 
 from hasim.session import Session
 from hasim.session.inputs import SessionError
-from hasim.session.share_link import pack
+from hasim.session.share_link import encode_link
 from tests.support.machines import in_folder, run
 
 ENDLESS = [
@@ -100,7 +100,7 @@ def test_time_passes_only_as_far_as_the_events_allow() -> None:
 
 
 def test_a_strangers_session_is_given_up(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("hasim.session.session._INPUTS", 3)
+    monkeypatch.setattr("hasim.session.session._REPLAY_BUDGET_INPUTS", 3)
     lines = ['{"hasim": 1, "scenario": "bare"}', *['{"at": "node1", "run": "awk \'BEGIN{for(;;);}\'"}'] * 9]
     with pytest.raises(SessionError, match=r"line 4: up to here it is more work than a session may be"):
-        Session.from_link(pack("\n".join(lines) + "\n"))
+        Session.from_link(encode_link("\n".join(lines) + "\n"))

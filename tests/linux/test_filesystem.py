@@ -6,22 +6,22 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from hasim.linux.filesystem import Content, File, FileSystem, Kind
+from hasim.linux.filesystem import FileContent, FileEntry, FileSystem, FileType
 
 
 @given(st.lists(st.text(max_size=20), max_size=60))
 def test_appended_content_is_the_joined_text(pieces: list[str]) -> None:
     """However a text grew, it reads as its pieces joined, and equal texts are equal."""
-    content = Content()
+    content = FileContent()
     for piece in pieces:
         content = content.append(piece)
     assert "".join(pieces) == str(content)
-    assert content == Content(("".join(pieces),))
+    assert content == FileContent(("".join(pieces),))
 
 
 def test_a_log_of_many_lines_keeps_few_pieces() -> None:
     """About log2(size) pieces, so that a line costs little, and the shorter log is still there."""
-    content = Content()
+    content = FileContent()
     for number in range(10_000):
         before, content = content, content.append(f"line {number:05d}\n")
     assert len(content.pieces) <= 20
@@ -71,17 +71,17 @@ def test_a_directory_moves_with_what_is_in_it() -> None:
 
 def test_a_device_swallows_what_is_written() -> None:
     """/dev/null reads empty and stays a device."""
-    files = FileSystem().mkdir("/dev").put("/dev/null", File(Kind.DEVICE)).write("/dev/null", "gone")
-    assert ("", Kind.DEVICE) == (files.read("/dev/null"), files.entry("/dev/null").kind)
+    files = FileSystem().mkdir("/dev").put("/dev/null", FileEntry(FileType.DEVICE)).write("/dev/null", "gone")
+    assert ("", FileType.DEVICE) == (files.read("/dev/null"), files.get_entry("/dev/null").kind)
 
 
 def test_files_are_alike_but_for_what_is_set_aside() -> None:
     """One more, one less or another text counts, except below the directories that are named."""
     files = FileSystem().mkdir("/etc").mkdir("/run").write("/etc/conf", "x").write("/run/a", "1")
-    assert files.alike(files)
-    assert files.alike(files.write("/run/a", "2").write("/run/b", "3"), "/run/", "/var/log/")
-    assert files.alike(files.remove("/run/a"), "/run/")
-    assert not files.alike(files.remove("/run/a"))
+    assert files.has_same_entries(files)
+    assert files.has_same_entries(files.write("/run/a", "2").write("/run/b", "3"), "/run/", "/var/log/")
+    assert files.has_same_entries(files.remove("/run/a"), "/run/")
+    assert not files.has_same_entries(files.remove("/run/a"))
     for other in (files.write("/etc/conf", "y"), files.write("/etc/more", ""), files.remove("/etc/conf")):
-        assert not files.alike(other, "/run/")
-        assert not other.alike(files, "/run/")
+        assert not files.has_same_entries(other, "/run/")
+        assert not other.has_same_entries(files, "/run/")

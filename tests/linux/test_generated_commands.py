@@ -13,8 +13,8 @@ from pathlib import Path
 import pytest
 
 from tests import support
-from tests.linux.command_generator import FILES, Draw
-from tests.support import real_program
+from tests.linux.command_generator import FILES, CommandLineGenerator
+from tests.support import require_program
 from tests.support.digest_file import DigestFile
 from tests.support.machines import in_folder, output, run
 
@@ -37,7 +37,7 @@ def real_bash(line: str, folder: Path) -> tuple[str, str, int]:
     environment = {"PATH": os.environ["PATH"], "HOME": "/root", "LC_ALL": "C"}
     done = subprocess.run(
         ["bash", "-c", line],
-        executable=real_program("bash"),
+        executable=require_program("bash"),
         cwd=folder,
         capture_output=True,
         timeout=20,
@@ -51,7 +51,7 @@ def real_bash(line: str, folder: Path) -> tuple[str, str, int]:
 
 @pytest.mark.differential
 def test_drawn_lines_do_what_bash_does(tmp_path: Path) -> None:
-    draw, wrong, refused = Draw(support.SEED), [], 0
+    draw, wrong, refused = CommandLineGenerator(support.SEED), [], 0
     for number in range(COUNT):
         line = draw.line()
         mine = run(in_folder(FILES), line)
@@ -80,6 +80,6 @@ def test_the_messages_are_bashs_too(tmp_path: Path) -> None:
 
 
 def test_shell_generated_snapshot(snapshot: DigestFile) -> None:
-    draw = Draw(1)
+    draw = CommandLineGenerator(1)
     lines = [draw.line() for _ in range(400)]
     snapshot.check((line, output(line, FILES)) for line in lines)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.linux.process import running
-from hasim.pacemaker import Stage
+from hasim.linux.process import find_pids
+from hasim.pacemaker import MutableCluster
 from tests.support.machines import run, stage
 
 STATUS = (
@@ -14,7 +14,7 @@ STATUS = (
 )
 
 
-def started(*, status: bool = True) -> Stage:
+def started(*, status: bool = True) -> MutableCluster:
     """node1 with a running server, with or without a status page."""
     bench = stage()
     if status:
@@ -28,7 +28,7 @@ def test_the_pid_file_names_the_parent() -> None:
     bench = started()
     pid = int(run(bench, "cat /etc/httpd/run/httpd.pid").stdout)
     table = bench.machines["node1"].processes
-    assert ("root", {"apache"}) == (table.by_pid[pid].user, {child.user for child in table.children(pid)})
+    assert ("root", {"apache"}) == (table.by_pid[pid].user, {child.user for child in table.list_children(pid)})
 
 
 def test_it_serves_documents_and_says_what_is_missing() -> None:
@@ -56,14 +56,14 @@ def test_workers_of_a_killed_parent_keep_the_port() -> None:
     """Started by hand (not by systemd), the orphans serve on and a second server cannot bind."""
     bench = stage()
     run(bench, "httpd -k start; kill -9 $(cat /etc/httpd/run/httpd.pid)")
-    assert running(bench, "node1", "httpd")
+    assert find_pids(bench, "node1", "httpd")
     assert 0 == run(bench, "curl -s http://127.0.0.1/").exit
     again = run(bench, "httpd")
     assert 1 == again.exit
     assert "(98)Address already in use: AH00072: make_sock: could not bind to address 0.0.0.0:80" in again.stderr
     run(bench, "pkill -f httpd")
     bench.wait(3000)
-    assert [] == running(bench, "node1", "httpd")
+    assert [] == find_pids(bench, "node1", "httpd")
     assert 7 == run(bench, "curl -s http://127.0.0.1/").exit
 
 
@@ -71,18 +71,18 @@ def test_systemd_kills_what_a_killed_parent_leaves() -> None:
     """KillMode=mixed: the service's whole control group goes."""
     bench = started()
     run(bench, "kill -9 $(cat /etc/httpd/run/httpd.pid)")
-    assert [] == running(bench, "node1", "httpd")
+    assert [] == find_pids(bench, "node1", "httpd")
     assert "failed" in run(bench, "systemctl is-active httpd; systemctl status httpd").stdout
 
 
 def test_a_worker_is_replaced() -> None:
     """The parent starts another in place of one that was killed."""
     bench = started()
-    before = len(running(bench, "node1", "httpd"))
+    before = len(find_pids(bench, "node1", "httpd"))
     run(bench, "kill -9 $(pgrep -u apache httpd | head -1)")
-    assert before - 1 == len(running(bench, "node1", "httpd"))
+    assert before - 1 == len(find_pids(bench, "node1", "httpd"))
     bench.wait(2000)
-    assert before == len(running(bench, "node1", "httpd"))
+    assert before == len(find_pids(bench, "node1", "httpd"))
 
 
 @pytest.mark.parametrize(

@@ -10,11 +10,11 @@ from hypothesis import strategies as st
 
 from hasim.cib import Cib
 from hasim.linux.programs import registry
-from tests.support import RECORDINGS, real_program
-from tests.support.cib_mutations import mutated
-from tests.support.cib_strategies import often
+from tests.support import RECORDINGS, require_program
+from tests.support.cib_mutations import mutate
+from tests.support.cib_strategies import make_settings
 from tests.support.malformed_cibs import BARE, CYCLES, DANGLING, DOCUMENTS, DUPLICATES, HUGE, NOT_A_CIB
-from tests.support.scheduler_oracle import Run, ours, parse, real
+from tests.support.scheduler_oracle import ProcessResult, parse, run_real, run_simulated
 
 FAULT = 70
 SAME = (
@@ -44,16 +44,16 @@ def programs(path: Path) -> list[list[str]]:
         ["crm_verify", "-x", str(path), "-V"],
         ["cibadmin", "-Q"],
     ]
-    return [line for line in lines if line[0] in registry.names()]
+    return [line for line in lines if line[0] in registry.list_programs()]
 
 
-def run_all(path: Path) -> list[tuple[str, Run]]:
+def run_all(path: Path) -> list[tuple[str, ProcessResult]]:
     """Run them all on one file, and see that none fails."""
     done = []
     text = path.read_text(encoding="utf-8")
     for line in programs(path):
         path.write_text(text, encoding="utf-8")
-        run = ours(line)
+        run = run_simulated(line)
         assert run.exit != FAULT, f"{line[0]}: {run.stderr}"
         assert "Traceback" not in run.stdout + run.stderr
         done.append((line[0], run))
@@ -88,24 +88,24 @@ def test_what_is_no_cib_is_named_in_one_line(name: str, cib_file: Path) -> None:
 @pytest.mark.parametrize("name", sorted(name for name in HUGE if name.startswith("deep")))
 def test_depth_is_bounded(name: str, cib_file: Path) -> None:
     cib_file.write_text(HUGE[name], encoding="utf-8")
-    assert "nested deeper" in ours(["crm_simulate", "-x", str(cib_file), "-S"]).stderr
+    assert "nested deeper" in run_simulated(["crm_simulate", "-x", str(cib_file), "-S"]).stderr
 
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", sorted(SAME - set(NOT_SAME)))
 def test_tolerates_what_the_real_program_tolerates(name: str, cib_file: Path) -> None:
-    program = real_program("crm_simulate")
+    program = require_program("crm_simulate")
     cib_file.write_text(DOCUMENTS[name], encoding="utf-8")
-    theirs = real(program, ["-x", str(cib_file), "-S"])
-    mine = ours(["crm_simulate", "-x", str(cib_file), "-S"])
+    theirs = run_real(program, ["-x", str(cib_file), "-S"])
+    mine = run_simulated(["crm_simulate", "-x", str(cib_file), "-S"])
     assert mine.exit == theirs.exit
     assert parse(mine.stdout, "").differences(parse(theirs.stdout, "")) == {}
 
 
 @pytest.mark.slow
 def test_spoilt_clusters(cib_file: Path) -> None:
-    @often(60)
-    @given(mutated())
+    @make_settings(60)
+    @given(mutate())
     def spoil(cib: Cib) -> None:
         cib_file.write_text(cib.text(), encoding="utf-8")
         run_all(cib_file)
@@ -122,8 +122,8 @@ def test_spoilt_suite(cib_file: Path) -> None:
     if not files:
         pytest.skip("reference recordings are absent: pacemaker-cts")
 
-    @often(60)
-    @given(mutated(st.sampled_from(files).map(lambda path: Cib.parse(path.read_text(encoding="utf-8")))))
+    @make_settings(60)
+    @given(mutate(st.sampled_from(files).map(lambda path: Cib.parse(path.read_text(encoding="utf-8")))))
     def spoil(cib: Cib) -> None:
         cib_file.write_text(cib.text(), encoding="utf-8")
         run_all(cib_file)

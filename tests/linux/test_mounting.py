@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.linux.mount_table import Mount, mounted, mounts
-from hasim.pacemaker import Stage, World
-from hasim.tools.shell_runner import Result, run_line
+from hasim.linux.mount_table import MountEntry, add_mount, list_mounts
+from hasim.pacemaker import MutableCluster, World
+from hasim.tools.shell_runner import CommandResult, run_line
 from tests.support.clusters import after, commit, servers
 from tests.support.storage import BASE, FS, shared_disk
 
@@ -17,9 +17,9 @@ def world() -> World:
     return after(servers(), shared_disk, commit(BASE + FS))
 
 
-def typed(world: World, line: str, seconds: int = 0) -> Result:
+def run_and_list_mounts(world: World, line: str, seconds: int = 0) -> CommandResult:
     """A line on node1; then `seconds` pass, and what is mounted is told."""
-    stage = Stage(world)
+    stage = MutableCluster(world)
     said = run_line(stage, "node1", line)
     if not seconds:
         return said
@@ -28,13 +28,13 @@ def typed(world: World, line: str, seconds: int = 0) -> Result:
 
 
 def test_mount_lists(world: World) -> None:
-    assert typed(world, "mount").stdout == "/dev/sdb1 on /mnt type xfs (rw)\n"
+    assert run_and_list_mounts(world, "mount").stdout == "/dev/sdb1 on /mnt type xfs (rw)\n"
 
 
 @pytest.mark.parametrize("what", ["/mnt", "/dev/sdb1", "-l /mnt"])
 def test_the_cluster_mounts_again_what_was_unmounted(world: World, what: str) -> None:
-    assert typed(world, f"umount {what} && mount") == Result("", "", 0)
-    later = typed(world, f"umount {what}", 40).stdout
+    assert run_and_list_mounts(world, f"umount {what} && mount") == CommandResult("", "", 0)
+    later = run_and_list_mounts(world, f"umount {what}", 40).stdout
     assert "/dev/sdb1 on /mnt" in later
     assert "fail-count=1" in later
 
@@ -50,15 +50,15 @@ def test_the_cluster_mounts_again_what_was_unmounted(world: World, what: str) ->
 )
 def test_umount_removes_the_newest_mount_only(world: World, line: str, left: list[str]) -> None:
     """A directory with another mount below it is busy, except for a lazy umount, which takes both."""
-    stage = Stage(world)
+    stage = MutableCluster(world)
     for mount in (
-        Mount("/dev/sdc", "/srv", "xfs"),
-        Mount("/dev/sdd", "/srv/a", "xfs"),
-        Mount("/dev/sdb1", "/mnt", "xfs"),
+        MountEntry("/dev/sdc", "/srv", "xfs"),
+        MountEntry("/dev/sdd", "/srv/a", "xfs"),
+        MountEntry("/dev/sdb1", "/mnt", "xfs"),
     ):
-        stage.machines["node1"] = mounted(stage.machines["node1"], mount)
+        stage.machines["node1"] = add_mount(stage.machines["node1"], mount)
     assert (run_line(stage, "node1", line).exit == 0) == (len(left) < 4)
-    assert left == [f"{one.device} {one.directory}" for one in mounts(stage.machines["node1"])]
+    assert left == [f"{one.device} {one.directory}" for one in list_mounts(stage.machines["node1"])]
 
 
 @pytest.mark.parametrize(
@@ -66,10 +66,10 @@ def test_umount_removes_the_newest_mount_only(world: World, line: str, left: lis
     [("/tmp", "umount: /tmp: not mounted.\n"), ("/nosuch", "umount: /nosuch: no mount point specified.\n")],
 )
 def test_what_is_not_mounted(world: World, what: str, said: str) -> None:
-    assert typed(world, f"umount {what}") == Result("", said, 32)
+    assert run_and_list_mounts(world, f"umount {what}") == CommandResult("", said, 32)
 
 
 @pytest.mark.parametrize("line", ["mount UUID=0815 /mnt", "mount -t nfs node2:/srv /mnt", "findmnt", "lsblk -J"])
 def test_the_rest_is_refused_by_name(world: World, line: str) -> None:
-    said = typed(world, line)
+    said = run_and_list_mounts(world, line)
     assert (said.exit, said.stderr.startswith("hasim does not model")) == (3, True)

@@ -9,8 +9,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from hasim.linux.posix_regex import AWK, BASIC, EGREP, Grammar, PatternError, compile_pattern
-from tests.support import real_program
+from hasim.linux.posix_regex import AWK, BASIC, EGREP, PatternError, RegexSyntax, compile_pattern
+from tests.support import require_program
 
 PIECES = st.recursive(
     st.sampled_from(["a", "b", "ab", ".", "[ab]", "[^a]", "\\.", "^", "$", "a{2}", "b{1,2}", "(a)?", "(b)"]),
@@ -42,7 +42,7 @@ def longest(pattern: str, text: str) -> tuple[int, int] | None:
 def test_matches_the_leftmost_longest(pattern: str, text: str) -> None:
     found = compile_pattern(pattern).search(text)
     assert (found and (found.start, found.end)) == longest(pattern, text)
-    assert compile_pattern(pattern).found_in(text) == (found is not None)
+    assert compile_pattern(pattern).is_found_in(text) == (found is not None)
 
 
 def test_groups() -> None:
@@ -66,7 +66,7 @@ def test_groups() -> None:
     ],
 )
 def test_reads_posix_and_nothing_else(pattern: str, text: str, matches: bool) -> None:
-    assert compile_pattern(pattern).found_in(text) == matches
+    assert compile_pattern(pattern).is_found_in(text) == matches
 
 
 BAD = ["(", "[a", "[[:x:]]", "*a", "a{2", "a{3,2}", "\\", "[b-a]", "((a{255}){255}){255}", "(a)\\1"]
@@ -90,10 +90,10 @@ TYPED = {
 @pytest.mark.differential
 @pytest.mark.parametrize(("option", "pattern"), [(name, one) for name, (_, found) in TYPED.items() for one in found])
 def test_finds_what_the_real_grep_finds(option: str, pattern: str) -> None:
-    program = [real_program("grep"), option, "-on", "--", pattern]
+    program = [require_program("grep"), option, "-on", "--", pattern]
     done = subprocess.run(program, input="\n".join(TEXTS) + "\n", capture_output=True, text=True, check=False)
     expression = compile_pattern(pattern, TYPED[option][0], count=lambda work: None)
-    found = [f"{n}:{each.group()}" for n, text in enumerate(TEXTS, 1) for each in expression.matches(text)]
+    found = [f"{n}:{each.group()}" for n, text in enumerate(TEXTS, 1) for each in expression.find_all(text)]
     assert [line for line in found if not line.endswith(":")] == done.stdout.splitlines()
 
 
@@ -102,12 +102,12 @@ def test_replacing_leaves_no_empty_match_behind_another() -> None:
 
 
 def test_awk_has_escapes_in_brackets() -> None:
-    assert compile_pattern("[\\t\\]]", AWK).found_in("]")
-    assert not compile_pattern("[\\t]", AWK).found_in("t")
+    assert compile_pattern("[\\t\\]]", AWK).is_found_in("]")
+    assert not compile_pattern("[\\t]", AWK).is_found_in("t")
 
 
-@pytest.mark.parametrize("grammar", [Grammar(), EGREP, AWK])
-def test_no_pattern_takes_long(grammar: Grammar) -> None:
+@pytest.mark.parametrize("grammar", [RegexSyntax(), EGREP, AWK])
+def test_no_pattern_takes_long(grammar: RegexSyntax) -> None:
     work: list[int] = []
     assert compile_pattern("(a+)+$x", grammar, count=work.append).search("a" * 20_000) is None
     assert compile_pattern("(a|a)*b", grammar, count=work.append).search("a" * 20_000) is None

@@ -9,7 +9,7 @@ import pytest
 
 from hasim.linux.shell.parser import parse
 from hasim.linux.shell.word_parser import ShellSyntaxError
-from tests.support import real_program
+from tests.support import require_program
 from tests.support.digest_file import DigestFile
 from tests.support.machines import output, run, stage
 
@@ -134,7 +134,7 @@ def real_bash(line: str, folder: Path) -> tuple[str, int]:
     """What the real bash writes and returns for a line, in a folder with the same files."""
     for name, text in FILES.items():
         (folder / name).write_text(text, encoding="utf-8")
-    done = subprocess.run([real_program("bash"), "-c", line], cwd=folder, capture_output=True, text=True, timeout=20)
+    done = subprocess.run([require_program("bash"), "-c", line], cwd=folder, capture_output=True, text=True, timeout=20)
     return done.stdout, done.returncode
 
 

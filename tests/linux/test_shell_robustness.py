@@ -103,7 +103,7 @@ def test_no_line_breaks_the_shell(words: list[str], gap: str) -> None:
 
 @settings(max_examples=300, deadline=None)
 @given(
-    st.sampled_from([n for n in registry.names() if not n.startswith(("crm", "cib", "attrd", "corosync"))]),
+    st.sampled_from([n for n in registry.list_programs() if not n.startswith(("crm", "cib", "attrd", "corosync"))]),
     st.lists(
         st.sampled_from(
             [

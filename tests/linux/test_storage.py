@@ -29,7 +29,7 @@ def prepared() -> Session:
     return session
 
 
-def said(session: Session, node: str, line: str) -> str:
+def run_output(session: Session, node: str, line: str) -> str:
     result = session.run(node, line)
     return f"{result.stdout}{result.stderr}{result.exit or ''}"
 
@@ -68,24 +68,24 @@ def said(session: Session, node: str, line: str) -> str:
 )
 def test_lvm_answers_as_lvm_2_03_16(line: str, answer: str) -> None:
     """The answers were taken from the real programs, on a loop device."""
-    assert said(prepared().fork("x"), "node1", line) == answer
+    assert run_output(prepared().fork("x"), "node1", line) == answer
 
 
 def test_the_reports_have_the_columns_of_the_real_ones() -> None:
     session = prepared().fork("x")
-    assert said(session, "node1", "vgs").splitlines() == [
+    assert run_output(session, "node1", "vgs").splitlines() == [
         "  VG    #PV #LV #SN Attr   VSize   VFree",
         "  my_vg   1   1   0 wz--n- <10.00g 9.55g",
     ]
-    heading, line = said(session, "node1", "lvs").splitlines()
+    heading, line = run_output(session, "node1", "lvs").splitlines()
     assert heading == "  LV    VG    Attr       LSize   Pool Origin Data%  Meta%  Move Log Cpy%Sync Convert"
     assert line.rstrip() == "  my_lv my_vg -wi-a----- 452.00m"
 
 
 def test_a_group_with_a_system_id_is_hidden_from_the_others() -> None:
     session = prepared().fork("x")
-    assert said(session, "node2", "vgs") == ""
-    assert said(session, "node2", "vgs my_vg") == (
+    assert run_output(session, "node2", "vgs") == ""
+    assert run_output(session, "node2", "vgs my_vg") == (
         "  Cannot access VG my_vg with system ID node1 with local system ID node2.\n5"
     )
 
@@ -93,11 +93,11 @@ def test_a_group_with_a_system_id_is_hidden_from_the_others() -> None:
 def test_files_are_on_the_volume_not_on_the_machine() -> None:
     session = prepared().fork("x")
     session.run("node1", "mount /dev/my_vg/my_lv /data && echo kept > /data/file")
-    assert said(session, "node1", "umount /data && ls /data") == ""
+    assert run_output(session, "node1", "umount /data && ls /data") == ""
     session.run("node1", "vgchange -an my_vg")
     taken = "vgchange -y --config 'local/extra_system_ids=[\"node1\"]' --systemid node2 my_vg && vgchange -ay my_vg"
     assert session.run("node2", taken).exit == 0
-    assert said(session, "node2", "mount /dev/my_vg/my_lv /data && cat /data/file") == "kept\n"
+    assert run_output(session, "node2", "mount /dev/my_vg/my_lv /data && cat /data/file") == "kept\n"
 
 
 def test_a_loss_of_power_keeps_what_was_written_and_activates_nothing() -> None:
@@ -106,24 +106,27 @@ def test_a_loss_of_power_keeps_what_was_written_and_activates_nothing() -> None:
     session.fault("power-off", node="node1")
     session.fault("power-on", node="node1")
     session.wait(60)
-    assert said(session, "node1", "ls /data; lvs --noheadings -o lv_name,lv_active").split() == ["my_lv"]
-    assert said(session, "node1", "lvchange -ay my_vg/my_lv; mount /dev/my_vg/my_lv /data; cat /data/file") == "kept\n"
+    assert run_output(session, "node1", "ls /data; lvs --noheadings -o lv_name,lv_active").split() == ["my_lv"]
+    assert (
+        run_output(session, "node1", "lvchange -ay my_vg/my_lv; mount /dev/my_vg/my_lv /data; cat /data/file")
+        == "kept\n"
+    )
 
 
 def test_a_machine_without_a_path_to_the_disk_finds_no_group() -> None:
     session = prepared().fork("x")
     session.run("node1", "mount /dev/my_vg/my_lv /data")
     session.fault("disk-lost", node="node1", disk="/dev/sdb")
-    assert "not found" in said(session, "node1", "vgs my_vg")
+    assert "not found" in run_output(session, "node1", "vgs my_vg")
     session.fault("disk-found", node="node1", disk="/dev/sdb")
-    assert "my_vg" in said(session, "node1", "vgs")
+    assert "my_vg" in run_output(session, "node1", "vgs")
 
 
 def test_an_active_volume_in_use_stays() -> None:
     session = prepared().fork("x")
     session.run("node1", "mount /dev/my_vg/my_lv /data")
-    assert "contains a filesystem in use" in said(session, "node1", "vgchange -an my_vg")
-    assert said(session, "node1", "cd /data && umount /data") == "umount: /data: target is busy.\n32"
+    assert "contains a filesystem in use" in run_output(session, "node1", "vgchange -an my_vg")
+    assert run_output(session, "node1", "cd /data && umount /data") == "umount: /data: target is busy.\n32"
 
 
 @pytest.mark.parametrize(

@@ -6,28 +6,28 @@ from dataclasses import replace
 
 import pytest
 
-from hasim.linux.machine import Power
+from hasim.linux.machine import PowerState
 from hasim.linux.power import BOOT_MS, power_off, power_on
-from hasim.linux.process import kill, running, spawn
+from hasim.linux.process import find_pids, kill, spawn
 from hasim.linux.services import systemd
-from hasim.linux.services.unitfile import time_span
-from hasim.pacemaker import Stage
+from hasim.linux.services.unitfile import parse_time_span
+from hasim.pacemaker import MutableCluster
 from tests.support.machines import run, stage
 
 
-def unit(bench: Stage, name: str, service: str, head: str = "") -> None:
+def write_unit(bench: MutableCluster, name: str, service: str, head: str = "") -> None:
     """Write a unit that runs a program of the base system for ever."""
     text = (
         f"[Unit]\nDescription=The {name} service\n{head}\n[Service]\n{service}\n[Install]\nWantedBy=multi-user.target\n"
     )
     machine = bench.machines["node1"].with_file(f"/etc/systemd/system/{name}.service", text)
-    entry = replace(machine.files.entry("/usr/sbin/sshd"))
+    entry = replace(machine.files.get_entry("/usr/sbin/sshd"))
     bench.machines["node1"] = replace(machine, files=machine.files.put(f"/usr/sbin/{name}", entry))
 
 
-def states(bench: Stage, *names: str) -> list[str]:
+def get_states(bench: MutableCluster, *names: str) -> list[str]:
     """The ActiveState of units."""
-    return [systemd.state_of(bench.machines["node1"], f"{name}.service").active for name in names]
+    return [systemd.get_state(bench.machines["node1"], f"{name}.service").active for name in names]
 
 
 @pytest.mark.parametrize(
@@ -44,70 +44,70 @@ def states(bench: Stage, *names: str) -> list[str]:
 )
 def test_time_spans(text: str, milliseconds: int | None) -> None:
     """systemd.time(7): seconds without a unit."""
-    assert milliseconds == time_span(text)
+    assert milliseconds == parse_time_span(text)
 
 
 def test_starting_pulls_in_what_is_required() -> None:
     """Requires and After: the required unit is started first; stopping it stops the other first."""
     bench = stage()
-    unit(bench, "low", "ExecStart=/usr/sbin/low")
-    unit(bench, "high", "ExecStart=/usr/sbin/high", "Requires=low.service\nAfter=low.service")
+    write_unit(bench, "low", "ExecStart=/usr/sbin/low")
+    write_unit(bench, "high", "ExecStart=/usr/sbin/high", "Requires=low.service\nAfter=low.service")
     run(bench, "systemctl start high")
-    low, high = (running(bench, "node1", name)[0] for name in ("low", "high"))
+    low, high = (find_pids(bench, "node1", name)[0] for name in ("low", "high"))
     assert low < high
     run(bench, "systemctl stop low")
-    assert ["inactive", "inactive"] == states(bench, "low", "high")
+    assert ["inactive", "inactive"] == get_states(bench, "low", "high")
 
 
 def test_a_crash_of_what_is_required_stops_nothing() -> None:
     """Requires passes on explicit stops only; BindsTo passes on every end."""
     bench = stage()
-    unit(bench, "low", "ExecStart=/usr/sbin/low")
-    unit(bench, "loose", "ExecStart=/usr/sbin/loose", "Requires=low.service\nAfter=low.service")
-    unit(bench, "bound", "ExecStart=/usr/sbin/bound", "BindsTo=low.service\nAfter=low.service")
+    write_unit(bench, "low", "ExecStart=/usr/sbin/low")
+    write_unit(bench, "loose", "ExecStart=/usr/sbin/loose", "Requires=low.service\nAfter=low.service")
+    write_unit(bench, "bound", "ExecStart=/usr/sbin/bound", "BindsTo=low.service\nAfter=low.service")
     run(bench, "systemctl start loose bound; pkill -9 -x low")
-    assert ["failed", "active", "inactive"] == states(bench, "low", "loose", "bound")
+    assert ["failed", "active", "inactive"] == get_states(bench, "low", "loose", "bound")
 
 
 def test_starting_an_active_unit_starts_what_it_lost() -> None:
     """A start job pulls in the required units even where the unit itself is active already."""
     bench = stage()
-    unit(bench, "low", "ExecStart=/usr/sbin/low")
-    unit(bench, "high", "ExecStart=/usr/sbin/high", "Requires=low.service\nAfter=low.service")
+    write_unit(bench, "low", "ExecStart=/usr/sbin/low")
+    write_unit(bench, "high", "ExecStart=/usr/sbin/high", "Requires=low.service\nAfter=low.service")
     run(bench, "systemctl start high; pkill -9 -x low; systemctl start high")
-    assert ["active", "active"] == states(bench, "low", "high")
+    assert ["active", "active"] == get_states(bench, "low", "high")
 
 
 def test_restart_on_failure_waits_and_starts_again() -> None:
     """Restart=on-failure with RestartSec=70: after SIGKILL the unit is back 70 s later, and those that require it are
     restarted with it; after a clean stop it stays down."""
     bench = stage()
-    unit(bench, "low", "ExecStart=/usr/sbin/low\nRestart=on-failure\nRestartSec=70")
-    unit(bench, "high", "ExecStart=/usr/sbin/high", "Requires=low.service\nAfter=low.service")
+    write_unit(bench, "low", "ExecStart=/usr/sbin/low\nRestart=on-failure\nRestartSec=70")
+    write_unit(bench, "high", "ExecStart=/usr/sbin/high", "Requires=low.service\nAfter=low.service")
     run(bench, "systemctl start high")
-    first = running(bench, "node1", "high")
-    kill(bench, "node1", running(bench, "node1", "low")[0], 9)
-    assert "auto-restart" == systemd.state_of(bench.machines["node1"], "low.service").sub
-    assert not systemd.busy(bench, "node1")
+    first = find_pids(bench, "node1", "high")
+    kill(bench, "node1", find_pids(bench, "node1", "low")[0], 9)
+    assert "auto-restart" == systemd.get_state(bench.machines["node1"], "low.service").sub
+    assert not systemd.is_busy(bench, "node1")
     bench.wait(69_900)
-    assert [] == running(bench, "node1", "low")
+    assert [] == find_pids(bench, "node1", "low")
     bench.wait(200)
-    assert ["active", "active"] == states(bench, "low", "high")
-    assert first != running(bench, "node1", "high")
+    assert ["active", "active"] == get_states(bench, "low", "high")
+    assert first != find_pids(bench, "node1", "high")
     run(bench, "systemctl stop low")
     bench.wait(200_000)
-    assert ["inactive"] == states(bench, "low")
+    assert ["inactive"] == get_states(bench, "low")
 
 
 def test_restart_without_a_pause() -> None:
     """RestartSec=0 is no pause, not the 100 ms without the setting."""
     bench = stage()
-    unit(bench, "low", "ExecStart=/usr/sbin/low\nRestart=always\nRestartSec=0")
+    write_unit(bench, "low", "ExecStart=/usr/sbin/low\nRestart=always\nRestartSec=0")
     run(bench, "systemctl start low")
-    first = running(bench, "node1", "low")
+    first = find_pids(bench, "node1", "low")
     kill(bench, "node1", first[0], 9)
     bench.wait(0)
-    assert running(bench, "node1", "low") not in ([], first)
+    assert find_pids(bench, "node1", "low") not in ([], first)
 
 
 @pytest.mark.parametrize(
@@ -124,13 +124,13 @@ def test_restart_without_a_pause() -> None:
 def test_what_is_left_after_a_stop_that_takes_too_long(settings: str, left: list[str]) -> None:
     """systemd.kill(5), for a main process and its child that hang."""
     bench = stage()
-    unit(bench, "low", f"ExecStart=/usr/sbin/low\nTimeoutSec=5\n{settings}")
+    write_unit(bench, "low", f"ExecStart=/usr/sbin/low\nTimeoutSec=5\n{settings}")
     run(bench, "systemctl start low")
-    main = running(bench, "node1", "low")[0]
+    main = find_pids(bench, "node1", "low")[0]
     spawn(bench, "node1", "child", parent=main)
     run(bench, "pkill -STOP low; pkill -STOP child; systemctl stop low")
-    assert left == [name for name in ("low", "child") if running(bench, "node1", name)]
-    assert ["inactive" if settings == "KillMode=none" else "failed"] == states(bench, "low")
+    assert left == [name for name in ("low", "child") if find_pids(bench, "node1", name)]
+    assert ["inactive" if settings == "KillMode=none" else "failed"] == get_states(bench, "low")
 
 
 def test_commands_around_a_service() -> None:
@@ -139,8 +139,8 @@ def test_commands_around_a_service() -> None:
     log = "\n".join(
         f"{key}=/bin/sh -c 'echo {key} >> /tmp/log'" for key in ("ExecStartPost", "ExecStop", "ExecStopPost")
     )
-    unit(bench, "low", f"ExecStart=/usr/sbin/low\n{log}")
-    unit(bench, "once", f"Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n{log}")
+    write_unit(bench, "low", f"ExecStart=/usr/sbin/low\n{log}")
+    write_unit(bench, "once", f"Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n{log}")
     assert "ExecStartPost\nExecStopPost\n" == run(bench, "systemctl start low; pkill -9 low; cat /tmp/log").stdout
     told = run(bench, "rm /tmp/log; systemctl start once; systemctl stop once; cat /tmp/log").stdout
     assert "ExecStartPost\nExecStop\nExecStopPost\n" == told
@@ -149,17 +149,17 @@ def test_commands_around_a_service() -> None:
 def test_a_unit_that_always_fails_is_given_up() -> None:
     """Five starts in ten seconds are the limit."""
     bench = stage()
-    unit(bench, "broken", "ExecStart=/usr/sbin/nothing_here\nRestart=always")
+    write_unit(bench, "broken", "ExecStart=/usr/sbin/nothing_here\nRestart=always")
     run(bench, "systemctl start broken")
     bench.wait(30_000)
-    state = systemd.state_of(bench.machines["node1"], "broken.service")
+    state = systemd.get_state(bench.machines["node1"], "broken.service")
     assert ("failed", "start-limit-hit") == (state.active, state.result)
 
 
 @pytest.mark.parametrize(("settings", "starts"), [("Burst=2", 2), ("Burst=7\nStartLimitIntervalSec=1min", 7)])
 def test_another_limit_of_starts(settings: str, starts: int) -> None:
     bench = stage()
-    unit(bench, "broken", "ExecStart=/usr/sbin/nothing_here\nRestart=always", f"StartLimit{settings}")
+    write_unit(bench, "broken", "ExecStart=/usr/sbin/nothing_here\nRestart=always", f"StartLimit{settings}")
     run(bench, "systemctl start broken")
     bench.wait(30_000)
     assert f"{starts}\n" == run(bench, "journalctl -u broken | grep -c Starting").stdout
@@ -168,7 +168,7 @@ def test_another_limit_of_starts(settings: str, starts: int) -> None:
 def test_an_edit_counts_after_daemon_reload() -> None:
     """The manager keeps what it has read of a unit in use until it is told to read again."""
     bench = stage()
-    unit(bench, "svc", "ExecStart=/usr/sbin/svc")
+    write_unit(bench, "svc", "ExecStart=/usr/sbin/svc")
     run(bench, "systemctl start svc; sed -i 's/^Description=.*/Description=Edited/' /etc/systemd/system/svc.service")
     assert "changed on disk" in run(bench, "systemctl restart svc").stderr
     assert "The svc service" in run(bench, "systemctl status svc").stdout
@@ -184,7 +184,7 @@ def test_etc_comes_before_usr_lib() -> None:
         "cp -p /usr/lib/systemd/system/httpd.service /etc/systemd/system/; mkdir /etc/systemd/system/httpd.service.d",
     )
     run(bench, "echo '[Service]' > /etc/systemd/system/httpd.service.d/x.conf; systemctl daemon-reload")
-    loaded = systemd.definition(bench.machines["node1"], "httpd.service")
+    loaded = systemd.get_unit_file(bench.machines["node1"], "httpd.service")
     assert loaded is not None
     assert ("/etc/systemd/system/httpd.service", 1) == (loaded.path, len(loaded.drop_ins))
 
@@ -192,7 +192,7 @@ def test_etc_comes_before_usr_lib() -> None:
 def test_links_are_named_unless_quiet() -> None:
     """`systemctl enable` and `disable` say which links they made and removed; with -q they say nothing."""
     bench = stage()
-    unit(bench, "my_svc", "ExecStart=/usr/sbin/my_svc")
+    write_unit(bench, "my_svc", "ExecStart=/usr/sbin/my_svc")
     assert "symlink" in run(bench, "systemctl enable my_svc").stderr
     assert not run(bench, "systemctl disable -q my_svc; systemctl enable --quiet my_svc").stderr
     assert "enabled\n" == run(bench, "systemctl is-enabled my_svc").stdout
@@ -201,16 +201,16 @@ def test_links_are_named_unless_quiet() -> None:
 def test_only_enabled_units_come_back_after_a_boot() -> None:
     """The boot starts what multi-user.target wants; /run is empty but for the directories of packages."""
     bench = stage()
-    unit(bench, "yes_svc", "ExecStart=/usr/sbin/yes_svc")
-    unit(bench, "no_svc", "ExecStart=/usr/sbin/no_svc")
+    write_unit(bench, "yes_svc", "ExecStart=/usr/sbin/yes_svc")
+    write_unit(bench, "no_svc", "ExecStart=/usr/sbin/no_svc")
     run(bench, "systemctl start yes_svc no_svc; systemctl enable yes_svc; touch /run/left; modprobe softdog")
     power_off(bench, "node1")
-    assert Power.OFF is bench.machines["node1"].power
+    assert PowerState.OFF is bench.machines["node1"].power
     power_on(bench, "node1")
     bench.wait(BOOT_MS - 1)
     assert 255 == run(bench, "true").exit
     bench.wait(2000)
-    assert ["active", "inactive", "active"] == states(bench, "yes_svc", "no_svc", "sshd")
+    assert ["active", "inactive", "active"] == get_states(bench, "yes_svc", "no_svc", "sshd")
     machine = bench.machines["node1"]
     assert (False, True, frozenset()) == (
         machine.files.exists("/run/left"),
@@ -226,7 +226,7 @@ def test_reboot_stops_units_in_order_and_boots() -> None:
     bench.wait(60_000)
     assert "reboot" in result.stderr or result.exit in (0, 255)
     assert bench.machines["node1"].on
-    assert ["active"] == states(bench, "sshd")
+    assert ["active"] == get_states(bench, "sshd")
 
 
 @pytest.mark.parametrize(
@@ -280,6 +280,6 @@ def test_a_start_that_ends_at_once_fails_once() -> None:
     told = run(bench, "journalctl -u web | grep -c 'Main process exited'").stdout
     assert ("1\n", "auto-restart", 1) == (
         told,
-        systemd.state_of(bench.machines["node1"], "web.service").sub,
-        systemd.state_of(bench.machines["node1"], "web.service").status,
+        systemd.get_state(bench.machines["node1"], "web.service").sub,
+        systemd.get_state(bench.machines["node1"], "web.service").status,
     )

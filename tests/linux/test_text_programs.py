@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support import real_program
+from tests.support import require_program
 from tests.support.digest_file import DigestFile
 from tests.support.machines import in_folder, output, run
 
@@ -164,7 +164,7 @@ def test_a_program_writes_what_the_real_one_writes(line: str, tmp_path: Path) ->
         (tmp_path / name).write_text(text, encoding="utf-8")
     environment = {"LC_ALL": "C", "PATH": "/usr/bin:/bin"}
     done = subprocess.run(
-        [real_program("bash"), "-c", line], cwd=tmp_path, capture_output=True, text=True, env=environment, timeout=20
+        [require_program("bash"), "-c", line], cwd=tmp_path, capture_output=True, text=True, env=environment, timeout=20
     )
     assert (done.stdout, done.returncode) == output(line, FILES)
 

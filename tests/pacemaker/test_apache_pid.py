@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
-from hasim.pacemaker.agents.apache_pid import pid_file
+from hasim.pacemaker.agents.apache_pid import find_pid_file
 
 CONFIG = "/etc/httpd/conf/httpd.conf"
 
@@ -15,6 +15,6 @@ def test_a_changed_include_is_read_again_wherever_it_is(included: str) -> None:
     machine = Session("tutorial").world.machines["node1"]
     config = machine.files.read(CONFIG)
     machine = machine.with_file(CONFIG, f"{config}\nInclude {included}\n").with_file(included, "PidFile /one.pid\n")
-    assert pid_file(machine, CONFIG) == "/one.pid"
-    assert pid_file(machine.with_file("/run/other", "x"), CONFIG) == "/one.pid"
-    assert pid_file(machine.with_file(included, "PidFile /other.pid\n"), CONFIG) == "/other.pid"
+    assert find_pid_file(machine, CONFIG) == "/one.pid"
+    assert find_pid_file(machine.with_file("/run/other", "x"), CONFIG) == "/one.pid"
+    assert find_pid_file(machine.with_file(included, "PidFile /other.pid\n"), CONFIG) == "/other.pid"

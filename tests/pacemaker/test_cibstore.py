@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from hasim.cib import Cib
 from hasim.linux.services import systemd
-from hasim.pacemaker import Stage, World, views
+from hasim.pacemaker import MutableCluster, World, read_statuses
 from hasim.pacemaker.daemons.cibstore import PATH
 from tests.support.clusters import after, commit, fault, kill_httpd, tutorial
 
@@ -16,7 +16,7 @@ def versions(world: World) -> list[tuple[int, int, int]]:
 def restart(node: str, *, meanwhile: str = "") -> object:
     """Stop the cluster on a node, remove a file, start it again."""
 
-    def deed(stage: Stage) -> None:
+    def deed(stage: MutableCluster) -> None:
         systemd.stop(stage, node, "corosync.service")
         systemd.finish_jobs(stage, node, ("pacemaker.service", "corosync.service"))
         if meanwhile:
@@ -58,17 +58,17 @@ def test_what_is_on_disk_survives_a_blackout() -> None:
     saved = Cib.parse(world.machines["node1"].files.read(PATH))
     assert any(pair.get("name") == "batch-limit" for pair in saved.crm_config.walk())
     assert saved.status.children == ()
-    assert views(world)["node2"].resources["vip"] == {"node1": "Started"}
+    assert read_statuses(world)["node2"].resources["vip"] == {"node1": "Started"}
 
 
 def test_a_node_without_its_file_gets_it_from_the_others() -> None:
     world = after(tutorial(), restart("node2", meanwhile=PATH))
-    assert views(world)["node2"].resources == views(world)["node1"].resources
+    assert read_statuses(world)["node2"].resources == read_statuses(world)["node1"].resources
     assert world.machines["node2"].files.read(PATH) == world.machines["node1"].files.read(PATH)
 
 
 def test_removed_everywhere_the_configuration_is_gone() -> None:
-    def wipe(stage: Stage) -> None:
+    def wipe(stage: MutableCluster) -> None:
         for node in stage.nodes:
             systemd.stop(stage, node, "corosync.service")
             systemd.finish_jobs(stage, node, ("pacemaker.service", "corosync.service"))
@@ -77,5 +77,5 @@ def test_removed_everywhere_the_configuration_is_gone() -> None:
             systemd.start(stage, node, "pacemaker.service")
 
     world = after(tutorial(), wipe)
-    assert views(world)["node1"].resources == {}
-    assert views(world)["node1"].nodes == {"node1": "online", "node2": "online"}
+    assert read_statuses(world)["node1"].resources == {}
+    assert read_statuses(world)["node1"].nodes == {"node1": "online", "node2": "online"}

@@ -6,7 +6,7 @@ import pytest
 
 from hasim import Session
 from hasim.cib import Dialect
-from hasim.pacemaker import Stage, World, running, views
+from hasim.pacemaker import MutableCluster, World, find_running, read_statuses
 from hasim.pacemaker.daemons.pacemakerd import ROLES, daemon_name
 from tests.support.clusters import Deed, after, fault, kill_daemon, tutorial, write
 
@@ -31,13 +31,13 @@ def fail_fast(world: World) -> World:
 def test_a_killed_child_is_respawned_and_the_node_is_a_member_again(dialect: Dialect, role: str, node: str) -> None:
     name = daemon_name(dialect, role)
     world = after(tutorial(dialect), kill_daemon(node, name))
-    assert [process.name for process in world.machines[node].processes.named(name)] == [name]
-    assert views(world)["node1"].nodes == views(world)["node2"].nodes == BOTH
-    assert len(running(world)["vip"]) == len(running(world)["httpd"]) == 1
+    assert [process.name for process in world.machines[node].processes.find_by_name(name)] == [name]
+    assert read_statuses(world)["node1"].nodes == read_statuses(world)["node2"].nodes == BOTH
+    assert len(find_running(world)["vip"]) == len(find_running(world)["httpd"]) == 1
 
 
 def test_nobody_monitors_on_a_node_whose_controller_is_dead() -> None:
-    stage = Stage(tutorial())
+    stage = MutableCluster(tutorial())
     kill_daemon("node2", "pacemaker-controld")(stage)
     stage.wait(50)
     executor = stage.stacks["node2"].executor
@@ -61,8 +61,8 @@ def test_losing_the_dcs_controller_makes_the_other_one_dc_at_once() -> None:
 def test_its_attributes_are_gone_from_the_cib_so_the_rule_moves_the_group() -> None:
     """The daemon still holds the value and never writes it again, as it does not change."""
     world = after(tutorial(), kill_daemon("node1", "pacemaker-controld"))
-    assert running(world)["vip"] == ["node2"]
-    assert "default_ping_set" not in views(world)["node2"].attributes.get("node1", {})
+    assert find_running(world)["vip"] == ["node2"]
+    assert "default_ping_set" not in read_statuses(world)["node2"].attributes.get("node1", {})
     held = world.stacks["node1"].attributes
     assert held is not None
     assert held.attributes["default_ping_set"].values["node1"] == "1000"
@@ -72,33 +72,36 @@ def test_a_killed_attribute_daemon_costs_its_node_all_attributes_until_the_next_
     world = after(tutorial(), kill_daemon("node2", "pacemaker-attrd"))
     deleted = [r for r in world.records if r.kind == "attribute" and r.details["value"] is None]
     assert {record.details["name"] for record in deleted} == {"#feature-set", "default_ping_set"}
-    assert views(world)["node1"].attributes["node2"] == {"default_ping_set": "1000"}
+    assert read_statuses(world)["node1"].attributes["node2"] == {"default_ping_set": "1000"}
 
 
 def test_children_survive_pacemakerd_and_are_adopted() -> None:
     before = tutorial()
     world = after(before, kill_daemon("node1", "pacemakerd"))
     name = daemon_name(Dialect.V2_1, "controld")
-    assert world.machines["node1"].processes.named(name)[0].pid == before.machines["node1"].processes.named(name)[0].pid
-    assert views(world)["node1"].nodes == BOTH
+    assert (
+        world.machines["node1"].processes.find_by_name(name)[0].pid
+        == before.machines["node1"].processes.find_by_name(name)[0].pid
+    )
+    assert read_statuses(world)["node1"].nodes == BOTH
 
 
 @pytest.mark.parametrize("name", ["pacemaker-controld", "pacemaker-schedulerd"])
 def test_with_fail_fast_a_dead_daemon_is_a_dead_node(name: str) -> None:
     world = fail_fast(tutorial())
-    holder = running(world)["vip"][0]
+    holder = find_running(world)["vip"][0]
     other = "node2" if holder == "node1" else "node1"
     start = world.time
     world = after(world, kill_daemon(holder, name))
     assert [record.kind for record in world.records][:2] == ["killed", "panic"]
     lost = next(r.time - start for r in world.records if r.kind == "membership" and r.node == other) / 1000
     assert 2.0 <= lost <= 2.3
-    assert running(world)["vip"] == [other]
-    assert views(world)[other].nodes == BOTH, "it boots, and its enabled services start"
+    assert find_running(world)["vip"] == [other]
+    assert read_statuses(world)[other].nodes == BOTH, "it boots, and its enabled services start"
 
 
 def test_a_watchdog_resets_the_machine_six_seconds_after_corosync_died() -> None:
-    def load(stage: Stage) -> None:
+    def load(stage: MutableCluster) -> None:
         from dataclasses import replace
 
         from hasim.linux.services import systemd
@@ -111,11 +114,11 @@ def test_a_watchdog_resets_the_machine_six_seconds_after_corosync_died() -> None
     world = after(world, kill_daemon("node1", "corosync"))
     fired = next(record for record in world.records if record.kind == "watchdog")
     assert 5.9 <= (fired.time - world.records[0].time) / 1000 <= 6.1
-    assert views(world)["node2"].nodes == BOTH
+    assert read_statuses(world)["node2"].nodes == BOTH
 
 
 def test_when_corosync_comes_back_everywhere_at_once_every_node_is_back() -> None:
-    def both(stage: Stage) -> None:
+    def both(stage: MutableCluster) -> None:
         from hasim.linux.services import systemd
 
         for node in stage.nodes:
@@ -124,7 +127,7 @@ def test_when_corosync_comes_back_everywhere_at_once_every_node_is_back() -> Non
             systemd.start(stage, node, "pacemaker.service")
 
     world = after(tutorial(), both)
-    assert views(world)["node1"].nodes == views(world)["node2"].nodes == BOTH
+    assert read_statuses(world)["node1"].nodes == read_statuses(world)["node2"].nodes == BOTH
 
 
 def test_a_node_that_shuts_down_without_its_attribute_daemon_goes_all_the_same() -> None:
@@ -175,9 +178,9 @@ def test_a_failed_start_is_tried_for_ever_after_the_executor_died() -> None:
 def test_a_new_attribute_writer_writes_what_had_vanished_from_the_cib(lost: Deed) -> None:
     """A killed controller costs its node the attributes in the CIB; the next writer restores them."""
     world = after(tutorial(), kill_daemon("node2", "pacemaker-controld"))
-    assert "default_ping_set" not in views(world)["node2"].attributes.get("node2", {})
+    assert "default_ping_set" not in read_statuses(world)["node2"].attributes.get("node2", {})
     world = after(world, lost)
-    assert views(world)["node2"].attributes["node2"]["default_ping_set"] == "1000"
+    assert read_statuses(world)["node2"].attributes["node2"]["default_ping_set"] == "1000"
 
 
 def test_only_the_dc_needs_its_scheduler() -> None:

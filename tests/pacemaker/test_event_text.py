@@ -9,11 +9,11 @@ import pytest
 
 import hasim.pacemaker
 from hasim import Session
-from hasim.linux.world import Record
-from hasim.pacemaker.event_text import kind_text, kinds, retold, told
+from hasim.linux.world import EventRecord
+from hasim.pacemaker.event_text import describe_kind, describe_record, kinds, translate_record
 from tests.support import DATA
 from tests.support.clusters import after, commit, fault, servers
-from tests.support.untranslated_text import english_in
+from tests.support.untranslated_text import find_english
 
 KILL = "kill -9 $(cat /etc/httpd/run/httpd.pid)"
 SESSIONS = sorted((DATA / "recorded-sessions").glob("*.session.jsonl"))
@@ -46,12 +46,12 @@ def broken_tutorial() -> Session:
     return session
 
 
-def check(records: list[Record]) -> None:
+def check(records: list[EventRecord]) -> None:
     for record in records:
-        assert retold(record, "en") == record.text == told(record)
+        assert translate_record(record, "en") == record.text == describe_record(record)
         if record.kind != "transition":  # the words of crm_simulate, which nobody translates
-            said = told(record, "ja")
-            assert english_in(said, str(record.details.get("reason") or "_")) == [], said
+            said = describe_record(record, "ja")
+            assert find_english(said, str(record.details.get("reason") or "_")) == [], said
             assert not said.isascii(), said
 
 
@@ -64,7 +64,7 @@ def test_every_kind_that_is_recorded_has_words() -> None:
                 found.add(node.args[0].value)  # type: ignore[attr-defined]
     assert found - kinds() == set()
     assert len(found) > 20
-    assert all(kind_text(kind, "ja") and kind_text(kind) == kind for kind in kinds())
+    assert all(describe_kind(kind, "ja") and describe_kind(kind) == kind for kind in kinds())
 
 
 def test_a_broken_and_repaired_cluster_is_told_in_both_languages() -> None:

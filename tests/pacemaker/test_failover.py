@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from hasim.cib import Dialect
 from hasim.linux.process import kill
-from hasim.pacemaker import Stage, World, running, views
+from hasim.pacemaker import MutableCluster, World, find_running, read_statuses
 from hasim.pacemaker.agents import apache
 from tests.support.clusters import PID_FILE, after, cleanup, commit, kill_httpd, servers, tutorial, wait, write
 
@@ -20,17 +20,17 @@ group web vip httpd
 
 def places(world: World) -> dict[str, list[str]]:
     """Where vip and httpd truly run."""
-    return {name: nodes for name, nodes in running(world).items() if name != "ping"}
+    return {name: nodes for name, nodes in find_running(world).items() if name != "ping"}
 
 
 def counts(world: World) -> dict[str, dict[str, int]]:
-    return views(world)["node1"].failcounts
+    return read_statuses(world)["node1"].failcounts
 
 
 def test_committed_at_once_the_group_is_on_node1() -> None:
     world = tutorial()
     assert places(world) == {"vip": ["node1"], "httpd": ["node1"]}
-    assert views(world)["node2"].attributes["node2"]["default_ping_set"] == "1000"
+    assert read_statuses(world)["node2"].attributes["node2"]["default_ping_set"] == "1000"
 
 
 def test_committed_line_by_line_the_group_is_on_node2() -> None:
@@ -54,22 +54,22 @@ def test_the_third_failure_moves_the_group_and_three_more_stop_httpd() -> None:
     world = after(world, *[kill_httpd("node2")] * 3)
     assert places(world) == {"vip": ["node2"], "httpd": []}
     assert counts(world) == {"httpd": {"node1": 3, "node2": 3}}
-    assert views(world)["node1"].resources["httpd"] == {}
+    assert read_statuses(world)["node1"].resources["httpd"] == {}
     world = after(world, cleanup("httpd", "node2"))
     assert places(world) == {"vip": ["node2"], "httpd": ["node2"]}
     assert counts(world) == {"httpd": {"node1": 3}}
-    properties = views(world)["node1"], world.stacks["node1"].cib
+    properties = read_statuses(world)["node1"], world.stacks["node1"].cib
     assert properties[1] is not None
     assert properties[1].root.get("update-origin") == "node2"
     assert properties[1].root.get("update-user") == "hacluster"
 
 
 def test_two_kills_within_one_interval_count_once() -> None:
-    def twice(stage: Stage) -> None:
+    def twice(stage: MutableCluster) -> None:
         kill_httpd("node1")(stage)
         stage.wait(1000)
         pid = int(stage.machines["node1"].files.read(PID_FILE))
-        assert stage.machines["node1"].process(pid) is None
+        assert stage.machines["node1"].find_process(pid) is None
 
     assert counts(after(tutorial(), twice)) == {"httpd": {"node1": 1}}
 
@@ -109,14 +109,14 @@ def test_maintenance_hides_a_failure_until_it_ends() -> None:
     world = after(tutorial(), commit("property maintenance-mode=true"), kill_httpd("node1"), wait(30))
     assert places(world) == {"vip": ["node1"], "httpd": []}
     assert counts(world) == {}
-    assert views(world)["node1"].resources["httpd"] == {"node1": "Started"}
+    assert read_statuses(world)["node1"].resources["httpd"] == {"node1": "Started"}
     world = after(world, commit("property maintenance-mode=false"))
     assert places(world) == {"vip": ["node1"], "httpd": ["node1"]}
     assert counts(world) == {"httpd": {"node1": 1}}
 
 
 def test_servers_started_by_hand_on_both_nodes_are_found_and_one_is_kept() -> None:
-    def by_hand(stage: Stage) -> None:
+    def by_hand(stage: MutableCluster) -> None:
         from hasim.linux.services import systemd
 
         for node in stage.nodes:
@@ -141,7 +141,7 @@ def test_a_ban_moves_it() -> None:
 
 
 def test_a_deleted_address_counts_against_the_vip_and_restarts_httpd_too() -> None:
-    def delete(stage: Stage) -> None:
+    def delete(stage: MutableCluster) -> None:
         stage.machines["node1"] = stage.machines["node1"].without_address("192.168.0.203")
 
     world = after(tutorial(), delete)
@@ -152,7 +152,7 @@ def test_a_deleted_address_counts_against_the_vip_and_restarts_httpd_too() -> No
 
 def test_orphans_of_a_killed_parent_are_ended_before_the_restart() -> None:
     world = after(tutorial(), kill_httpd("node1"))
-    servers_now = world.machines["node1"].processes.named("httpd")
+    servers_now = world.machines["node1"].processes.find_by_name("httpd")
     parents = [process for process in servers_now if process.parent == 1]
     assert len(parents) == 1
     assert all(process.parent in (1, parents[0].pid) for process in servers_now)
@@ -161,8 +161,8 @@ def test_orphans_of_a_killed_parent_are_ended_before_the_restart() -> None:
 
 
 def test_killing_a_worker_is_no_failure() -> None:
-    def deed(stage: Stage) -> None:
-        worker = next(p for p in stage.machines["node1"].processes.named("httpd") if p.parent != 1)
+    def deed(stage: MutableCluster) -> None:
+        worker = next(p for p in stage.machines["node1"].processes.find_by_name("httpd") if p.parent != 1)
         kill(stage, "node1", worker.pid, 9)
 
     assert counts(after(tutorial(), deed)) == {}

@@ -3,8 +3,8 @@
 import pytest
 
 from hasim.linux.process import Process
-from hasim.pacemaker.fault_targets import OwnAddress, StateFile, pid_file, vital
-from hasim.pacemaker.primitives import primitives
+from hasim.pacemaker.fault_targets import AddressTarget, StateFileTarget, find_fault_target, find_pid_file
+from hasim.pacemaker.primitives import list_primitives
 from hasim.session import Session
 
 CONFIGURATION = """
@@ -30,23 +30,23 @@ def test_each_resource_lives_by_one_thing_where_it_runs(session: Session) -> Non
     assert cib is not None
     running = session.running()
     found = {}
-    for primitive in primitives(cib):
-        things = {node: vital(session.world, node, primitive) for node in session.nodes}
+    for primitive in list_primitives(cib):
+        things = {node: find_fault_target(session.world, node, primitive) for node in session.nodes}
         assert [node for node, thing in things.items() if thing is not None] == running[primitive.id]
         thing = things[running[primitive.id][0]]
         found[primitive.id] = thing.command if isinstance(thing, Process) else thing
     assert found == {
-        "state": StateFile("/tmp/state"),
-        "role": StateFile("/run/Stateful-role.state"),
+        "state": StateFileTarget("/tmp/state"),
+        "role": StateFileTarget("/run/Stateful-role.state"),
         "program": "/usr/sbin/crond",
         "unit": "/usr/sbin/chronyd",
-        "address": OwnAddress("192.168.0.210", 28, "ens33"),
+        "address": AddressTarget("192.168.0.210", 28, "ens33"),
     }
 
 
 def test_a_pid_file_goes_by_the_name_that_the_command_line_has_for_it() -> None:
     session = Session("tutorial")
     machine = session.world.machines["node1"]
-    server, worker = machine.processes.named("httpd")[:2]
-    assert pid_file(machine, server) == "/var/run/httpd/httpd.pid"
-    assert pid_file(machine, worker) == ""
+    server, worker = machine.processes.find_by_name("httpd")[:2]
+    assert find_pid_file(machine, server) == "/var/run/httpd/httpd.pid"
+    assert find_pid_file(machine, worker) == ""

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from hasim.cib import Dialect, Element
-from hasim.pacemaker import Record, Stage, World, running, settle, views
-from hasim.pacemaker.fencing.devices import host_map
+from hasim.pacemaker import EventRecord, MutableCluster, World, find_running, read_statuses, settle
+from hasim.pacemaker.fencing.devices import parse_host_map
 from hasim.pacemaker.live_cluster import LiveCluster
 from tests.support.clusters import Deed, after, commit, fault, kill_daemon, servers, wait
 
@@ -32,7 +32,7 @@ def fenced(conf: str = SWITCH, *deeds: Deed, **head: object) -> World:
     return after(servers(**head), commit(BASE + conf), *deeds)  # type: ignore[arg-type]
 
 
-def told(world: World, *kinds: str) -> list[Record]:
+def told(world: World, *kinds: str) -> list[EventRecord]:
     return [record for record in world.records if record.kind in kinds]
 
 
@@ -48,47 +48,47 @@ def test_a_lost_node_is_fenced_before_its_resource_starts_elsewhere_and_comes_ba
     begins = [record for record in told(world, "operation-begin") if record.details["resource"] == "d"]
     assert operation.time < begins[0].time
     assert begins[0].node == "node1"
-    assert views(world)["node1"].nodes == {"node1": "online", "node2": "online"}
-    assert running(world) == {"d": ["node2"], "sw": ["node1"]}
+    assert read_statuses(world)["node1"].nodes == {"node1": "online", "node2": "online"}
+    assert find_running(world) == {"d": ["node2"], "sw": ["node1"]}
 
 
 @pytest.mark.parametrize(("conf", "taken_over"), [(SWITCH, True), (BOARDS, False)])
 def test_a_broken_machine_stays_off_and_its_own_board_is_dead(conf: str, taken_over: bool) -> None:
     broken = fenced(conf, fault("broken", node="node2"))
     assert not broken.machines["node2"].on
-    assert running(broken)["d"] == (["node1"] if taken_over else [])
+    assert find_running(broken)["d"] == (["node1"] if taken_over else [])
     repaired = after(broken, fault("power-on", node="node2"))
-    assert views(repaired)["node1"].nodes == {"node1": "online", "node2": "online"}
-    assert running(repaired)["d"] == ["node2"]
+    assert read_statuses(repaired)["node1"].nodes == {"node1": "online", "node2": "online"}
+    assert find_running(repaired)["d"] == ["node2"]
 
 
 def test_a_node_is_unclean_until_it_is_fenced() -> None:
     world = after(fenced(), POWER_OFF, wait(0), settled=False)
     world = after(world, wait(4.0), settled=False)
-    assert views(world)["node1"].nodes["node2"] == "unclean"
-    assert running(world)["d"] == []
+    assert read_statuses(world)["node1"].nodes["node2"] == "unclean"
+    assert find_running(world)["d"] == []
 
 
 def test_without_a_device_that_answers_it_tries_ten_times_and_recovers_nothing() -> None:
     """Ten failures, then no further try: as on a real cluster."""
     world = fenced(SWITCH, SWITCH_OFF, POWER_OFF)
     assert len(told(world, "fencing-failed")) == 10
-    assert running(world) == {"d": [], "sw": []}
-    assert views(world)["node1"].nodes["node2"] == "unclean"
+    assert find_running(world) == {"d": [], "sw": []}
+    assert read_statuses(world)["node1"].nodes["node2"] == "unclean"
 
 
 def test_without_any_device_the_node_stays_unclean_and_its_resource_stays_away() -> None:
     world = fenced("")
-    assert running(world) == {"d": []}
+    assert find_running(world) == {"d": []}
     world = after(world, POWER_OFF)
-    assert views(world)["node1"].nodes["node2"] == "unclean"
+    assert read_statuses(world)["node1"].nodes["node2"] == "unclean"
     assert not told(world, "fencing")
 
 
 def test_a_device_that_is_not_for_the_target_fences_nothing_and_is_not_asked_again() -> None:
     world = fenced(SWITCH.replace('"node1 node2"', "node1"), POWER_OFF)
     assert [record.details["reason"] for record in told(world, "fencing-failed")] == ["No fence device"]
-    assert running(world)["d"] == []
+    assert find_running(world)["d"] == []
 
 
 def test_a_banned_device_is_not_used() -> None:
@@ -127,7 +127,7 @@ def test_levels_of_a_topology_are_tried_in_order() -> None:
 def test_a_level_may_be_for_all_targets_that_match_a_pattern(pattern: str, device: str) -> None:
     """Without a level that matches, whatever can do it does it."""
 
-    def level(stage: Stage) -> None:
+    def level(stage: MutableCluster) -> None:
         access = LiveCluster(stage, "node1")
         entry = Element("fencing-level", {"id": "one", "index": "1", "devices": "sw", "target-pattern": pattern})
         access.replace(access.query().with_section(Element("fencing-topology", {}, (entry,))))
@@ -144,13 +144,13 @@ def test_all_devices_of_a_level_are_off_before_one_is_on() -> None:
 def test_a_cut_makes_them_fence_each_other_and_never_runs_a_resource_twice() -> None:
     """Both race; whoever is faster goes on. A delay on one device decides who."""
     conf = BOARDS.replace("pcmk_host_list=node1", "pcmk_host_list=node1 pcmk_delay_base=10s")
-    stage = Stage(fenced(conf))
+    stage = MutableCluster(fenced(conf))
     CUT(stage)
     twice = []
     end = stage.time + 200_000
-    while (due := stage.next_time()) is not None and due <= end:
+    while (due := stage.peek_time()) is not None and due <= end:
         stage.step()
-        if len(running(stage.freeze())["d"]) > 1:
+        if len(find_running(stage.freeze())["d"]) > 1:
             twice.append(stage.time)
     assert not twice
     fencings = [record.details["target"] for record in stage.records if record.kind == "fenced"]
@@ -159,31 +159,31 @@ def test_a_cut_makes_them_fence_each_other_and_never_runs_a_resource_twice() -> 
 
 def test_a_device_that_only_pretends_lets_a_resource_run_twice() -> None:
     world = fenced('primitive n stonith:null params hostlist="node1 node2"\n', CUT)
-    assert running(world)["d"] == ["node1", "node2"]
+    assert find_running(world)["d"] == ["node1", "node2"]
 
 
 def test_a_node_that_hears_of_its_own_fencing_leaves_but_its_services_go_on() -> None:
-    def ask(stage: Stage) -> None:
+    def ask(stage: MutableCluster) -> None:
         LiveCluster(stage, "node1").request_fencing("node2", "reboot", "test.1", timeout=20_000)
 
     world = fenced('primitive n stonith:null params hostlist="node1 node2"\n', ask)
     assert told(world, "fenced-alive")
-    assert "node2" not in views(world)
-    assert views(world)["node1"].nodes["node2"] == "offline"
-    assert running(world)["d"] == ["node1", "node2"]
+    assert "node2" not in read_statuses(world)
+    assert read_statuses(world)["node1"].nodes["node2"] == "offline"
+    assert find_running(world)["d"] == ["node1", "node2"]
 
 
 def test_a_killed_controller_is_back_before_its_node_would_be_fenced() -> None:
     """As seen on a real cluster: for a second the node is unclean, then it has joined again."""
-    stage = Stage(fenced())
+    stage = MutableCluster(fenced())
     kill_daemon("node2", "pacemaker-controld")(stage)
     stage.wait(500)
-    assert views(stage.freeze())["node1"].nodes["node2"] == "unclean"
+    assert read_statuses(stage.freeze())["node1"].nodes["node2"] == "unclean"
     assert settle(stage)
     world = stage.freeze()
     assert not told(world, "fencing")
-    assert views(world)["node1"].nodes == {"node1": "online", "node2": "online"}
-    assert running(world)["d"] == ["node2"]
+    assert read_statuses(world)["node1"].nodes == {"node1": "online", "node2": "online"}
+    assert find_running(world)["d"] == ["node2"]
 
 
 def test_a_stop_that_fails_gets_its_node_fenced_and_only_then_moves_its_resource() -> None:
@@ -192,20 +192,20 @@ def test_a_stop_that_fails_gets_its_node_fenced_and_only_then_moves_its_resource
         "op stop timeout=1s\nlocation lw w 100: node2\n"
     )
     world = fenced(SWITCH + slow)
-    assert running(world)["w"] == ["node2"]
+    assert find_running(world)["w"] == ["node2"]
     world = after(world, commit("location away w -inf: node2"))
     fencing, *_ = told(world, "fenced")
     starts = [record.time for record in told(world, "operation-begin") if record.details["resource"] == "w"]
     assert fencing.details["target"] == "node2"
     assert starts[0] < fencing.time < starts[1]
-    assert running(world)["w"] == ["node1"]
+    assert find_running(world)["w"] == ["node1"]
 
 
 def test_the_dc_that_is_lost_is_fenced_by_the_next_one() -> None:
     world = fenced(SWITCH, fault("power-off", node="node1"))
     (operation,) = told(world, "fenced")
     assert (operation.details["target"], operation.details["delegate"]) == ("node1", "node2")
-    assert views(world)["node2"].dc == "node2"
+    assert read_statuses(world)["node2"].dc == "node2"
 
 
 def test_a_node_that_was_never_seen_is_fenced_at_the_start() -> None:
@@ -222,8 +222,8 @@ def test_a_node_that_was_never_seen_is_fenced_at_the_start() -> None:
 def test_an_action_off_leaves_the_node_off() -> None:
     world = fenced(SWITCH.replace("params", "params pcmk_reboot_action=off"), POWER_OFF)
     assert not world.machines["node2"].on
-    assert views(world)["node1"].nodes["node2"] == "offline"
-    assert running(world)["d"] == ["node1"]
+    assert read_statuses(world)["node1"].nodes["node2"] == "offline"
+    assert find_running(world)["d"] == ["node1"]
 
 
 def test_a_slow_device_delays_the_recovery_and_one_too_slow_fails() -> None:
@@ -232,11 +232,11 @@ def test_a_slow_device_delays_the_recovery_and_one_too_slow_fails() -> None:
     assert took[1] - took[0] == 6000
     world = fenced(SWITCH.replace("params", "params power_wait=30"), POWER_OFF)
     assert "Timer expired" in told(world, "fence-failed")[0].details["reason"]
-    assert running(world)["d"] == []
+    assert find_running(world)["d"] == []
 
 
 def test_a_dead_fencer_fails_what_it_had_under_way() -> None:
-    stage = Stage(fenced())
+    stage = MutableCluster(fenced())
     POWER_OFF(stage)
     stage.wait(4000)
     kill_daemon("node1", "pacemaker-fenced")(stage)
@@ -244,7 +244,7 @@ def test_a_dead_fencer_fails_what_it_had_under_way() -> None:
     world = stage.freeze()
     assert told(world, "fencing-failed")
     assert told(world, "fenced")
-    assert running(world)["d"] == ["node2"]
+    assert find_running(world)["d"] == ["node2"]
 
 
 def test_the_same_deeds_give_the_same_world() -> None:
@@ -257,13 +257,13 @@ def test_the_same_deeds_give_the_same_world() -> None:
 @pytest.mark.parametrize("dialect", list(Dialect))
 def test_every_generation_fences(dialect: Dialect) -> None:
     world = fenced(SWITCH, POWER_OFF, dialect=dialect)
-    assert running(world)["d"] == ["node2"]
+    assert find_running(world)["d"] == ["node2"]
     assert len(told(world, "fenced")) == 1
 
 
 def test_host_maps() -> None:
-    assert host_map("") == {}
-    assert host_map("node1:1;node2:2,3") == {"node1": "1", "node2": "2,3"}
+    assert parse_host_map("") == {}
+    assert parse_host_map("node1:1;node2:2,3") == {"node1": "1", "node2": "2,3"}
 
 
 def test_the_half_with_more_to_lose_gets_a_head_start() -> None:
@@ -271,7 +271,7 @@ def test_the_half_with_more_to_lose_gets_a_head_start() -> None:
     for node, loser in (("node1", "node2"), ("node2", "node1")):
         conf = SWITCH + f"primitive big ocf:heartbeat:Dummy meta priority=10\nlocation lb big 100: {node}\n"
         world = after(servers(), commit(BASE.replace("20s\n", "20s priority-fencing-delay=15s\n") + conf))
-        stage = Stage(world)
+        stage = MutableCluster(world)
         CUT(stage)
         stage.wait(15_000)
         targets = [record.details["target"] for record in stage.records if record.kind == "fenced"]
@@ -283,7 +283,7 @@ def test_a_device_serves_one_at_a_time_unless_its_limit_says_otherwise() -> None
     nodes = [f"node{number}" for number in range(1, 6)]
     lost = [fault("power-off", node=name) for name in ("node4", "node5")]
 
-    def both(stage: Stage) -> None:
+    def both(stage: MutableCluster) -> None:
         for deed in lost:
             deed(stage)
 

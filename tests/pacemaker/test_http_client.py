@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from hasim import Session
-from hasim.pacemaker.http_client import outages
+from hasim.pacemaker.http_client import find_client_outages
 
 
 def test_a_healthy_cluster_has_no_outage() -> None:
     session = Session("tutorial")
     session.wait(3600)
-    assert outages(session.records()) == []
+    assert find_client_outages(session.records()) == []
 
 
 def test_a_killed_server_is_missed_from_the_kill_until_the_recovery() -> None:
@@ -19,7 +19,7 @@ def test_a_killed_server_is_missed_from_the_kill_until_the_recovery() -> None:
     session.run("node1", "killall -9 httpd")
     session.settle()
     session.wait(1)  # nobody waits for the client's next question
-    [outage] = outages(session.records())
+    [outage] = find_client_outages(session.records())
     assert outage.seen == "connection refused"
     assert outage.address == "192.168.0.203"
     assert outage.end is not None
@@ -30,7 +30,7 @@ def test_a_lost_node_is_missed_for_some_seconds() -> None:
     session = Session("tutorial")
     session.fault("power-off", node="node1")
     session.settle()
-    [outage] = outages(session.records())
+    [outage] = find_client_outages(session.records())
     assert outage.end is not None
     assert outage.seen.startswith("timeout")
     assert 2 <= outage.end - outage.start <= 6
@@ -42,11 +42,11 @@ def test_a_split_is_seen_as_an_address_that_is_there_twice() -> None:
     session = Session("tutorial")
     session.fault("cut", between=["node1", "node2"])
     session.settle()
-    [outage] = outages(session.records())
+    [outage] = find_client_outages(session.records())
     assert (outage.seen, outage.end) == ("double address", None)
     session.fault("heal", between=["node1", "node2"])
     session.settle()
-    [outage] = outages(session.records())
+    [outage] = find_client_outages(session.records())
     assert outage.end is not None
 
 
@@ -54,10 +54,10 @@ def test_an_address_that_is_taken_out_of_the_configuration_is_still_missed() -> 
     session = Session("tutorial")
     session.run("node1", "crm configure property maintenance-mode=true; sleep 5; crm --force configure delete vip")
     session.wait(10)
-    assert outages(session.records()) == []  # nobody has taken it from the machine yet
+    assert find_client_outages(session.records()) == []  # nobody has taken it from the machine yet
     session.run("node1", "ip addr del 192.168.0.203/24 dev ens33")
     session.wait(60)
-    [outage] = outages(session.records())
+    [outage] = find_client_outages(session.records())
     assert (outage.address, outage.end) == ("192.168.0.203", None)
 
 
@@ -67,6 +67,6 @@ def test_the_client_goes_over_to_a_new_address_of_the_site() -> None:
         session.run("node1", line)
         session.settle()
     session.wait(5)
-    [outage] = outages(session.records())
+    [outage] = find_client_outages(session.records())
     assert outage.end is not None
     assert [r.details["address"] for r in session.records() if r.kind == "client"][-1] == "192.168.0.204"

@@ -8,13 +8,13 @@ from random import Random
 import pytest
 
 from hasim.cib import Dialect
+from hasim.linux.process import find_pids as processes
 from hasim.linux.process import kill
-from hasim.linux.process import running as processes
-from hasim.pacemaker import Stage, World, apply_fault, running, settle, views
+from hasim.pacemaker import MutableCluster, World, apply_fault, find_running, read_statuses, settle
 from hasim.pacemaker.daemons.pacemakerd import ROLES, daemon_name
 from hasim.pacemaker.scheduler import schedule
 from hasim.tools.shell_runner import run_line
-from tests.support import seeds
+from tests.support import generate_seeds
 from tests.support.clusters import tutorial
 
 COMMANDS = """\
@@ -46,14 +46,14 @@ crm_resource -F -r httpd -N node1
 crm_resource -R
 attrd_updater -n bar -U 5 -d 5s""".splitlines()
 GATEWAY = "192.168.0.1"
-Deed = Callable[[Stage], object]
+Deed = Callable[[MutableCluster], object]
 
 
 def kill_something(random: Random, world: World) -> Deed:
     node = random.choice(world.nodes)
     name = random.choice([*(daemon_name(world.dialect, role) for role in ROLES), "corosync", "pacemakerd", "httpd"])
 
-    def deed(stage: Stage) -> None:
+    def deed(stage: MutableCluster) -> None:
         for pid in processes(stage, node, name)[:1]:
             kill(stage, node, pid, 9)
 
@@ -82,7 +82,7 @@ def type_something(random: Random, world: World) -> Deed:
 
 
 def mend_everything(random: Random, world: World) -> Deed:
-    def deed(stage: Stage) -> None:
+    def deed(stage: MutableCluster) -> None:
         for node in stage.nodes:
             apply_fault(stage, "power-on", {"node": node})
             apply_fault(stage, "plug", {"node": node})
@@ -108,7 +108,7 @@ def walk(seed: int, steps: int, begin: World) -> tuple[World, list[World]]:
     world, seen = begin, [begin]
     for _ in range(steps):
         kind = random.choice(KINDS)
-        stage = Stage(world)
+        stage = MutableCluster(world)
         kind(random, world)(stage)
         pause = random.choice(("settle", "settle", "short", "none"))
         settled = settle(stage) if pause == "settle" else None
@@ -122,12 +122,12 @@ def walk(seed: int, steps: int, begin: World) -> tuple[World, list[World]]:
 
 def check(world: World, settled: bool | None, *, mended: bool) -> None:
     """What holds in every world."""
-    for nodes in running(world).values():
+    for nodes in find_running(world).values():
         assert all(world.machines[node].on for node in nodes)
     if not settled:
         assert settled is None, "settling came to its end"
         return
-    found = views(world)
+    found = read_statuses(world)
     if mended:
         assert len(found) == len(world.nodes)
         assert all(state in ("online", "standby") for view in found.values() for state in view.nodes.values())
@@ -138,13 +138,13 @@ def check(world: World, settled: bool | None, *, mended: bool) -> None:
 
 
 @pytest.mark.parametrize("dialect", list(Dialect))
-@pytest.mark.parametrize("seed", seeds(4))
+@pytest.mark.parametrize("seed", generate_seeds(4))
 def test_two_nodes(seed: int, dialect: Dialect) -> None:
     walk(seed, 40, tutorial(dialect))
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", seeds(2))
+@pytest.mark.parametrize("seed", generate_seeds(2))
 def test_four_nodes(seed: int) -> None:
     walk(seed, 40, tutorial(nodes=["node1", "node2", "node3", "node4"]))
 

@@ -10,7 +10,7 @@ from collections.abc import Callable
 import pytest
 
 from hasim.i18n import LANGUAGES
-from hasim.importers import take
+from hasim.importers import parse_config
 from hasim.session import Session
 
 REMOTE = """\
@@ -53,7 +53,7 @@ def hosts() -> Session:
 
 def settled(session: Session, *inputs: dict[str, object]) -> Session:
     for given in (*inputs, {"settle": True}):
-        session.input(given)
+        session.apply(given)
     return session
 
 
@@ -143,9 +143,13 @@ def test_a_recorded_status_is_gone_on_from(started: Callable[[], Session]) -> No
     real = started()
     cib = real.cib()
     assert cib is not None
-    taken = take(cib.text())
-    assert all(found.done(lang) and found.means(lang) for found in taken.findings for lang in LANGUAGES)
-    own = settled(taken.session())
+    taken = parse_config(cib.text())
+    assert all(
+        found.describe_handling(lang) and found.describe_consequence(lang)
+        for found in taken.notes
+        for lang in LANGUAGES
+    )
+    own = settled(taken.create_session())
     view, before = own.view(), real.view()
     assert view is not None
     assert before is not None

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from hasim import Session
-from hasim.linux.world import Record
+from hasim.linux.world import EventRecord
 from tests.support.sbd import cluster, run
 
 DUMMY = "primitive d ocf:pacemaker:Dummy op monitor interval=10s"
 ON_3 = f"crm configure {DUMMY}; crm configure location l d 100: node3"
 
 
-def records(session: Session, *kinds: str) -> list[Record]:
+def records(session: Session, *kinds: str) -> list[EventRecord]:
     return [record for record in session.records() if record.kind in kinds]
 
 

@@ -6,8 +6,8 @@ from hasim.cib import Cib, Element
 from hasim.pacemaker.scheduler import schedule, unpack_cluster
 from hasim.pacemaker.scheduler.transition import GraphAction, PrimitiveReference, Synapse, Transition
 from hasim.pacemaker.simulate.injection import Injections, inject
-from hasim.pacemaker.simulate.status_builder import StatusDraft
-from hasim.pacemaker.simulate.transition import OperationSpec, rehearse
+from hasim.pacemaker.simulate.status_builder import StatusBuilder
+from hasim.pacemaker.simulate.transition import OperationSpec, simulate_transition
 from tests.support.scheduler_inputs import NOW, cib, primitive
 
 MONITOR = '<operations><op id="a-m" name="monitor" interval="10s"/></operations>'
@@ -27,14 +27,14 @@ def history(document: Cib) -> list[Element]:
 
 def play(document: Cib, *synapses: Synapse, **options: object) -> tuple[Cib, list[int], bool]:
     """The CIB after these synapses, the ids of what was executed in order, and whether all was."""
-    played = rehearse(document, Transition({}, synapses), known={"a"}, now=NOW, **options)  # type: ignore[arg-type]
+    played = simulate_transition(document, Transition({}, synapses), known={"a"}, now=NOW, **options)  # type: ignore[arg-type]
     return played.cib, [step.action.id for step in played.steps], played.complete
 
 
 def test_a_decision_played_leaves_a_settled_cluster() -> None:
     start = cib(primitive("a", MONITOR))
     decision = schedule(start, NOW)
-    after = rehearse(start, decision.graph, known={"a"}, now=NOW)
+    after = simulate_transition(start, decision.graph, known={"a"}, now=NOW)
     assert after.complete
     assert schedule(after.cib, NOW).graph.synapses == ()
 
@@ -63,14 +63,14 @@ def test_a_failure_is_recorded_twice_and_counted() -> None:
         ("a_last_0", "1"),
         ("a_last_failure_0", "1"),
     ]
-    assert StatusDraft(after).node("n1").attribute("fail-count-a#start_0") == "INFINITY"
+    assert StatusBuilder(after).node("n1").attribute("fail-count-a#start_0") == "INFINITY"
 
 
 def test_a_failed_monitor_counts_one_more() -> None:
     given = cib(primitive("a"), attributes={"n1": {"fail-count-a#monitor_10000": 2}})
     spec = OperationSpec("a", "monitor", 10000, "n1", 7)
     after, _, _ = play(given, Synapse(0, (act(1, "monitor", interval="10000"),)), failures=[spec])
-    assert StatusDraft(after).node("n1").attribute("fail-count-a#monitor_10000") == "3"
+    assert StatusBuilder(after).node("n1").attribute("fail-count-a#monitor_10000") == "3"
 
 
 def test_fencing_forgets_the_node() -> None:

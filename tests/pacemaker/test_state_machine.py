@@ -21,16 +21,16 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, rule, run_state_machine_as_test
 
 from hasim.cib import Cib, Dialect
-from hasim.linux.process import running as processes
+from hasim.linux.process import find_pids as processes
 from hasim.pacemaker import World
-from hasim.pacemaker.cluster_status import View, view
+from hasim.pacemaker.cluster_status import ClusterStatus, read_status
 from hasim.pacemaker.scheduler import schedule
-from hasim.pacemaker.scheduler.model import Cluster as WorkingSet
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.scheduler.model import WorkingSet
+from hasim.pacemaker.world import MutableCluster
 from hasim.session import Session, Step
-from hasim.tools.working_set import working_set
-from tests.support import SEED, oracle_cache, real_program
-from tests.support.input_strategies import begin, concrete, inputs, worlds
+from hasim.tools.working_set import unpack_working_set
+from tests.support import SEED, oracle_cache, require_program
+from tests.support.input_strategies import inputs, resolve_nodes, start_session, worlds
 
 INPUTS = int(os.environ.get("HASIM_INPUTS", 3_000))
 SHARES = 8
@@ -59,12 +59,12 @@ class Cluster(RuleBasedStateMachine):
 
     @initialize(name=worlds())
     def begins(self, name: str) -> None:
-        self.session = begin(name)
+        self.session = start_session(name)
         self.last: Step | None = None
 
     def play(self, session: Session, data: dict[str, Any]) -> Step:
         Cluster.played += 1
-        return session.input(concrete(data, session.nodes))
+        return session.apply(resolve_nodes(data, session.nodes))
 
     @rule(data=inputs())
     def something_happens(self, data: dict[str, Any]) -> None:
@@ -108,7 +108,7 @@ class Cluster(RuleBasedStateMachine):
         for node in world.nodes:
             if not world.machines[node].on:
                 assert self.session.view(node) is None
-                assert [] == processes(Stage(world), node, "corosync")
+                assert [] == processes(MutableCluster(world), node, "corosync")
 
     @invariant()
     def clones_keep_their_limits(self) -> None:
@@ -181,7 +181,7 @@ class Cluster(RuleBasedStateMachine):
         real(["crm_verify", "-x", str(file)])
         real(["crm_simulate", "-x", str(file), "-G", str(graph), "-t", now])
         wanted = re.findall("<(?:rsc_op|crm_event) .*", graph.read_text(encoding="utf-8"))
-        watched = _watched_in_part(working_set(cib, int(self.session.world.now), Dialect.V2_1))
+        watched = _watched_in_part(unpack_working_set(cib, int(self.session.world.now), Dialect.V2_1))
         known = {f'operation="{EXPIRY}"', *(f'operation_key="{name}_monitor_' for name in watched)}
         assert [] == [action for action in wanted if not any(text in action for text in known)]
 
@@ -195,18 +195,18 @@ def _watched_in_part(cluster: WorkingSet) -> set[str]:
 def real(command: list[str]) -> None:
     """Run a real program, which must be content."""
     files = [Path(each) for each in command if each.startswith("/")]
-    done = oracle_cache.run([real_program(command[0]), *command[1:]], files, {"PATH": os.environ["PATH"]})
+    done = oracle_cache.run([require_program(command[0]), *command[1:]], files, {"PATH": os.environ["PATH"]})
     assert done.returncode == 0, f"{command}: {done.stdout}{done.stderr}"
 
 
-def online(found: View, resource: str) -> dict[str, str]:
+def online(found: ClusterStatus, resource: str) -> dict[str, str]:
     """Where a view has a resource on nodes that are there."""
     return {node: role for node, role in found.resources[resource].items() if found.nodes[node] != "offline"}
 
 
 def counts(world: World, node: str) -> dict[tuple[str, str], int] | None:
     """The fail counts that a node knows, by resource and host."""
-    found = view(world, node)
+    found = read_status(world, node)
     if found is None:
         return None
     return {(name, host): number for name, hosts in found.failcounts.items() for host, number in hosts.items()}
@@ -216,7 +216,7 @@ def leaders(world: World) -> list[str]:
     """The nodes that lead their part of the cluster, are idle, and do not wait for a fencing that fails."""
     controllers = {node: world.stacks[node].controller for node in world.nodes if world.machines[node].on}
     idle = [node for node, one in controllers.items() if one is not None and one.state == "S_IDLE"]
-    views = [(node, view(world, node)) for node in idle]
+    views = [(node, read_status(world, node)) for node in idle]
     return [node for node, found in views if found is not None and "unclean" not in found.nodes.values()]
 
 
@@ -242,8 +242,8 @@ def walk(number: int, inputs_wanted: int) -> None:
 @pytest.fixture
 def outside(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Check the final state of each run with the real programs."""
-    real_program("crm_verify")
-    real_program("crm_simulate")
+    require_program("crm_verify")
+    require_program("crm_simulate")
     monkeypatch.setattr(Cluster, "outside", tmp_path)
 
 

@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 from hasim import Session
-from hasim.analysis.availability import availability
-from hasim.analysis.availability.estimate import Interval
+from hasim.analysis.availability import estimate_availability
+from hasim.analysis.availability.estimate import ConfidenceInterval
 from hasim.cli import main
 from hasim.plotting.availability import plot_availability
 from tests.plotting.inspection import find_defects
@@ -18,15 +18,15 @@ CONFIGURATION = (
 
 
 def test_bars_show_mean_downtime() -> None:
-    estimate = availability(Session("tutorial"), years=2, seed=1)
+    estimate = estimate_availability(Session("tutorial"), years=2, seed=1)
     ax = plot_availability([("a", estimate), ("b", estimate)], lang="ja")
-    assert [bar.get_width() for bar in ax.patches] == pytest.approx([estimate.services[0].down.mean] * 2)
+    assert [bar.get_width() for bar in ax.patches] == pytest.approx([estimate.services[0].hours_down.mean] * 2)
     assert find_defects(ax.figure) == []
 
 
 def test_error_bars_span_the_confidence_interval() -> None:
-    estimate = availability(Session("tutorial"), years=2, seed=1)
-    service = replace(estimate.services[0], down=Interval(mean=4, low=3, high=7))
+    estimate = estimate_availability(Session("tutorial"), years=2, seed=1)
+    service = replace(estimate.services[0], hours_down=ConfidenceInterval(mean=4, low=3, high=7))
     ax = plot_availability([("a", replace(estimate, services=(service,)))])
     [segment] = ax.collections[0].get_segments()
     assert list(segment[:, 0]) == pytest.approx([3, 7])

@@ -13,7 +13,7 @@ from hasim.views.cluster import ClusterView, HostView, NodeView, ResourceView
 from hasim.views.collect import ViewSource
 from hasim.views.placement import build_placement_graph
 from tests.plotting.inspection import find_defects, read_texts
-from tests.support.sample_sessions import RECORDED, STORIES, decidable, recorded, story
+from tests.support.sample_sessions import RECORDED, STORIES, is_supported, recorded, story
 
 BAN = {"node1": "cli-ban-web-on-node1"}
 BROKEN = ClusterView(
@@ -128,7 +128,7 @@ def test_default_size_shows_a_large_cluster_in_full() -> None:
 @pytest.mark.conformance
 @pytest.mark.parametrize("case", RECORDED[::6])
 def test_recorded_configurations_fit(case: str) -> None:
-    if not decidable(recorded(case)):
+    if not is_supported(recorded(case)):
         pytest.skip("not applicable: the configuration is not supported")
     assert find_defects(plot_small(recorded(case))) == []
 

@@ -6,17 +6,17 @@ from itertools import product
 import pytest
 
 from tests import support
-from tests.support.input_strategies import begin
+from tests.support.input_strategies import start_session
 from tests.support.plot_oracle import assert_plots_match
 
-SAMPLE, *OTHERS = product(["fenced 2.1", "tutorial 1.1", "rich 2.1"], support.seeds(2))
+SAMPLE, *OTHERS = product(["fenced 2.1", "tutorial 1.1", "rich 2.1"], support.generate_seeds(2))
 
 
 @pytest.mark.parametrize(
     ("cluster", "seed"), [SAMPLE, *(pytest.param(*case, marks=pytest.mark.slow) for case in OTHERS)]
 )
 def test_plots_match_the_tools_after_every_step(cluster: str, seed: int) -> None:
-    session, rng = begin(cluster), random.Random(f"{cluster} {seed}")
+    session, rng = start_session(cluster), random.Random(f"{cluster} {seed}")
     for kind in rng.sample(["fence", "reboot", "split", "cleanup", "power"], 5):
         node, peer = rng.sample(session.nodes, 2)
         victims = [(name, at) for name, nodes in session.running().items() for at in nodes if name != "switch"]
@@ -38,8 +38,8 @@ def test_plots_match_the_tools_after_every_step(cluster: str, seed: int) -> None
             "power": [{"fault": "power-off", "node": node}, pause, {"fault": "power-on", "node": node}],
         }[kind]
         for data in (*inputs, {"settle": True}, {"at": node, "run": "systemctl start pacemaker; sleep 30"}):
-            session.input(data)
+            session.apply(data)
     assert session.timeline().fail_counts
     for position in range(len(session.history) + 1):
-        session.travel(position)
+        session.seek(position)
         assert_plots_match(session)

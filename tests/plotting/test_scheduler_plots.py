@@ -11,7 +11,7 @@ from matplotlib.figure import Figure
 
 from hasim import Session
 from hasim.cib import Cib
-from hasim.i18n import LANGUAGES, say
+from hasim.i18n import LANGUAGES, translate
 from hasim.plotting.constraints import plot_constraints
 from hasim.plotting.scores import plot_scores
 from hasim.plotting.transition import plot_transition
@@ -57,7 +57,7 @@ def test_style_resizing_and_vector_formats(plot: Plot) -> None:
 
 @each_plot
 def test_message_without_a_cluster(plot: Plot) -> None:
-    assert plot(Session("bare", dialect="1.1", lang="ja")).get_label() == say("picture.no_cluster", "ja")
+    assert plot(Session("bare", dialect="1.1", lang="ja")).get_label() == translate("picture.no_cluster", "ja")
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
@@ -65,7 +65,7 @@ def test_every_constraint_is_labeled(lang: str) -> None:
     cib = Cib.parse(ALL_CONSTRAINT_KINDS)
     ax = plot_constraints(cib, lang=lang)
     ids = {element.id for element in cib.constraints.children}
-    details = {"rule 50: #uname eq n2", "d → a", "with-rsc-role=Promoted", say("constraints.unmatched", lang)}
+    details = {"rule 50: #uname eq n2", "d → a", "with-rsc-role=Promoted", translate("constraints.unmatched", lang)}
     assert ids | details <= set(read_texts(ax.figure))
     assert all(name in ax.get_label() for name in ids)
 

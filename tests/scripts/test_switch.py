@@ -8,7 +8,7 @@ import sys
 import xml.etree.ElementTree as ET
 from pathlib import Path
 
-from scripts.real_nodes.switch import Outlets, Switch
+from scripts.real_nodes.switch import PowerOutlets, PowerSwitchServer
 
 AGENT = Path(__file__).parents[2] / "scripts" / "real_nodes" / "fence_agent.py"
 
@@ -22,7 +22,9 @@ def test_an_agent_switches_the_outlet_that_it_names() -> None:
     power = dict.fromkeys(("node1", "node2"), "on")
     with socket.create_server(("127.0.0.1", 0)) as door:
         device = {"ip": "127.0.0.1", "ipport": door.getsockname()[1]}
-        switch = Switch(door, Outlets(dict.fromkeys(power, ""), lambda name: power[name] == "on", power.__setitem__))
+        switch = PowerSwitchServer(
+            door, PowerOutlets(dict.fromkeys(power, ""), lambda name: power[name] == "on", power.__setitem__)
+        )
         assert _fence(**device, action="off", plug=2).returncode == 0
         assert power == {"node1": "on", "node2": "off"}
         assert _fence(**device, action="status", plug="node2").returncode == 2
@@ -38,7 +40,7 @@ def test_a_board_switches_its_own_machine() -> None:
     power = dict.fromkeys(("node1", "node2"), "on")
     with socket.create_server(("127.0.0.1", 0)) as door:
         boards = {"node1": "127.0.0.9", "node2": "127.0.0.1"}
-        switch = Switch(door, Outlets(boards, lambda name: power[name] == "on", power.__setitem__))
+        switch = PowerSwitchServer(door, PowerOutlets(boards, lambda name: power[name] == "on", power.__setitem__))
         assert _fence(ip="127.0.0.1", ipport=door.getsockname()[1], action="off", plug="node1").returncode == 0
         assert power == {"node1": "on", "node2": "off"}
         switch.close()

@@ -9,7 +9,7 @@ import pytest
 from hasim.cib import Cib
 from hasim.pacemaker.agents.stub import pid_file
 from hasim.session import Session
-from hasim.session.scenarios.host_requirements import Needs
+from hasim.session.scenarios.host_requirements import HostRequirements
 from tests.support.cib_xml import cib, nvpairs, primitive, promotable
 
 
@@ -77,7 +77,7 @@ def test_no_server_has_an_address_that_the_configuration_gives_to_something_else
 
 def test_addresses_that_cannot_be_had_here_have_a_stand_in() -> None:
     document = Cib.parse(cib(primitive("six", "ocf:heartbeat:IPaddr2", ip="2001:db8::1")))
-    assert Needs(document).stand_ins == {"ocf:heartbeat:IPaddr2"}
+    assert HostRequirements(document).stub_agents == {"ocf:heartbeat:IPaddr2"}
     assert len(roles(own(primitive("six", "ocf:heartbeat:IPaddr2", ip="2001:db8::1")), "six")) == 1
 
 
@@ -92,8 +92,8 @@ def test_units_and_init_scripts_are_there_and_can_be_killed(agent: str) -> None:
 def test_the_usual_apache_is_the_real_model_and_another_one_a_stand_in() -> None:
     usual = primitive("w", "ocf:heartbeat:apache", configfile="/etc/httpd/conf/httpd.conf")
     other = primitive("w", "ocf:heartbeat:apache", configfile="/etc/apache2/apache2.conf")
-    assert Needs(Cib.parse(cib(usual))).stand_ins == frozenset()
-    assert Needs(Cib.parse(cib(other))).stand_ins == {"ocf:heartbeat:apache"}
+    assert HostRequirements(Cib.parse(cib(usual))).stub_agents == frozenset()
+    assert HostRequirements(Cib.parse(cib(other))).stub_agents == {"ocf:heartbeat:apache"}
     for each in (usual, other):
         assert len(roles(own(each), "w")) == 1
 

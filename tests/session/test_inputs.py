@@ -8,7 +8,17 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from hasim.session.inputs import Fault, Run, SessionError, Settle, Wait, Write, read_input, read_lines, write_lines
+from hasim.session.inputs import (
+    FaultAction,
+    RunAction,
+    SessionError,
+    SettleAction,
+    WaitAction,
+    WriteAction,
+    format_session_file,
+    parse_input,
+    parse_session_file,
+)
 
 NODES = ("node1", "node2")
 
@@ -16,22 +26,22 @@ NODES = ("node1", "node2")
 @pytest.mark.parametrize(
     ("data", "action"),
     [
-        ({"at": "node1", "run": "crm_mon -1"}, Run("node1", "crm_mon -1")),
-        ({"at": "node2", "write": "/etc/motd", "text": "x"}, Write("node2", "/etc/motd", "x")),
-        ({"wait": 1.5}, Wait(1.5)),
-        ({"settle": True}, Settle()),
-        ({"fault": "power-off", "node": "node1"}, Fault("power-off", {"node": "node1"})),
-        ({"fault": "cut", "between": ["node1", "node2"]}, Fault("cut", {"between": ["node1", "node2"]})),
+        ({"at": "node1", "run": "crm_mon -1"}, RunAction("node1", "crm_mon -1")),
+        ({"at": "node2", "write": "/etc/motd", "text": "x"}, WriteAction("node2", "/etc/motd", "x")),
+        ({"wait": 1.5}, WaitAction(1.5)),
+        ({"settle": True}, SettleAction()),
+        ({"fault": "power-off", "node": "node1"}, FaultAction("power-off", {"node": "node1"})),
+        ({"fault": "cut", "between": ["node1", "node2"]}, FaultAction("cut", {"between": ["node1", "node2"]})),
         (
             {"fault": "unreachable", "node": "node1", "host": "192.168.0.1"},
-            Fault("unreachable", {"node": "node1", "host": "192.168.0.1"}),
+            FaultAction("unreachable", {"node": "node1", "host": "192.168.0.1"}),
         ),
-        ({"fault": "host-down", "host": "192.168.0.1"}, Fault("host-down", {"host": "192.168.0.1"})),
+        ({"fault": "host-down", "host": "192.168.0.1"}, FaultAction("host-down", {"host": "192.168.0.1"})),
     ],
 )
 def test_every_kind_is_read_and_written_back(data: dict[str, Any], action: object) -> None:
     remarked = {**data, "note": "why"}
-    given_input = read_input(remarked, NODES)
+    given_input = parse_input(remarked, NODES)
     assert action == given_input.action
     assert remarked == given_input.to_json()
 
@@ -56,7 +66,7 @@ def test_every_kind_is_read_and_written_back(data: dict[str, Any], action: objec
 )
 def test_nonsense_is_named(data: Any, reason: str) -> None:
     with pytest.raises(SessionError, match=reason):
-        read_input(data, NODES)
+        parse_input(data, NODES)
 
 
 @pytest.mark.parametrize(
@@ -72,12 +82,12 @@ def test_nonsense_is_named(data: Any, reason: str) -> None:
 )
 def test_a_broken_file_is_named(text: str, reason: str) -> None:
     with pytest.raises(SessionError, match=reason):
-        read_lines(text)
+        parse_session_file(text)
 
 
 @given(st.lists(st.builds(lambda node, line: {"at": node, "run": line}, st.sampled_from(NODES), st.text())))
 def test_a_file_gives_back_its_inputs(rows: list[dict[str, str]]) -> None:
     head = {"hasim": 1, "scenario": "bare", "lang": "ja"}
-    read_head, read_rows = read_lines(write_lines(head, (read_input(row, NODES) for row in rows)))
+    read_head, read_rows = parse_session_file(format_session_file(head, (parse_input(row, NODES) for row in rows)))
     assert head == read_head
     assert rows == [row for _, row in read_rows]

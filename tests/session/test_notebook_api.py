@@ -10,7 +10,7 @@ import pytest
 from IPython.lib import pretty
 
 from hasim import Session
-from hasim.importers import IntakeError
+from hasim.importers import ConfigImportError
 from hasim.session import SessionError
 
 CRM = "primitive app ocf:pacemaker:Dummy\nlocation pin app 100: c\nproperty stonith-enabled=false\n"
@@ -31,7 +31,7 @@ def test_from_config_accepts_text_bytes_and_paths(text: str, tmp_path: Path) -> 
 
 
 def test_from_config_reports_bad_input() -> None:
-    with pytest.raises(IntakeError, match="含まれていません: z"):
+    with pytest.raises(ConfigImportError, match="含まれていません: z"):
         Session.from_config(f"node z\n{CRM}", nodes=["c"], lang="ja")
     with pytest.raises(ValueError, match="list of names"):
         Session.from_config(CRM, nodes="abc")
@@ -58,8 +58,8 @@ def test_reprs_are_one_line_and_cells_show_text() -> None:
         assert len(repr(value)) < 300
         assert "\n" not in repr(value)
         assert display([value]) == repr([value])
-    assert display(answer).splitlines() == answer.lines()
-    assert display(receipt).splitlines() == receipt.lines("ja")
+    assert display(answer).splitlines() == answer.format_lines()
+    assert display(receipt).splitlines() == receipt.format_lines("ja")
     assert display(result) == result.stdout.rstrip()
     assert "httpd: node1" in display(session)
 
@@ -76,7 +76,7 @@ def test_copies_are_complete_and_independent(clone: Callable[[Session], Session]
     session.kill("httpd")
     session.standby("node1")
     session.undo()
-    session.watch(lambda: pytest.fail("watchers must not be copied"))
+    session.add_listener(lambda: pytest.fail("watchers must not be copied"))
     twin = clone(session)
     assert (twin.name, twin.dumps(), twin.time) == ("trial", session.dumps(), session.time)
     twin.redo()
@@ -87,7 +87,7 @@ def test_copies_are_complete_and_independent(clone: Callable[[Session], Session]
 def test_pickle_is_not_subject_to_the_work_limit(monkeypatch: pytest.MonkeyPatch) -> None:
     session = Session("tutorial")
     session.kill("httpd")
-    monkeypatch.setattr("hasim.session.session._INPUTS", 0)
+    monkeypatch.setattr("hasim.session.session._REPLAY_BUDGET_INPUTS", 0)
     with pytest.raises(SessionError, match="more work"):
         Session.loads(session.dumps())
     assert pickle.loads(pickle.dumps(session)).dumps() == session.dumps()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.importers import take
+from hasim.importers import parse_config
 from hasim.session import Session
 
 CONFIGURATION = """\
@@ -34,12 +34,14 @@ def screen(session: Session) -> str:
 
 def again(session: Session) -> Session:
     """A session from what an administrator would have saved of this one."""
-    return take(session.run(next(n for n in session.nodes if session.view(n)), "cibadmin -Q").stdout).session()
+    return parse_config(
+        session.run(next(n for n in session.nodes if session.view(n)), "cibadmin -Q").stdout
+    ).create_session()
 
 
 @pytest.fixture(scope="module")
 def healthy() -> Session:
-    session = take(CONFIGURATION).session()
+    session = parse_config(CONFIGURATION).create_session()
     session.settle()
     return session
 
@@ -122,7 +124,7 @@ def test_a_copy_that_was_unfit_is_not_promoted(healthy: Session) -> None:
     text = session.run("alpha", "cibadmin -Q").stdout.replace(
         'name="master-db" value="5"', 'name="master-db" value="-INFINITY"'
     )
-    resumed = take(text).session()
+    resumed = parse_config(text).create_session()
     resumed.fault("power-off", node=promoted)
     resumed.settle()
     view = resumed.view()

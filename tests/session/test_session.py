@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from hasim import Session, __version__
-from hasim.session import Difference, SessionError, Unplayable
+from hasim.session import ReplayError, ReplayMismatch, SessionError
 
 KILL = "kill -9 $(cat /etc/httpd/run/httpd.pid)"
 
@@ -114,36 +114,36 @@ def test_a_receipt_adds_up(killed: Session) -> None:
 def test_travelling_keeps_the_future(killed: Session) -> None:
     session = killed.fork("travel")
     before = state(session)
-    session.travel(0)
+    session.seek(0)
     assert () == session.history
-    assert killed.history == session.future
-    session.travel(1)
-    assert (killed.history[:1], killed.history[1:]) == (session.history, session.future)
-    session.travel(99)
+    assert killed.history == session.redo_stack
+    session.seek(1)
+    assert (killed.history[:1], killed.history[1:]) == (session.history, session.redo_stack)
+    session.seek(99)
     assert before == state(session)
-    session.travel(-1)
-    assert killed.history == session.future
+    session.seek(-1)
+    assert killed.history == session.redo_stack
 
 
 def test_a_session_says_when_it_ends_elsewhere_than_it_did(killed: Session) -> None:
     """As after an upgrade: the file knows which machines were on and what ran where, and which hasim saved it."""
-    assert Session.loads(killed.dumps()).differs is None
+    assert Session.loads(killed.dumps()).replay_mismatch is None
     text = killed.dumps()
     other = text.replace('"run": "kill', '"run": "systemctl stop corosync; kill').replace(__version__, "0.0.1")
-    assert Session.loads(other).differs == Difference(1, "0.0.1")
+    assert Session.loads(other).replay_mismatch == ReplayMismatch(1, "0.0.1")
 
 
 def test_what_comes_before_an_unplayable_line_can_be_had(killed: Session) -> None:
-    with pytest.raises(Unplayable, match="line 4: ") as refusal:
+    with pytest.raises(ReplayError, match="line 4: ") as refusal:
         Session.loads(killed.dumps() + '{"fault": "earthquake"}\n')
-    assert refusal.value.beginning.dumps() == killed.dumps()
+    assert refusal.value.partial_session.dumps() == killed.dumps()
 
 
 def test_half_a_character_can_be_saved(tmp_path: Path) -> None:
     """A browser hands one over where an emoji was cut in two."""
     session = Session("bare")
     assert session.run("node1", "echo \ud83d\ude00 \ud83d").stdout == "\U0001f600 \ufffd\n"
-    session.input({"wait": 1, "remark": "\ud83d"})
+    session.apply({"wait": 1, "remark": "\ud83d"})
     session.save(str(tmp_path / "s"))
     assert Session.load(str(tmp_path / "s")).dumps() == session.dumps()
 

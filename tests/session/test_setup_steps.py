@@ -18,23 +18,27 @@ def again(session: Session) -> Session:
 
 
 def test_nothing_goes_back_behind_the_start() -> None:
-    for session in (Session.start(BROKEN), again(Session.start(BROKEN)), Session.start(BROKEN).fork("other")):
+    for session in (
+        Session.from_header(BROKEN),
+        again(Session.from_header(BROKEN)),
+        Session.from_header(BROKEN).fork("other"),
+    ):
         assert not session.can_undo
         assert not session.undo()
         session.run("node2", "crm resource status")
         session.reset()
-        session.travel(-1)
+        session.seek(-1)
         assert (session.history, session.running()["httpd"]) == ((), ["node2"])
 
 
 def test_the_shells_do_not_tell_what_was_typed_before() -> None:
-    session = again(Session.start(BROKEN))
+    session = again(Session.from_header(BROKEN))
     assert session.run("node1", "history").stdout.split() == ["1", "history"]
 
 
 def test_what_happened_before_still_explains_the_state() -> None:
     head = BROKEN | {"prepared": [{"at": "node1", "run": "pkill -9 httpd"}, {"wait": 30}]}
-    session = Session.start(head)
+    session = Session.from_header(head)
     assert [count for _, _, _, count, _ in session.timeline().fail_counts] == [1]
     assert len(session.events()) == 0
 
@@ -42,4 +46,4 @@ def test_what_happened_before_still_explains_the_state() -> None:
 @pytest.mark.parametrize("given", ["crm node standby node1", [{"at": "node9", "run": "true"}], [1]])
 def test_what_cannot_be_played_is_refused(given: Any) -> None:
     with pytest.raises(SessionError):
-        Session.start(BROKEN | {"prepared": given})
+        Session.from_header(BROKEN | {"prepared": given})

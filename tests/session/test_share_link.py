@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 from hasim.cli import main
 from hasim.session import Session
-from hasim.session.share_link import MOST_CHARACTERS, LinkError, is_link, pack, unpack
+from hasim.session.share_link import MAX_CHARACTERS, LinkError, decode_link, encode_link, is_link
 
 
 def small() -> Session:
@@ -26,18 +26,18 @@ def small() -> Session:
 
 def test_a_session_comes_back_the_same() -> None:
     session = small()
-    assert Session.from_link(session.link()).world == session.world
-    assert Session.from_link(session.link()).dumps() == session.dumps()
+    assert Session.from_link(session.to_link()).world == session.world
+    assert Session.from_link(session.to_link()).dumps() == session.dumps()
 
 
 def test_it_needs_no_escaping_in_a_link_and_is_short() -> None:
-    assert re.fullmatch(r"hasim1\.[A-Za-z0-9_-]+\.[A-Za-z0-9_-]{6}", small().link())
-    assert len(small().link()) < 160
+    assert re.fullmatch(r"hasim1\.[A-Za-z0-9_-]+\.[A-Za-z0-9_-]{6}", small().to_link())
+    assert len(small().to_link()) < 160
 
 
 def test_the_format_of_version_1_is_fixed() -> None:
     """Links that were sent years ago must still open: what this text carries must never change."""
-    assert unpack(KNOWN) == KNOWN_FILE
+    assert decode_link(KNOWN) == KNOWN_FILE
 
 
 KNOWN_FILE = (
@@ -50,7 +50,7 @@ KNOWN = "hasim1.IxR8eLSipHXcTocEvzEw-AE.8_Fx9A"
 def test_any_text_survives(text: str, seconds: int) -> None:
     session = '{"hasim":1,"scenario":"bare","remark":' + f'"{text.encode("unicode_escape").hex()}"' + "}\n"
     session += f'{{"wait":{seconds}}}\n'
-    assert unpack(pack(session)) == session
+    assert decode_link(encode_link(session)) == session
 
 
 @given(st.data())
@@ -60,20 +60,20 @@ def test_a_text_that_was_changed_or_cut_off_is_refused(data: st.DataObject) -> N
     changed = link[:place] + data.draw(st.sampled_from("AbZ09-_")) + link[place + 1 :]
     if changed != link:
         with pytest.raises(LinkError):
-            unpack(changed)
+            decode_link(changed)
     with pytest.raises(LinkError):
-        unpack(link[:place])
+        decode_link(link[:place])
 
 
 @pytest.mark.parametrize("around", ["{}", "https://example.org/lab?x=1#{}", "See <{}>.\n", "look: {} (mine)"])
 def test_it_is_found_in_a_link_or_a_mail(around: str) -> None:
-    assert unpack(around.format(KNOWN)) == KNOWN_FILE
+    assert decode_link(around.format(KNOWN)) == KNOWN_FILE
 
 
 def test_a_mail_program_may_break_it_into_lines() -> None:
-    link = small().link()
+    link = small().to_link()
     broken = "\n".join(link[at : at + 20] for at in range(0, len(link), 20))
-    assert unpack(broken) == unpack(link)
+    assert decode_link(broken) == decode_link(link)
 
 
 @pytest.mark.parametrize(
@@ -90,7 +90,7 @@ def test_a_mail_program_may_break_it_into_lines() -> None:
 )
 def test_what_is_wrong_is_said(text: str, said: str) -> None:
     with pytest.raises(LinkError, match=said):
-        unpack(text)
+        decode_link(text)
 
 
 def forged(data: bytes) -> str:
@@ -103,23 +103,23 @@ def forged(data: bytes) -> str:
 def test_a_bomb_is_refused_without_unpacking_it() -> None:
     packer = zlib.compressobj(9, zlib.DEFLATED, -15)
     bomb = packer.compress(b" " * 5_000_000) + packer.flush()
-    assert len(forged(bomb)) < MOST_CHARACTERS
+    assert len(forged(bomb)) < MAX_CHARACTERS
     with pytest.raises(LinkError, match="more than 512 KiB"):
-        unpack(forged(bomb))
+        decode_link(forged(bomb))
 
 
 @pytest.mark.parametrize("data", [b"", b"\xff\xff\xff", b"\x03", b"\x4b\x4c"])
 def test_damaged_content_with_a_right_check_sum_is_refused(data: bytes) -> None:
     with pytest.raises(LinkError):
-        unpack(forged(data) if data else "hasim1..AAAAAA")
+        decode_link(forged(data) if data else "hasim1..AAAAAA")
 
 
 def test_a_session_that_is_too_large_is_told_how_large() -> None:
     session = Session("bare")
     for number in range(200):
         session.write("node1", "/root/x", sha512(str(number).encode()).hexdigest() * 3)
-    with pytest.raises(LinkError, match=rf"it would have \d+ characters, at most {MOST_CHARACTERS}"):
-        session.link()
+    with pytest.raises(LinkError, match=rf"it would have \d+ characters, at most {MAX_CHARACTERS}"):
+        session.to_link()
 
 
 def test_play_takes_a_link(capsys: pytest.CaptureFixture[str]) -> None:

@@ -4,9 +4,9 @@ import pytest
 from pandas.testing import assert_frame_equal
 
 from hasim import Session
-from hasim.lab.model.resource_choices import killable
-from hasim.pacemaker.http_client import outages
-from tests.support.input_strategies import begin
+from hasim.lab.model.resource_choices import list_killable
+from hasim.pacemaker.http_client import find_client_outages
+from tests.support.input_strategies import start_session
 
 NO_FENCING = "property stonith-enabled=false no-quorum-policy=ignore\n"
 
@@ -31,7 +31,7 @@ def test_downtime_agrees_with_a_client_that_polls_every_second(command: str) -> 
     session = Session("tutorial")
     session.run("node1", command)
     session.wait(60)
-    observed = sum((outage.end or session.time) - outage.start for outage in outages(session.records()))
+    observed = sum((outage.end or session.time) - outage.start for outage in find_client_outages(session.records()))
     assert session.downtime("web")["seconds"].sum() == pytest.approx(observed, abs=1)
 
 
@@ -45,13 +45,13 @@ def test_downtime_agrees_with_a_client_that_polls_every_second(command: str) -> 
 )
 def test_an_outage_has_a_reason(fault: dict[str, object], reason: str) -> None:
     session = Session("tutorial")
-    session.input(fault)
+    session.apply(fault)
     session.settle()
     assert session.downtime()["reason"].tolist() == [reason]
 
 
 def test_a_promotable_clone_is_down_without_a_promoted_instance() -> None:
-    session = begin("rich 2.1")
+    session = start_session("rich 2.1")
     [node] = session.placement().query("role == 'Promoted'")["node"]
     session.standby(node)
     assert session.downtime("states")["reason"].tolist() == ["not promoted"]
@@ -70,14 +70,14 @@ def test_downtime_of_an_unknown_resource_is_an_error() -> None:
 
 
 def test_fencing_resets_the_fail_count() -> None:
-    session = begin("fenced 2.1")
+    session = start_session("fenced 2.1")
     session.kill("two")
     assert session.failcounts()[["fail_count", "cause"]].to_numpy().tolist() == [[1, "failure"], [0, "lost"]]
     assert [action.name for action in session.timeline().actions] == ["kill", "fenced"]
 
 
 def test_history_within_a_step_equals_that_of_many_short_steps() -> None:
-    coarse, fine = begin("fenced 2.1"), begin("fenced 2.1")
+    coarse, fine = start_session("fenced 2.1"), start_session("fenced 2.1")
     for session in (coarse, fine):
         session.kill("two", settle=False)
     coarse.wait(40)
@@ -130,7 +130,7 @@ def test_instances_of_a_unique_clone_run_and_can_be_killed(agent: str) -> None:
         "clone apps app meta globally-unique=true clone-max=4 clone-node-max=2"
     )
     assert session.running()["app"] == session.placement()["node"].tolist() == ["node1", "node2"]
-    assert killable(session, "node2") == ["app"]
+    assert list_killable(session, "node2") == ["app"]
     session.kill("app", "node2", settle=False)
     assert session.running()["app"] == ["node1"]
     session.settle()

@@ -23,10 +23,10 @@ def test_undo_and_redo_go_from_click_to_click(script: list[Any]) -> None:
             if undone:
                 done.append(undone.pop())
         elif word == "kept":
-            session = Session.from_link(session.link())
+            session = Session.from_link(session.to_link())
             undone = []
         else:
-            with session.together():
+            with session.undo_group():
                 for _ in range(word):
                     session.wait(0)
             done.append(len(session.history))
@@ -36,13 +36,13 @@ def test_undo_and_redo_go_from_click_to_click(script: list[Any]) -> None:
 
 def test_a_click_of_several_inputs_is_taken_back_at_once() -> None:
     session = Session("bare")
-    with session.together():
+    with session.undo_group():
         session.wait(1)
-        with session.together():
+        with session.undo_group():
             session.wait(1)
         session.wait(1)
     changes: list[int] = []
-    session.watch(lambda: changes.append(len(session.history)))
+    session.add_listener(lambda: changes.append(len(session.history)))
     session.undo()
     session.redo()
     assert changes == [0, 3]
@@ -51,24 +51,24 @@ def test_a_click_of_several_inputs_is_taken_back_at_once() -> None:
 def test_from_the_middle_of_a_click_undo_and_redo_lead_to_its_ends() -> None:
     session = Session("bare")
     session.wait(1)
-    with session.together():
+    with session.undo_group():
         for _ in range(3):
             session.wait(1)
-    session.travel(3)
+    session.seek(3)
     session.redo()
     assert len(session.history) == 4
-    session.travel(3)
+    session.seek(3)
     session.undo()
     assert len(session.history) == 1
 
 
 def test_what_is_done_from_the_middle_of_a_click_is_a_click_of_its_own() -> None:
     session = Session("bare")
-    with session.together():
+    with session.undo_group():
         session.wait(1)
         session.wait(1)
-    session.travel(1)
-    session.input({"wait": 2})
+    session.seek(1)
+    session.apply({"wait": 2})
     session.undo()
     assert [step.input.to_json() for step in session.history] == [{"wait": 1}]
 
@@ -76,6 +76,6 @@ def test_what_is_done_from_the_middle_of_a_click_is_a_click_of_its_own() -> None
 def test_an_input_that_was_joined_elsewhere_stands_for_itself_at_the_beginning_of_a_click() -> None:
     session = Session("bare")
     session.wait(1)
-    with session.together():
-        session.input({"wait": 2, "joined": True, "note": "kept"})
+    with session.undo_group():
+        session.apply({"wait": 2, "joined": True, "note": "kept"})
     assert session.history[-1].input.to_json() == {"wait": 2, "note": "kept"}

@@ -6,9 +6,9 @@ from importlib.resources import files
 import pytest
 
 from hasim import Session
-from hasim.pacemaker.http_client import outages
+from hasim.pacemaker.http_client import find_client_outages
 from hasim.session import SessionError, VerbError
-from hasim.session.inputs import read_lines
+from hasim.session.inputs import parse_session_file
 from hasim.session.verbs import read_resources
 
 CONFIG = """
@@ -71,10 +71,10 @@ def test_kill_in_bundle_affects_one_replica(name: str) -> None:
 
 @pytest.mark.parametrize("demo", sorted(one.name for one in DEMOS.iterdir()))
 def test_kill_stops_every_resource_of_the_lectures(demo: str) -> None:
-    head, rows = read_lines((DEMOS / demo).read_text(encoding="utf-8"))
-    session, tested = Session.start(head), set()
+    head, rows = parse_session_file((DEMOS / demo).read_text(encoding="utf-8"))
+    session, tested = Session.from_header(head), set()
     for row in (row for _, row in rows if row.keys() & {"at", "fault", "wait", "settle"}):
-        session.input(row)
+        session.apply(row)
         for name, nodes in session.running().items():
             for node in (node for node in nodes if (name, node) not in tested):
                 tested.add((name, node))
@@ -97,7 +97,7 @@ def test_outage_depends_on_the_monitor_interval() -> None:
         assert session.run("node1", f"pcs resource update httpd op monitor interval={interval}s").exit == 0
         session.settle()
         session.kill("httpd")
-        outage = list(outages(session.records()))[-1]
+        outage = list(find_client_outages(session.records()))[-1]
         assert outage.end is not None
         seconds.append(outage.end - outage.start)
     assert seconds[1] - seconds[0] > 30
@@ -105,13 +105,13 @@ def test_outage_depends_on_the_monitor_interval() -> None:
 
 def test_kill_spares_another_apache() -> None:
     session = Session("tutorial")
-    own = {process.pid for process in session.world.machines["node1"].processes.named("httpd")}
+    own = {process.pid for process in session.world.machines["node1"].processes.find_by_name("httpd")}
     edit = "sed -e 's/^Listen 80/Listen 81/' -e '/PidFile/d' /etc/httpd/conf/httpd.conf > /tmp/b.conf"
     session.run("node1", f"{edit}; httpd -f /tmp/b.conf -c 'PidFile /run/b.pid'; sleep 2")
-    others = {process.pid for process in session.world.machines["node1"].processes.named("httpd")} - own
+    others = {process.pid for process in session.world.machines["node1"].processes.find_by_name("httpd")} - own
     assert others
     session.kill("httpd", settle=False)
-    assert {process.pid for process in session.world.machines["node1"].processes.named("httpd")} == others
+    assert {process.pid for process in session.world.machines["node1"].processes.find_by_name("httpd")} == others
 
 
 @pytest.mark.parametrize(("fault", "seconds"), [("power-off", 30), ("unplug", 30), ("unplug", 0)])
@@ -128,7 +128,7 @@ def test_undo_reverts_a_whole_verb() -> None:
     session.kill("httpd")
     world = session.world
     session.kill("web")
-    assert Session.loads(session.dumps()).differs is None
+    assert Session.loads(session.dumps()).replay_mismatch is None
     session.undo()
     assert session.world is world
 
@@ -169,10 +169,10 @@ def test_rejected_call_changes_nothing(call: Callable[[Session], object], messag
     session = Session("tutorial")
     step = session.wait(1)
     session.undo()
-    session.watch(lambda: pytest.fail("watchers must not be notified"))
+    session.add_listener(lambda: pytest.fail("watchers must not be notified"))
     with pytest.raises(SessionError, match=message):
         call(session)
-    assert (session.history, session.future) == ((), (step,))
+    assert (session.history, session.redo_stack) == ((), (step,))
 
 
 def test_errors_use_the_session_language() -> None:

@@ -23,13 +23,13 @@ def _check_tier(needed: str) -> None:
         pytest.fail(f"this test needs {needed}: mark it with one of the tiers in tests/support/tiers.py")
 
 
-def seeds(count: int, first: int = 0) -> range:
+def generate_seeds(count: int, first: int = 0) -> range:
     """Seeds for so many cases of our own generators, from `first` on; other ones for another `SEED`."""
     first += (SEED - 1) * 1_000_000
     return range(first, first + count)
 
 
-def shared(*parts: str) -> Path:
+def require_shared(*parts: str) -> Path:
     """A file or folder of the reference recordings; skips the test where it is absent."""
     _check_tier("/".join(parts))
     path = RECORDINGS.joinpath(*parts)
@@ -38,14 +38,14 @@ def shared(*parts: str) -> Path:
     return path
 
 
-def recordings(folder: str, pattern: str) -> list[Path]:
+def list_recordings(folder: str, pattern: str) -> list[Path]:
     """List recorded files. If the folder is absent, skip the running test or, during collection, return none."""
     if "PYTEST_CURRENT_TEST" in os.environ:
-        shared(folder)
+        require_shared(folder)
     return sorted((RECORDINGS / folder).glob(pattern))
 
 
-def real_program(name: str) -> str:
+def require_program(name: str) -> str:
     """The path of a real program; skips the test where it is absent."""
     _check_tier(name)
     path = shutil.which(name)

@@ -1,6 +1,6 @@
 """Ways to spoil a CIB: what a slip of the hand, a bad script or ill will makes of one.
 
-`mutated(cib)` draws a CIB with one to four mutations; `HOSTILE` are whole documents that nobody writes in good faith.
+`mutate(cib)` draws a CIB with one to four mutations; `HOSTILE` are whole documents that nobody writes in good faith.
 """
 
 from __future__ import annotations
@@ -63,7 +63,7 @@ ATTRIBUTES = (
 )  # fmt: skip
 
 
-def elements(root: Element) -> list[tuple[int, ...]]:
+def list_element_paths(root: Element) -> list[tuple[int, ...]]:
     """The paths of all elements below the root, as child numbers."""
     found: list[tuple[int, ...]] = []
     stack: list[tuple[Element, tuple[int, ...]]] = [(root, ())]
@@ -75,27 +75,27 @@ def elements(root: Element) -> list[tuple[int, ...]]:
     return found
 
 
-def at(root: Element, path: tuple[int, ...]) -> Element:
+def get_element(root: Element, path: tuple[int, ...]) -> Element:
     """The element that a path leads to."""
     for number in path:
         root = root.children[number]
     return root
 
 
-def replaced(root: Element, path: tuple[int, ...], by: tuple[Element, ...]) -> Element:
+def replace_element(root: Element, path: tuple[int, ...], by: tuple[Element, ...]) -> Element:
     """A copy of the tree with one element replaced by some."""
     number, *rest = path
     children = list(root.children)
-    children[number : number + 1] = [replaced(children[number], tuple(rest), by)] if rest else by
+    children[number : number + 1] = [replace_element(children[number], tuple(rest), by)] if rest else by
     return root.with_children(children)
 
 
 @st.composite
-def mutated(draw: st.DrawFn, cibs: st.SearchStrategy[Cib] | None = None) -> Cib:
+def mutate(draw: st.DrawFn, cibs: st.SearchStrategy[Cib] | None = None) -> Cib:
     """A CIB, spoilt in one to four places."""
     root = draw(cibs if cibs is not None else clusters()).root
     for _ in range(draw(st.integers(1, 4))):
-        paths = elements(root)
+        paths = list_element_paths(root)
         if paths:
             root = draw(_mutation(root, paths))
     return Cib(root)
@@ -104,34 +104,36 @@ def mutated(draw: st.DrawFn, cibs: st.SearchStrategy[Cib] | None = None) -> Cib:
 @st.composite
 def _mutation(draw: st.DrawFn, root: Element, paths: list[tuple[int, ...]]) -> Element:
     path = draw(st.sampled_from(paths))
-    element = at(root, path)
+    element = get_element(root, path)
     kind = draw(
         st.sampled_from(("drop", "double", "value", "value", "value", "swap", "unset", "set", "tag", "graft", "wrap"))
     )
     match kind:
         case "drop":
-            return replaced(root, path, ())
+            return replace_element(root, path, ())
         case "double":
-            return replaced(root, path, (element, element))
+            return replace_element(root, path, (element, element))
         case "value" if element.attributes:
             name = draw(st.sampled_from(sorted(element.attributes)))
-            return replaced(root, path, (element.with_attributes({name: draw(_value(root))}),))
+            return replace_element(root, path, (element.with_attributes({name: draw(_value(root))}),))
         case "unset" if element.attributes:
-            return replaced(
+            return replace_element(
                 root, path, (element.with_attributes({draw(st.sampled_from(sorted(element.attributes))): None}),)
             )
         case "set":
             changes: dict[str, str | None] = {draw(st.sampled_from(ATTRIBUTES)): draw(_value(root))}
-            return replaced(root, path, (element.with_attributes(changes),))
+            return replace_element(root, path, (element.with_attributes(changes),))
         case "tag":
-            return replaced(root, path, (Element(draw(st.sampled_from(TAGS)), element.attributes, element.children),))
+            return replace_element(
+                root, path, (Element(draw(st.sampled_from(TAGS)), element.attributes, element.children),)
+            )
         case "graft":
-            return replaced(root, path, (element.with_child(at(root, draw(st.sampled_from(paths)))),))
+            return replace_element(root, path, (element.with_child(get_element(root, draw(st.sampled_from(paths)))),))
         case "wrap":
-            return replaced(root, path, (Element(draw(st.sampled_from(TAGS)), {"id": "wrapped"}, (element,)),))
+            return replace_element(root, path, (Element(draw(st.sampled_from(TAGS)), {"id": "wrapped"}, (element,)),))
         case "swap":
-            other = at(root, draw(st.sampled_from(paths)))
-            return replaced(root, path, (other,))
+            other = get_element(root, draw(st.sampled_from(paths)))
+            return replace_element(root, path, (other,))
     return root
 
 

@@ -21,7 +21,7 @@ MORE = int(os.environ.get("HASIM_EXAMPLES") or "0")
 """So many examples of each property, in place of the usual number."""
 
 
-def often(examples: int) -> settings:
+def make_settings(examples: int) -> settings:
     """Settings for so many examples, of whatever size, without a word about each."""
     return settings(
         max_examples=MORE or examples,
@@ -39,7 +39,7 @@ STICKINESS = ("0", "1", "100", "INFINITY", "-1")
 
 
 @dataclass(frozen=True, slots=True)
-class Features:
+class ClusterFeatures:
     """What a drawn cluster may hold; everything by default."""
 
     max_nodes: int = 6
@@ -61,7 +61,7 @@ class Features:
 
 
 @dataclass(frozen=True, slots=True)
-class Collective:
+class ResourceDraft:
     """A top-level resource as drawn: its primitives, and what wraps them."""
 
     id: str
@@ -92,7 +92,7 @@ def name_value_set(tag: str, id: str, values: Mapping[str, str]) -> list[Element
 
 
 @st.composite
-def _meta(draw: st.DrawFn, features: Features, *, promotable: bool = False) -> tuple[tuple[str, str], ...]:
+def _meta(draw: st.DrawFn, features: ClusterFeatures, *, promotable: bool = False) -> tuple[tuple[str, str], ...]:
     values: dict[str, str] = {}
     if features.stickiness and draw(st.integers(0, 2)) == 2:
         values["resource-stickiness"] = draw(st.sampled_from(STICKINESS))
@@ -114,7 +114,7 @@ def _meta(draw: st.DrawFn, features: Features, *, promotable: bool = False) -> t
 
 
 @st.composite
-def _collective(draw: st.DrawFn, number: int, nodes: int, features: Features) -> Collective:
+def _collective(draw: st.DrawFn, number: int, nodes: int, features: ClusterFeatures) -> ResourceDraft:
     kinds = ["primitive", "primitive"]
     kinds += ["group"] * (2 * features.groups) + ["clone"] * (2 * features.clones)
     kinds += ["group-clone"] * (features.groups and features.clones)
@@ -127,7 +127,7 @@ def _collective(draw: st.DrawFn, number: int, nodes: int, features: Features) ->
     operations: list[tuple[str, int]] = []
     if draw(st.booleans()):
         operations = [("Promoted", 11), ("Unpromoted", 10)] if promotable else [("", 10)]
-    return Collective(
+    return ResourceDraft(
         id=letter if kind == "primitive" else f"{kind}-{letter}",
         kind=kind,
         members=members,
@@ -144,7 +144,7 @@ _ON_FAIL = ("", "", "", "ignore", "block", "stop", "standby")
 
 
 @st.composite
-def _resource(draw: st.DrawFn, spec: Collective, features: Features) -> Element:
+def _resource(draw: st.DrawFn, spec: ResourceDraft, features: ClusterFeatures) -> Element:
     primitives = [_primitive(draw, id, spec, features) for id in spec.members]
     if spec.kind == "primitive":
         return primitives[0]
@@ -172,7 +172,7 @@ def _resource(draw: st.DrawFn, spec: Collective, features: Features) -> Element:
     return Element("clone", {"id": spec.id}, (*meta, inner))
 
 
-def _primitive(draw: st.DrawFn, id: str, spec: Collective, features: Features) -> Element:
+def _primitive(draw: st.DrawFn, id: str, spec: ResourceDraft, features: ClusterFeatures) -> Element:
     meta = spec.meta if spec.kind == "primitive" else spec.member_meta
     operations = []
     for role, interval in spec.operations:
@@ -202,7 +202,7 @@ def _location(draw: st.DrawFn, number: int, names: Sequence[str], nodes: Sequenc
 
 
 @st.composite
-def _colocation(draw: st.DrawFn, number: int, specs: Sequence[Collective]) -> Element:
+def _colocation(draw: st.DrawFn, number: int, specs: Sequence[ResourceDraft]) -> Element:
     first, second = draw(st.permutations(specs))[:2]
     attributes = {"id": f"col{number}", "rsc": first.id, "with-rsc": second.id}
     attributes["score"] = draw(st.sampled_from(SCORES[3:]))
@@ -214,7 +214,7 @@ def _colocation(draw: st.DrawFn, number: int, specs: Sequence[Collective]) -> El
 
 
 @st.composite
-def _order(draw: st.DrawFn, number: int, specs: Sequence[Collective]) -> Element:
+def _order(draw: st.DrawFn, number: int, specs: Sequence[ResourceDraft]) -> Element:
     first, then = draw(st.permutations(specs))[:2]
     attributes = {"id": f"ord{number}", "first": first.id, "then": then.id}
     if draw(st.booleans()):
@@ -227,7 +227,7 @@ def _order(draw: st.DrawFn, number: int, specs: Sequence[Collective]) -> Element
 
 
 @st.composite
-def _options(draw: st.DrawFn, features: Features) -> dict[str, str]:
+def _options(draw: st.DrawFn, features: ClusterFeatures) -> dict[str, str]:
     values = {"stonith-enabled": "true" if features.fencing and draw(st.integers(0, 2)) == 2 else "false"}
     if values["stonith-enabled"] == "true":  # its default depends on how Pacemaker was built
         values["concurrent-fencing"] = draw(st.sampled_from(("true", "false")))
@@ -250,7 +250,7 @@ def _options(draw: st.DrawFn, features: Features) -> dict[str, str]:
 
 
 @dataclass(slots=True)
-class History:
+class HistoryBuilder:
     """One resource's history on one node, written operation by operation."""
 
     resource: str
@@ -309,7 +309,7 @@ class NodeDraft:
     id: str
     state: str = "online"
     attributes: dict[str, str] = field(default_factory=dict)
-    histories: list[History] = field(default_factory=list)
+    histories: list[HistoryBuilder] = field(default_factory=list)
     calls: int = 1
 
     def element(self) -> Element | None:
@@ -338,12 +338,12 @@ _OUTCOMES = ("absent", "running", "running", "running", "stopped", "failed-monit
 
 @st.composite
 def _instance_history(
-    draw: st.DrawFn, name: str, spec: Collective, node: NodeDraft, features: Features, wanted: bool
+    draw: st.DrawFn, name: str, spec: ResourceDraft, node: NodeDraft, features: ClusterFeatures, wanted: bool
 ) -> str:
     outcome = "absent"
     if wanted:
         outcome = draw(st.sampled_from(_OUTCOMES if features.failures else _OUTCOMES[1:5]))
-    history = History(name, "Stateful" if spec.promotable else "Dummy", node.name, calls=node.calls)
+    history = HistoryBuilder(name, "Stateful" if spec.promotable else "Dummy", node.name, calls=node.calls)
     history.record("monitor", 7, 7)
     if outcome == "stopped":
         history.record("start", 0, 0)
@@ -355,7 +355,7 @@ def _instance_history(
     return outcome
 
 
-def _record_run(draw: st.DrawFn, history: History, spec: Collective, outcome: str, node: NodeDraft) -> None:
+def _record_run(draw: st.DrawFn, history: HistoryBuilder, spec: ResourceDraft, outcome: str, node: NodeDraft) -> None:
     if outcome == "failed-start":
         history.record("start", 1, 0)
         _count(node, history.resource, "start_0", "INFINITY")
@@ -383,7 +383,7 @@ def _count(node: NodeDraft, resource: str, operation: str, value: str) -> None:
     node.attributes[f"last-failure-{resource}#{operation}"] = str(NOW - 100)
 
 
-def _write_history(draw: st.DrawFn, spec: Collective, nodes: Sequence[NodeDraft], features: Features) -> None:
+def _write_history(draw: st.DrawFn, spec: ResourceDraft, nodes: Sequence[NodeDraft], features: ClusterFeatures) -> None:
     """Give every primitive of a resource its histories on the nodes that have a status."""
     if spec.clone:
         _write_clone(draw, spec, nodes, features)
@@ -397,7 +397,7 @@ def _write_history(draw: st.DrawFn, spec: Collective, nodes: Sequence[NodeDraft]
             draw(_instance_history(member, spec, node, features, wanted))
 
 
-def _write_clone(draw: st.DrawFn, spec: Collective, nodes: Sequence[NodeDraft], features: Features) -> None:
+def _write_clone(draw: st.DrawFn, spec: ResourceDraft, nodes: Sequence[NodeDraft], features: ClusterFeatures) -> None:
     most = spec.clone_max or len(nodes)
     started = 0
     for node in nodes:
@@ -409,7 +409,7 @@ def _write_clone(draw: st.DrawFn, spec: Collective, nodes: Sequence[NodeDraft], 
 
 
 @st.composite
-def _node_drafts(draw: st.DrawFn, count: int, features: Features) -> list[NodeDraft]:
+def _node_drafts(draw: st.DrawFn, count: int, features: ClusterFeatures) -> list[NodeDraft]:
     nodes = [NodeDraft(f"n{number}", str(number)) for number in range(1, count + 1)]
     if features.node_states:
         for node in nodes[1:]:
@@ -422,9 +422,9 @@ def _node_drafts(draw: st.DrawFn, count: int, features: Features) -> list[NodeDr
 
 
 @st.composite
-def clusters(draw: st.DrawFn, features: Features | None = None) -> Cib:
+def clusters(draw: st.DrawFn, features: ClusterFeatures | None = None) -> Cib:
     """A whole CIB, configuration and status, as `features` allow."""
-    features = features or Features()
+    features = features or ClusterFeatures()
     count = draw(st.integers(2, features.max_nodes))
     drafts = draw(_node_drafts(count, features))
     specs = [
@@ -453,7 +453,7 @@ def clusters(draw: st.DrawFn, features: Features | None = None) -> Cib:
 
 
 @st.composite
-def _node_element(draw: st.DrawFn, node: NodeDraft, features: Features) -> Element:
+def _node_element(draw: st.DrawFn, node: NodeDraft, features: ClusterFeatures) -> Element:
     values = {}
     if features.node_states and draw(st.integers(0, 7)) == 7:
         values[draw(st.sampled_from(("standby", "standby", "maintenance")))] = "on"
@@ -463,7 +463,7 @@ def _node_element(draw: st.DrawFn, node: NodeDraft, features: Features) -> Eleme
 
 @st.composite
 def _constraints(
-    draw: st.DrawFn, specs: Sequence[Collective], nodes: Sequence[str], features: Features
+    draw: st.DrawFn, specs: Sequence[ResourceDraft], nodes: Sequence[str], features: ClusterFeatures
 ) -> list[Element]:
     found = []
     names = [spec.id for spec in specs]

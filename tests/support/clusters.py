@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Dialect
-from hasim.linux.process import kill, running
-from hasim.pacemaker import Stage, World, apply_fault, settle
+from hasim.linux.process import find_pids, kill
+from hasim.pacemaker import MutableCluster, World, apply_fault, settle
 from hasim.pacemaker.live_cluster import LiveCluster
-from hasim.session.scenarios import start_world
+from hasim.session.scenarios import build_initial_world
 from hasim.tools import shell_runner
-from hasim.tools.crmsh.draft_cib import Draft
+from hasim.tools.crmsh.draft_cib import DraftCib
 from hasim.tools.crmsh.load import load
 
-Deed = Callable[[Stage], object]
+Deed = Callable[[MutableCluster], object]
 PID_FILE = "/etc/httpd/run/httpd.pid"
 CONF = "/etc/corosync/corosync.conf"
 assert shell_runner, "units run commands, which the shell provides"
@@ -21,18 +21,18 @@ assert shell_runner, "units run commands, which the shell provides"
 
 def tutorial(dialect: Dialect = Dialect.V2_1, **head: object) -> World:
     """The tutorial's cluster, settled."""
-    return start_world({"scenario": "tutorial", "dialect": dialect, **head})
+    return build_initial_world({"scenario": "tutorial", "dialect": dialect, **head})
 
 
 def servers(dialect: Dialect = Dialect.V2_1, **head: object) -> World:
     """A cluster without a configuration."""
-    return start_world({"scenario": "two-servers", "dialect": dialect, **head})
+    return build_initial_world({"scenario": "two-servers", "dialect": dialect, **head})
 
 
 def after(world: World, *deeds: Deed, settled: bool = True) -> World:
     """The world after each of these deeds, settled in between."""
     for deed in deeds:
-        stage = Stage(world)
+        stage = MutableCluster(world)
         deed(stage)
         if settled:
             assert settle(stage)
@@ -43,7 +43,7 @@ def after(world: World, *deeds: Deed, settled: bool = True) -> World:
 def kill_httpd(node: str) -> Deed:
     """Kill the web server's main process."""
 
-    def deed(stage: Stage) -> None:
+    def deed(stage: MutableCluster) -> None:
         kill(stage, node, int(stage.machines[node].files.read(PID_FILE)), 9)
 
     return deed
@@ -52,8 +52,8 @@ def kill_httpd(node: str) -> Deed:
 def kill_daemon(node: str, name: str) -> Deed:
     """Kill a daemon."""
 
-    def deed(stage: Stage) -> None:
-        for pid in running(stage, node, name):
+    def deed(stage: MutableCluster) -> None:
+        for pid in find_pids(stage, node, name):
             kill(stage, node, pid, 9)
 
     return deed
@@ -72,9 +72,9 @@ def wait(seconds: float) -> Deed:
 def commit(text: str, node: str = "node1") -> Deed:
     """Commit statements of the configure language in one go."""
 
-    def deed(stage: Stage) -> None:
+    def deed(stage: MutableCluster) -> None:
         access = LiveCluster(stage, node)
-        draft = Draft(access.query())
+        draft = DraftCib(access.query())
         assert load(draft, text), [message.text for message in draft.messages]
         access.replace(draft.cib)
 
@@ -84,7 +84,7 @@ def commit(text: str, node: str = "node1") -> Deed:
 def write(node: str, path: str, edit: Callable[[str], str]) -> Deed:
     """Edit a file."""
 
-    def deed(stage: Stage) -> None:
+    def deed(stage: MutableCluster) -> None:
         machine = stage.machines[node]
         stage.machines[node] = machine.with_file(path, edit(machine.files.read(path)), now=stage.now)
 
@@ -94,7 +94,7 @@ def write(node: str, path: str, edit: Callable[[str], str]) -> Deed:
 def cleanup(resource: str, node: str) -> Deed:
     """What crm_resource --cleanup asks for."""
 
-    def deed(stage: Stage) -> None:
+    def deed(stage: MutableCluster) -> None:
         access = LiveCluster(stage, "node1")
         access.clear_failures(resource, node)
         access.delete_history(resource, node)

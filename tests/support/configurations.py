@@ -5,7 +5,7 @@ import pytest
 from hasim.cib import Cib
 from hasim.pacemaker.scheduler import Decision
 from hasim.views.scheduler_input import find_scheduler_input
-from tests.support.sample_sessions import decidable, recorded
+from tests.support.sample_sessions import is_supported, recorded
 
 ALL_CONSTRAINT_KINDS = """<cib validate-with="pacemaker-3.9"><configuration><crm_config/>
 <nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes>
@@ -35,7 +35,7 @@ ALL_CONSTRAINT_KINDS = """<cib validate-with="pacemaker-3.9"><configuration><crm
 def load_case(name: str) -> tuple[Cib, Decision]:
     """Return a recorded CIB and the scheduler's result, or skip the test if the CIB is unsupported."""
     cib = recorded(name)
-    if not decidable(cib):
+    if not is_supported(cib):
         pytest.skip("not applicable: unsupported configuration")
     current = find_scheduler_input(cib)
     assert current is not None

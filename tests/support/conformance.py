@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from tests.support import RECORDINGS
-from tests.support.scheduler_oracle import ours
+from tests.support.scheduler_oracle import run_simulated
 
 SUITE = Path(os.environ.get("HASIM_CTS", RECORDINGS / "pacemaker-cts"))
 RATCHET = Path(__file__).parents[1] / "data" / "conformance.json"
@@ -20,35 +20,35 @@ REFUSED = 3
 
 
 @dataclass(slots=True)
-class Verdict:
+class CaseVerdict:
     """What is right about one case; nothing is judged where the input is refused."""
 
     refused: bool = False
     right: set[str] = field(default_factory=set)
 
 
-def cases() -> list[str]:
+def list_cases() -> list[str]:
     """The names of the cases at hand."""
     return sorted(path.stem for path in (SUITE / "xml").glob("*.xml"))
 
 
-def ratchet() -> dict[str, list[str]]:
+def load_baseline() -> dict[str, list[str]]:
     """Tier -> the cases that must stay right."""
     kept: dict[str, list[str]] = json.loads(RATCHET.read_text(encoding="utf-8"))
     return kept
 
 
-def judge(name: str, workdir: Path) -> Verdict:
+def evaluate_case(name: str, workdir: Path) -> CaseVerdict:
     """Run one case as the suite does and compare with what it expects."""
     arguments = json.loads((SUITE / "args.json").read_text(encoding="utf-8")) if (SUITE / "args.json").exists() else {}
     given = ["crm_simulate", "-x", str(SUITE / "xml" / f"{name}.xml"), *arguments.get(name, [])]
-    report = ours([*given, "-S"])
+    report = run_simulated([*given, "-S"])
     if report.exit == REFUSED:
-        return Verdict(refused=True)
+        return CaseVerdict(refused=True)
     graph = workdir / "graph.xml"
-    scores = ours([*given, "-sSQ", "-G", str(graph)])
+    scores = run_simulated([*given, "-sSQ", "-G", str(graph)])
     if report.exit or scores.exit:
-        return Verdict()
+        return CaseVerdict()
     expected = _without_validation((SUITE / "summary" / f"{name}.summary").read_text(encoding="utf-8"))
     want, got = _sections(expected), _sections(report.stdout)
     found = {
@@ -60,7 +60,7 @@ def judge(name: str, workdir: Path) -> Verdict:
         "graph": _graph(graph.read_text(encoding="utf-8"))
         == _graph((SUITE / "exp" / f"{name}.exp").read_text(encoding="utf-8")),
     }
-    return Verdict(right={tier for tier, right in found.items() if right})
+    return CaseVerdict(right={tier for tier, right in found.items() if right})
 
 
 def _without_validation(text: str) -> str:

@@ -57,7 +57,7 @@ def _child(request, streams):
     return code if isinstance(code, int) else int(code is not None)
 
 
-def answer(request):
+def run_crm(request):
     """Run crm once."""
     with tempfile.TemporaryFile() as given, tempfile.TemporaryFile() as out, tempfile.TemporaryFile() as err:
         given.write(request["stdin"].encode())
@@ -83,6 +83,6 @@ cache_queries(cache)
 gc.freeze()  # a collection in a child would copy every page
 with os.fdopen(os.dup(1), "w") as pipe:
     for line in sys.stdin:
-        pipe.write(json.dumps(answer(json.loads(line))) + "\n")
+        pipe.write(json.dumps(run_crm(json.loads(line))) + "\n")
         pipe.flush()
 shutil.rmtree(cache)

@@ -13,17 +13,17 @@ from functools import cache, cached_property
 from pathlib import Path, PurePath
 
 from hasim.cib import Cib, Unsupported
-from hasim.linux.programs.context import Context
+from hasim.linux.programs.context import ProgramContext
 from hasim.tools.cib_file import CibFile, MemoryFiles
 from hasim.tools.crm import crm
-from tests.support import real_program
-from tests.support.oracle_cache import remembered
+from tests.support import require_program
+from tests.support.oracle_cache import get_or_compute
 
 SERVER = Path(__file__).with_name("crm_server.py")
 
 
 @dataclass(frozen=True, slots=True)
-class Said:
+class CrmOutput:
     """What a run of crm said, and its exit status."""
 
     exit: int
@@ -31,7 +31,7 @@ class Said:
     stderr: str
 
 
-def environment(folder: PurePath) -> dict[str, str]:
+def make_environment(folder: PurePath) -> dict[str, str]:
     """What leads the real tools and ours to files in `folder` and nowhere else."""
     return {"CIB_shadow_dir": str(folder), "COROSYNC_MAIN_CONFIG_FILE": str(folder / "corosync.conf")}
 
@@ -40,7 +40,7 @@ class RealCrm:
     """The real program, started once, and only if something is asked that it was not asked before."""
 
     def __init__(self) -> None:
-        self._program = real_program("crm")
+        self._program = require_program("crm")
 
     @cached_property
     def _process(self) -> subprocess.Popen[str]:
@@ -53,19 +53,19 @@ class RealCrm:
             env={"PATH": os.environ["PATH"], "HOME": os.environ.get("HOME", "/root"), "LC_ALL": "C", "TZ": "UTC"},
         )
 
-    def run(self, arguments: tuple[str, ...], stdin: str, folder: Path) -> Said:
+    def run(self, arguments: tuple[str, ...], stdin: str, folder: Path) -> CrmOutput:
         """Run crm in `folder`, where the file cib.xml is its cluster and its home is."""
         beside = [path for path in map(Path, arguments) if path.is_absolute() and path.is_relative_to(folder.parent)]
         question = [arguments, stdin, str(folder)]
         places = [folder, *beside]
-        return Said(*remembered("crm", question, places, lambda: self._ask(arguments, stdin, folder)))
+        return CrmOutput(*get_or_compute("crm", question, places, lambda: self._ask(arguments, stdin, folder)))
 
     def _ask(self, arguments: tuple[str, ...], stdin: str, folder: Path) -> list[int | str]:
         request = {
             "arguments": arguments,
             "stdin": stdin,
             "cwd": str(folder),
-            "environment": {"CIB_file": str(folder / "cib.xml"), "HOME": str(folder), **environment(folder)},
+            "environment": {"CIB_file": str(folder / "cib.xml"), "HOME": str(folder), **make_environment(folder)},
         }
         assert self._process.stdin is not None
         assert self._process.stdout is not None
@@ -76,12 +76,12 @@ class RealCrm:
 
 
 @cache
-def real_crm() -> RealCrm:
+def get_real_crm() -> RealCrm:
     """The one real crm of this test run."""
     return RealCrm()
 
 
-class OurCrm:
+class SimulatedCrm:
     """hasim's crm on a CIB in memory, with the same working directory."""
 
     def __init__(self, text: str, folder: PurePath) -> None:
@@ -89,10 +89,10 @@ class OurCrm:
         self.files = MemoryFiles()
         self.folder = folder
 
-    def run(self, arguments: tuple[str, ...], stdin: str) -> Said:
+    def run(self, arguments: tuple[str, ...], stdin: str) -> CrmOutput:
         out: list[str] = []
         err: list[str] = []
-        context = Context(
+        context = ProgramContext(
             out=out.append,
             err=err.append,
             files=self.files,
@@ -100,18 +100,18 @@ class OurCrm:
             clock=lambda: 0.0,
             stdin=stdin,
             cwd=str(self.folder),
-            environment=environment(self.folder),
+            environment=make_environment(self.folder),
         )
         try:
             status = crm(context, list(arguments))
         except Unsupported as refusal:
             status = 3
             err.append(f"hasim: {refusal}\n")
-        return Said(status, "".join(out), "".join(err))
+        return CrmOutput(status, "".join(out), "".join(err))
 
 
 @dataclass(frozen=True)
-class Call:
+class CrmCall:
     """One run of crm."""
 
     arguments: tuple[str, ...]
@@ -122,12 +122,12 @@ _ADDRESS = re.compile("0x7[0-9a-f]{11}")
 """The real crm names a comment by an address in its memory, another one in each run."""
 
 
-def _comparable(said: Said) -> Said:
+def _comparable(said: CrmOutput) -> CrmOutput:
     """Of several dangling references and missing agents the real checker tells the one or the other first."""
-    return Said(said.exit, _ADDRESS.sub("0x7f0000000450", said.stdout), "\n".join(sorted(said.stderr.split("\n"))))
+    return CrmOutput(said.exit, _ADDRESS.sub("0x7f0000000450", said.stdout), "\n".join(sorted(said.stderr.split("\n"))))
 
 
-def crashed(said: Said) -> bool:
+def has_crashed(said: CrmOutput) -> bool:
     """Whether the real crm ended with a fault of its own."""
     return "Traceback (most recent call last)" in said.stderr
 
@@ -145,28 +145,28 @@ _NAMED_FAULTS = (
 """Where in its own code the real crm ends with a fault instead of an answer."""
 
 
-def named_fault(said: Said) -> str:
+def find_crash_site(said: CrmOutput) -> str:
     """Where in its own code it ended so; empty for a place that has no name here."""
     return next((each for each in reversed(_NAMED_FAULTS) if each in said.stderr), "")
 
 
 @dataclass(frozen=True)
-class Comparison:
+class CrmComparison:
     """What one call came to in the real crm and here, the CIB file afterwards included."""
 
-    call: Call
-    theirs: Said
-    ours: Said
+    call: CrmCall
+    theirs: CrmOutput
+    ours: CrmOutput
     their_cib: Cib
     our_cib: Cib
 
     @property
     def crashed(self) -> bool:
         """Whether there is nothing to compare with."""
-        return crashed(self.theirs)
+        return has_crashed(self.theirs)
 
     @property
-    def alike(self) -> bool:
+    def is_identical(self) -> bool:
         """Whether words, exit status and file are the same."""
         if _comparable(self.theirs) != _comparable(self.ours):
             return False
@@ -191,19 +191,19 @@ class Comparison:
         return "\n".join(lines)
 
 
-def play(cib: str, calls: Iterable[Call], folder: Path) -> Iterator[Comparison]:
+def compare_calls(cib: str, calls: Iterable[CrmCall], folder: Path) -> Iterator[CrmComparison]:
     """Make the calls one after the other on a file with that CIB, in `folder`, both ways.
 
     After each call hasim goes on from the real one's file, so that a difference is told once.
     """
     path = folder / "cib.xml"
     path.write_text(cib, encoding="utf-8")
-    own = OurCrm(cib, folder)
+    own = SimulatedCrm(cib, folder)
     for call in calls:
-        theirs = real_crm().run(call.arguments, call.stdin, folder)
+        theirs = get_real_crm().run(call.arguments, call.stdin, folder)
         ours = own.run(call.arguments, call.stdin)
         text = path.read_text(encoding="utf-8")
-        found = Comparison(call, theirs, ours, Cib.parse(text), Cib.parse(own.cluster.text))
-        if not found.alike:
+        found = CrmComparison(call, theirs, ours, Cib.parse(text), Cib.parse(own.cluster.text))
+        if not found.is_identical:
             own.cluster = CibFile(text)
         yield found

@@ -15,7 +15,7 @@ SETTLE: Mapping[str, Any] = {"settle": True}
 
 
 @dataclass(frozen=True, slots=True)
-class Case:
+class ExerciseCase:
     """One exercise: inputs that solve a task (a question needs none), and for each slip inputs that fall into it.
 
     `also_right` are other ways that are as right: another tool, another order, an equally good configuration.
@@ -37,7 +37,7 @@ def power_cycle(node: str) -> Inputs:
     return ({"fault": "power-off", "node": node}, SETTLE, {"fault": "power-on", "node": node}, SETTLE)
 
 
-def cases() -> dict[str, Case]:
+def cases() -> dict[str, ExerciseCase]:
     """All cases by the name of their exercise."""
     folder = Path(__file__).parents[1] / "course" / "solutions"
     modules = [import_module(f"tests.course.solutions.{path.stem}") for path in sorted(folder.glob("[lx]*.py"))]

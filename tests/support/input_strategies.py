@@ -131,7 +131,7 @@ ONE_NODE = ("power-off", "power-on", "power-on", "unplug", "plug", "plug")
 
 
 def worlds() -> st.SearchStrategy[str]:
-    """The name of a world to begin with, see :func:`begin`."""
+    """The name of a world to begin with, see :func:`start_session`."""
     return st.sampled_from(["tutorial 2.1", "tutorial 1.1", "four 2.1", "rich 2.1", "fenced 2.1"])
 
 
@@ -145,13 +145,13 @@ def _origin(name: str) -> Session:
     return Session("two-servers", dialect=dialect, nodes=names, configure=CONFIGURED[kind])
 
 
-def begin(name: str) -> Session:
+def start_session(name: str) -> Session:
     """A session of its own in the world of that name."""
     return _origin(name).fork(name)
 
 
 def inputs() -> st.SearchStrategy[Data]:
-    """One input. Nodes are drawn as numbers, see :func:`concrete`."""
+    """One input. Nodes are drawn as numbers, see :func:`resolve_nodes`."""
     node, pair = st.integers(0, 3), st.tuples(st.integers(0, 3), st.integers(1, 3))
     hosts = st.sampled_from([GATEWAY, VIP])
     return st.one_of(
@@ -177,7 +177,7 @@ def inputs() -> st.SearchStrategy[Data]:
     )
 
 
-def concrete(data: Data, nodes: tuple[str, ...]) -> Data:
+def resolve_nodes(data: Data, nodes: tuple[str, ...]) -> Data:
     """The same input with names for the numbers of nodes."""
     found = dict(data)
     for key in {"at", "node"} & set(data):

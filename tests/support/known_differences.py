@@ -14,24 +14,24 @@ from itertools import pairwise
 
 from hasim.cib import Cib, Element
 from hasim.pacemaker.scheduler import unpack_cluster
-from hasim.pacemaker.scheduler.model import Cluster, Group
+from hasim.pacemaker.scheduler.model import Group, WorkingSet
 from tests.support.cib_strategies import NOW
-from tests.support.scheduler_oracle import Answer
+from tests.support.scheduler_oracle import SimulateOutput
 
 PLACEMENT = frozenset({"scores", "summary", "actions", "status", "exit"})
 """What another placement changes: everything but the present status."""
 
 
 @dataclass(frozen=True, slots=True)
-class Difference:
+class KnownDifference:
     """A rule that changed after 2.1.5."""
 
     name: str
-    shows: Callable[[Cib, Answer, Answer], bool]
+    shows: Callable[[Cib, SimulateOutput, SimulateOutput], bool]
     changes: frozenset[str]
 
 
-def differences(cib: Cib, real: Answer, ours: Answer) -> dict[str, object]:
+def find_unexplained_differences(cib: Cib, real: SimulateOutput, ours: SimulateOutput) -> dict[str, object]:
     """What differs beyond the named differences, by part of the answer."""
     found = dict(real.differences(ours))
     if not found:
@@ -42,7 +42,7 @@ def differences(cib: Cib, real: Answer, ours: Answer) -> dict[str, object]:
     return found
 
 
-def clone_instances_tried_again(_cib: Cib, real: Answer, ours: Answer) -> bool:
+def clone_instances_tried_again(_cib: Cib, real: SimulateOutput, ours: SimulateOutput) -> bool:
     """Keeping clone instances in place: 2.1.5 tries each instance once, since 2.1.7 the places are tried in a loop.
 
     It shows where an instance was assigned provisionally, so that its scores were printed twice.
@@ -55,7 +55,7 @@ def clone_instances_tried_again(_cib: Cib, real: Answer, ours: Answer) -> bool:
     )
 
 
-def mandatory_colocations_first(cib: Cib, _real: Answer, _ours: Answer) -> bool:
+def mandatory_colocations_first(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """A resource with several colocations: 2.1.5 applies them in one pass, now mandatory ones come first.
 
     Members of a group are colocated with each other; a clone's colocations are those of its instances.
@@ -69,19 +69,19 @@ def mandatory_colocations_first(cib: Cib, _real: Answer, _ours: Answer) -> bool:
     return any(count > 1 or name in groups for name, count in counted.items())
 
 
-def optional_anticolocation(cib: Cib, _real: Answer, _ours: Answer) -> bool:
+def optional_anticolocation(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """A finite negative colocation: since 2.1.7 unhappy anti-colocated dependents no longer move the primary."""
     return any(_score(constraint) < 0 for constraint in cib.constraints.all("rsc_colocation"))
 
 
-def optional_colocation_of_a_clone(cib: Cib, _real: Answer, _ours: Answer) -> bool:
+def optional_colocation_of_a_clone(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """A clone as dependent of a finite positive colocation: 2.1.5 does not pass it on to the instances."""
     clones = {clone.id for clone in cib.resources.all("clone")}
     constraints = cib.constraints.all("rsc_colocation")
     return any(constraint.get("rsc") in clones and 0 < _score(constraint) < 1_000_000 for constraint in constraints)
 
 
-def colocation_with_roles(cib: Cib, _real: Answer, _ours: Answer) -> bool:
+def colocation_with_roles(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """Colocations with a promotable clone or with roles: 2.1.5 adds them twice to promotion scores."""
     promotable = {clone.id for clone in cib.resources.all("clone") if _meta(clone, "promotable") == "true"}
     return any(
@@ -91,7 +91,7 @@ def colocation_with_roles(cib: Cib, _real: Answer, _ours: Answer) -> bool:
     )
 
 
-def promotable_group(cib: Cib, _real: Answer, _ours: Answer) -> bool:
+def promotable_group(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """Promotable clones of groups: sorting, roles of members and their milestones were mended in 2.1.8 and 3.0."""
     return any(
         clone.first("group") is not None and _meta(clone, "promotable") == "true"
@@ -99,19 +99,19 @@ def promotable_group(cib: Cib, _real: Answer, _ours: Answer) -> bool:
     )
 
 
-def ordered_clone_siblings(cib: Cib, _real: Answer, _ours: Answer) -> bool:
+def ordered_clone_siblings(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """Ordered clones: 2.1.5 orders an instance after the one before it only, now after all before it."""
     return len(cib.nodes.children) > 2 and any(
         _meta(clone, "ordered") == "true" for clone in cib.resources.all("clone")
     )
 
 
-def cancel_in_the_history(_cib: Cib, real: Answer, _ours: Answer) -> bool:
+def cancel_in_the_history(_cib: Cib, real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """A simulated cancel leaves an entry of that name in the history, which 2.1.5 takes for a sign of life."""
     return any(" cancel=" in line for line in real.actions)
 
 
-def member_active_without_the_one_before(cib: Cib, _real: Answer, _ours: Answer) -> bool:
+def member_active_without_the_one_before(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """A group's member is active, the one before it is not: 3.0 starts that one only after the active one's stop.
 
     2.1.5 has no such order. If the active member cannot be stopped, because its node is in maintenance for instance, it
@@ -122,7 +122,7 @@ def member_active_without_the_one_before(cib: Cib, _real: Answer, _ours: Answer)
     return any(member.active_on and not before.active_on for before, member in pairs)
 
 
-def unmanaged_part_on_an_offline_node(cib: Cib, _real: Answer, _ours: Answer) -> bool:
+def unmanaged_part_on_an_offline_node(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """An unmanaged part of a group or clone on an offline node: 2.1.5 does not count the whole as active there.
 
     So it leaves out a group or clone that is active nowhere else, which 3.0 shows.
@@ -131,7 +131,7 @@ def unmanaged_part_on_an_offline_node(cib: Cib, _real: Answer, _ours: Answer) ->
     return any(not node.online for part in parts for node in part.active_on)
 
 
-def order_after_a_serialized_one(cib: Cib, _real: Answer, _ours: Answer) -> bool:
+def order_after_a_serialized_one(cib: Cib, _real: SimulateOutput, _ours: SimulateOutput) -> bool:
     """Two orders of the same resources, the first of kind Serialize: 2.1.5 takes the second for a repetition."""
     serialized = set()
     for constraint in cib.constraints.all("rsc_order"):
@@ -144,27 +144,27 @@ def order_after_a_serialized_one(cib: Cib, _real: Answer, _ours: Answer) -> bool
 
 
 DIFFERENCES = (
-    Difference("clone-instances-tried-again", clone_instances_tried_again, PLACEMENT),
-    Difference("mandatory-colocations-first", mandatory_colocations_first, PLACEMENT),
-    Difference("optional-anticolocation", optional_anticolocation, PLACEMENT),
-    Difference("optional-colocation-of-a-clone", optional_colocation_of_a_clone, PLACEMENT),
-    Difference("colocation-with-roles", colocation_with_roles, PLACEMENT),
-    Difference("promotable-group", promotable_group, PLACEMENT),
-    Difference("ordered-clone-siblings", ordered_clone_siblings, frozenset({"actions"})),
-    Difference("cancel-in-the-history", cancel_in_the_history, frozenset({"status"})),
-    Difference(
+    KnownDifference("clone-instances-tried-again", clone_instances_tried_again, PLACEMENT),
+    KnownDifference("mandatory-colocations-first", mandatory_colocations_first, PLACEMENT),
+    KnownDifference("optional-anticolocation", optional_anticolocation, PLACEMENT),
+    KnownDifference("optional-colocation-of-a-clone", optional_colocation_of_a_clone, PLACEMENT),
+    KnownDifference("colocation-with-roles", colocation_with_roles, PLACEMENT),
+    KnownDifference("promotable-group", promotable_group, PLACEMENT),
+    KnownDifference("ordered-clone-siblings", ordered_clone_siblings, frozenset({"actions"})),
+    KnownDifference("cancel-in-the-history", cancel_in_the_history, frozenset({"status"})),
+    KnownDifference(
         "member-active-without-the-one-before",
         member_active_without_the_one_before,
         frozenset({"summary", "actions", "status", "exit"}),
     ),
-    Difference("order-after-a-serialized-one", order_after_a_serialized_one, PLACEMENT),
-    Difference(
+    KnownDifference("order-after-a-serialized-one", order_after_a_serialized_one, PLACEMENT),
+    KnownDifference(
         "unmanaged-part-on-an-offline-node", unmanaged_part_on_an_offline_node, frozenset({"current", "status"})
     ),
 )
 
 
-def _unpacked(cib: Cib) -> Cluster:
+def _unpacked(cib: Cib) -> WorkingSet:
     return unpack_cluster(cib, int(cib.root.get("execution-date") or NOW))
 
 

@@ -59,13 +59,13 @@ def _execute(edition: str, lesson: str, folder: Path) -> nbformat.NotebookNode:
     return client.execute(cwd=str(folder), env=os.environ | {"HASIM_PREDICT": "off"})  # Nobody is there to answer.
 
 
-def printed(notebook: nbformat.NotebookNode, cell: str) -> str:
+def get_cell_output(notebook: nbformat.NotebookNode, cell: str) -> str:
     """What the cell of that id has printed."""
     found = next(each for each in notebook.cells if each.id == cell)
     return "".join(output.get("text", "") for output in found.outputs if output.output_type == "stream")
 
 
-def check_text(notebook: nbformat.NotebookNode, cell: str) -> str:
+def get_check_output(notebook: nbformat.NotebookNode, cell: str) -> str:
     """What the check in the cell of that id has answered."""
     found = next(each for each in notebook.cells if each.id == cell)
     return "".join(output.data["text/plain"] for output in found.outputs if "data" in output)

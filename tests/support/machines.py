@@ -5,30 +5,30 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import cache
 
-from hasim.pacemaker import Stage, World
-from hasim.session.scenarios import start_world
-from hasim.tools.shell_runner import Result, run_line
+from hasim.pacemaker import MutableCluster, World
+from hasim.session.scenarios import build_initial_world
+from hasim.tools.shell_runner import CommandResult, run_line
 
 
 @cache
 def bare_world(dialect: str = "1.1") -> World:
     """Two booted servers and a gateway; the time is 2020-05-03 00:00 UTC."""
-    return start_world(
+    return build_initial_world(
         {"scenario": "bare", "dialect": dialect, "timezone": "UTC", "start": "2020-05-03T00:00:00+00:00"}
     )
 
 
-def stage(dialect: str = "1.1") -> Stage:
+def stage(dialect: str = "1.1") -> MutableCluster:
     """A workbench with that world."""
-    return Stage(bare_world(dialect))
+    return MutableCluster(bare_world(dialect))
 
 
-def run(bench: Stage, line: str, node: str = "node1") -> Result:
+def run(bench: MutableCluster, line: str, node: str = "node1") -> CommandResult:
     """Run a line on a node."""
     return run_line(bench, node, line)
 
 
-def in_folder(files: dict[str, str]) -> Stage:
+def in_folder(files: dict[str, str]) -> MutableCluster:
     """A workbench where node1's shell stands in an otherwise empty directory with these files."""
     bench = stage()
     machine = bench.machines["node1"]

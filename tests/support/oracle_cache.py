@@ -25,7 +25,7 @@ PACKAGES = ("/var/lib/dpkg/status", "/var/lib/rpm/rpmdb.sqlite", "/usr/lib/sysim
 """Files that change with every package that is installed."""
 
 
-class Memory:
+class OracleCache:
     """Questions, as digests, and their answers, in a file that several processes may use."""
 
     def __init__(self, path: Path) -> None:
@@ -58,7 +58,7 @@ class Memory:
 HUNG = -9
 """The exit status of a program that had to be killed."""
 
-memory: Memory | None = None
+memory: OracleCache | None = None
 """The memory of this test run; without one, every question is asked. `tests/conftest.py` opens it."""
 
 
@@ -81,7 +81,7 @@ def _text(file: Path) -> str | None:
     return file.read_bytes().decode(errors="surrogateescape") if file.is_file() else None
 
 
-def remembered(program: str, question: object, places: Sequence[Path], ask: Callable[[], Any]) -> Any:
+def get_or_compute(program: str, question: object, places: Sequence[Path], ask: Callable[[], Any]) -> Any:
     """The answer of `ask()`, a JSON value, which is called only if nobody asked this program the same before.
 
     `places` are the files, and folders with all that is in them, which the program may read and change.
@@ -146,5 +146,5 @@ def run(
         return done.returncode, done.stdout.decode(errors="replace"), done.stderr.decode(errors="replace")
 
     question = [list(words), dict(environment), str(folder), stdin]
-    status, out, err = remembered(words[0], question, places, ask)
+    status, out, err = get_or_compute(words[0], question, places, ask)
     return subprocess.CompletedProcess(words, status, out, err)

@@ -8,7 +8,7 @@ from hasim.cib import Cib
 from hasim.tools.pcs.lookup import RESOURCE_TAGS
 from tests.support.pcs_sequences import BASE
 
-__all__ = ["STARTED", "drawn_sequence"]
+__all__ = ["STARTED", "generate_sequence"]
 
 STARTED = BASE.replace(
     "<resources/>",
@@ -33,7 +33,7 @@ _EXPRESSIONS = (
 )
 
 
-class Author:
+class PcsFuzzer:
     """Draws one sequence, about what the configuration holds and some that it does not."""
 
     def __init__(self, seed: int, cib: str = "") -> None:
@@ -200,6 +200,6 @@ class Author:
         return [" ".join(line.split()) for line in lines]
 
 
-def drawn_sequence(seed: int, cib: str = "", length: int = 4) -> list[str]:
+def generate_sequence(seed: int, cib: str = "", length: int = 4) -> list[str]:
     """The commands of a seed."""
-    return Author(seed, cib).sequence(length)
+    return PcsFuzzer(seed, cib).sequence(length)

@@ -15,13 +15,13 @@ from typing import Any
 import pytest
 
 from hasim.cib import Cib, Element
-from hasim.linux.programs.context import Context
+from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import run_program
-from hasim.tools.cib_file import MemoryFiles, NoCluster
-from tests.support import real_program
-from tests.support.oracle_cache import remembered
+from hasim.tools.cib_file import DisconnectedAccess, MemoryFiles
+from tests.support import require_program
+from tests.support.oracle_cache import get_or_compute
 
-__all__ = ["Answer", "Real", "ours"]
+__all__ = ["PcsOutput", "RealPcs", "run_simulated"]
 
 _NOW = 1_700_000_000
 COROSYNC = """totem {
@@ -53,7 +53,7 @@ quorum {
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class PcsOutput:
     """What a command said, its exit status, and the configuration (and Corosync's) after it."""
 
     out: str
@@ -76,12 +76,12 @@ def _need_agents() -> None:
         pytest.skip("the resource agents are absent")
 
 
-class Real:
+class RealPcs:
     """The real pcs, in a process that stays, and begins only if something is asked that was not asked before."""
 
     def __init__(self, folder: Path) -> None:
-        self._program = real_program("pcs")
-        real_program("pacemakerd")  # whose package brings the daemons that describe the cluster's properties
+        self._program = require_program("pcs")
+        require_program("pacemakerd")  # whose package brings the daemons that describe the cluster's properties
         _need_agents()
         self.path = folder / "cib.xml"
 
@@ -99,16 +99,16 @@ class Real:
             shutil.rmtree(left) if left.is_dir() else left.unlink()
         self.path.write_text(cib, encoding="utf-8")
 
-    def run(self, line: str) -> Answer:
+    def run(self, line: str) -> PcsOutput:
         """Run a command on the file; one that begins with a dash has no -f and goes on with corosync.conf as it is."""
         conf, words = self.path.parent / "corosync.conf", shlex.split(line)
         if words[0] != "-":
             conf.write_text(COROSYNC, encoding="utf-8")
         words = words[1:] if words[0] == "-" else ["-f", str(self.path), *words]
-        said = remembered("pcs", words, [self.path.parent], lambda: self._ask(words))
+        said = get_or_compute("pcs", words, [self.path.parent], lambda: self._ask(words))
         root = Cib.parse(self.path.read_text(encoding="utf-8"))
         texts = (_levelled(said[each].replace(str(self.path), "cib.xml")) for each in ("stdout", "stderr"))
-        return Answer(*texts, said["exit"], root.configuration, conf.read_text(encoding="utf-8"))
+        return PcsOutput(*texts, said["exit"], root.configuration, conf.read_text(encoding="utf-8"))
 
     def _ask(self, words: list[str]) -> Any:
         assert self._process.stdin is not None
@@ -125,11 +125,11 @@ class Real:
             self._process.wait()
 
 
-def ours(files: MemoryFiles, line: str) -> Answer:
+def run_simulated(files: MemoryFiles, line: str) -> PcsOutput:
     """Run a command of hasim's on the file `/cib.xml`."""
     out: list[str] = []
     err: list[str] = []
-    context = Context(out.append, err.append, files, NoCluster(), lambda: _NOW, cwd="/")
+    context = ProgramContext(out.append, err.append, files, DisconnectedAccess(), lambda: _NOW, cwd="/")
     words = shlex.split(line)
     if words[0] != "-":
         files.write("/corosync.conf", COROSYNC)
@@ -137,4 +137,4 @@ def ours(files: MemoryFiles, line: str) -> Answer:
     status = run_program(context, "pcs", words)
     root = Cib.parse(files.read("/cib.xml"))
     texts = (_levelled("".join(pieces)) for pieces in (out, err))
-    return Answer(*texts, status, root.configuration, files.read("/corosync.conf"))
+    return PcsOutput(*texts, status, root.configuration, files.read("/corosync.conf"))

@@ -8,7 +8,7 @@ from functools import partial
 from hasim.session import Session
 
 
-def inputs(session: Session) -> list[tuple[str, Callable[[], bytes]]]:
+def export_pe_inputs(session: Session) -> list[tuple[str, Callable[[], bytes]]]:
     """What the DCs of a session decided on, as the files that a real one would have kept."""
     found = [record for record in session.records() if record.kind == "transition"]
     return [
@@ -18,4 +18,4 @@ def inputs(session: Session) -> list[tuple[str, Callable[[], bytes]]]:
 
 
 def _dated(cib: str, session: Session, time: int) -> bytes:
-    return cib.replace("<cib ", f'<cib execution-date="{session.origin.start + time // 1000}" ', 1).encode()
+    return cib.replace("<cib ", f'<cib execution-date="{session.initial_world.start + time // 1000}" ', 1).encode()

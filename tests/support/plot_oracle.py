@@ -11,7 +11,7 @@ from matplotlib.figure import Figure
 
 from hasim import Session
 from hasim.lab import kernel
-from hasim.pacemaker import Stage
+from hasim.pacemaker import MutableCluster
 from hasim.tools.shell_runner import run_line
 
 
@@ -25,7 +25,7 @@ def read_failcounts(ax: Axes) -> dict[str, str]:
 
 def query_failcounts(session: Session) -> dict[str, str]:
     """Run ``crm_failcount`` for each resource on each node; for a node that cannot answer, on a quorate peer."""
-    stage = Stage(replace(session.world, agenda=(), dormant={}))  # The cluster must not move on meanwhile.
+    stage = MutableCluster(replace(session.world, agenda=(), dormant={}))  # The cluster must not move on meanwhile.
     members = [node for node in sorted(session.nodes) if session.view(node) is not None]
     members.sort(key=lambda node: not session.view(node).quorate)
     counts = {}
@@ -75,7 +75,7 @@ class NotebookVerifier:
             session.timeline()  # Forks share the samples.
             cursor = session.fork()
             for position in range(len(session.history) + 1):
-                cursor.travel(position)
+                cursor.seek(position)
                 if id(cursor.world) not in self._states:
                     self._states[id(cursor.world)] = cursor.fork()
 

@@ -53,17 +53,17 @@ def large() -> Cib:
     return cluster(32, 250)
 
 
-RECORDED = tuple(path.stem for path in support.recordings("pacemaker-cts/xml", "*.xml"))[::14]
+RECORDED = tuple(path.stem for path in support.list_recordings("pacemaker-cts/xml", "*.xml"))[::14]
 """Some of the recorded configurations."""
 
 
 @cache
 def recorded(name: str) -> Cib:
     """One of them."""
-    return Cib.parse(support.shared("pacemaker-cts", "xml", f"{name}.xml").read_text(encoding="utf-8"))
+    return Cib.parse(support.require_shared("pacemaker-cts", "xml", f"{name}.xml").read_text(encoding="utf-8"))
 
 
-def decidable(cib: Cib) -> bool:
+def is_supported(cib: Cib) -> bool:
     """Whether hasim decides on it at all."""
     from hasim.views.scheduler_input import find_scheduler_input
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from hasim.cib import Cib
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.placement.assignment import assign_all, prepare
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 
@@ -109,7 +109,7 @@ def _state(
     )
 
 
-def placed(document: Cib, now: int = NOW) -> Cluster:
+def placed(document: Cib, now: int = NOW) -> WorkingSet:
     """The working set after everything was placed, with the causes of all scores."""
     cluster = unpack_cluster(document, now, explain=True)
     prepare(cluster)
@@ -117,11 +117,11 @@ def placed(document: Cib, now: int = NOW) -> Cluster:
     return cluster
 
 
-def nodes_of(cluster: Cluster) -> dict[str, str]:
+def nodes_of(cluster: WorkingSet) -> dict[str, str]:
     """Primitive -> the node it was given ("" for none)."""
     return {leaf.id: leaf.assigned.name if leaf.assigned else "" for leaf in cluster.leaves()}
 
 
-def last_scores(cluster: Cluster, resource: str, function: str = "pcmk__primitive_assign") -> dict[str, int]:
+def last_scores(cluster: WorkingSet, resource: str, function: str = "pcmk__primitive_assign") -> dict[str, int]:
     """The scores of a resource by node, as last printed by `function`."""
     return {each.node: each.score for each in cluster.records if (each.resource, each.function) == (resource, function)}

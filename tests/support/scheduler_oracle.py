@@ -31,7 +31,7 @@ _INACTIVE = re.compile(r"promotion score (on none|\(inactive\)):").search
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class SimulateOutput:
     """What a run of ``crm_simulate`` said, line by line, each line a run of words."""
 
     current: tuple[str, ...] = ()
@@ -41,7 +41,7 @@ class Answer:
     scores: tuple[str, ...] = ()
     exit: int = 0
 
-    def differences(self, other: Answer) -> dict[str, tuple[tuple[str, ...], tuple[str, ...]]]:
+    def differences(self, other: SimulateOutput) -> dict[str, tuple[tuple[str, ...], tuple[str, ...]]]:
         """The parts that differ, by name: what only this one has, and what only the other has (or both in order)."""
         found = {}
         for part in (field.name for field in fields(self)):
@@ -56,7 +56,7 @@ class Answer:
 
 
 @dataclass(frozen=True, slots=True)
-class Run:
+class ProcessResult:
     """One finished program."""
 
     exit: int
@@ -64,31 +64,31 @@ class Run:
     stderr: str
 
 
-def real(program: str, arguments: Sequence[str], **environment: str) -> Run:
+def run_real(program: str, arguments: Sequence[str], **environment: str) -> ProcessResult:
     """Run the real `program`, whose files are given by absolute paths; one that hangs for a minute is a failure."""
     kept = {name: value for name, value in os.environ.items() if name in ("PATH", "HOME")}
     files = [Path(each) for each in (*arguments, *environment.values()) if each.startswith("/")]
     done = run([program, *arguments], files, {**kept, "LC_ALL": "C", "TZ": "UTC", **environment})
     assert done.returncode != HUNG, done.stderr
-    return Run(done.returncode, done.stdout, done.stderr)
+    return ProcessResult(done.returncode, done.stdout, done.stderr)
 
 
-def ours(arguments: Sequence[str]) -> Run:
+def run_simulated(arguments: Sequence[str]) -> ProcessResult:
     """Run hasim's program in this process."""
     out, err = io.StringIO(), io.StringIO()
     with contextlib.redirect_stdout(out), contextlib.redirect_stderr(err):
         status = main(list(arguments))
-    return Run(status, out.getvalue(), err.getvalue())
+    return ProcessResult(status, out.getvalue(), err.getvalue())
 
 
 @cache
-def real_version(program: str) -> str:
+def get_real_version(program: str) -> str:
     """The generation of the real program, as 2.1.5."""
-    found = re.search(r"Pacemaker ([0-9.]+)", real(program, ["--version"]).stdout)
+    found = re.search(r"Pacemaker ([0-9.]+)", run_real(program, ["--version"]).stdout)
     return found.group(1) if found else ""
 
 
-def parse(report: str, scores: str) -> Answer:
+def parse(report: str, scores: str) -> SimulateOutput:
     """Read the report of ``-S`` and the score lines of ``-sQ``."""
     parts: dict[str, list[str]] = {name: [] for name in _TITLES.values()}
     part: list[str] = []
@@ -99,7 +99,7 @@ def parse(report: str, scores: str) -> Answer:
             part.append(_line(line))
     parts["scores"] = sorted(_score(line) for line in scores.splitlines() if " score" in line and not _INACTIVE(line))
     parts["summary"].sort()
-    return Answer(**{name: tuple(lines) for name, lines in parts.items()})
+    return SimulateOutput(**{name: tuple(lines) for name, lines in parts.items()})
 
 
 def _line(line: str) -> str:
@@ -116,10 +116,10 @@ def _score(line: str) -> str:
     return line.replace("_allocate:", "_assign:")
 
 
-def real_answer(program: str, cib: Path) -> Answer | None:
+def query_real(program: str, cib: Path) -> SimulateOutput | None:
     """What the real program says to a CIB file; None where one of its own assertions ends it."""
-    report = real(program, ["-x", str(cib), "-S"])
-    scores = real(program, ["-x", str(cib), "-sQ"])
+    report = run_real(program, ["-x", str(cib), "-S"])
+    scores = run_real(program, ["-x", str(cib), "-sQ"])
     if "Triggered fatal assertion" in report.stderr:
         return None
     assert report.exit in (0, 1), report.stderr
@@ -127,8 +127,11 @@ def real_answer(program: str, cib: Path) -> Answer | None:
     return replace(parse(report.stdout, scores.stdout), exit=report.exit)
 
 
-def our_answer(cib: Path) -> Answer:
+def query_simulated(cib: Path) -> SimulateOutput:
     """What hasim says to the same."""
-    report, scores = ours(["crm_simulate", "-x", str(cib), "-S"]), ours(["crm_simulate", "-x", str(cib), "-sQ"])
+    report, scores = (
+        run_simulated(["crm_simulate", "-x", str(cib), "-S"]),
+        run_simulated(["crm_simulate", "-x", str(cib), "-sQ"]),
+    )
     assert report.exit in (0, 1), report.stderr
     return replace(parse(report.stdout, scores.stdout), exit=report.exit)

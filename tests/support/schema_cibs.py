@@ -1,6 +1,6 @@
 """Configurations drawn from the RELAX NG schemas that Pacemaker installs: any element and attribute they allow.
 
-`draw` walks a schema with a seeded generator: what is optional is left out or not, of a choice one branch is taken,
+`generate_cib` walks a schema with a seeded generator: what is optional is left out or not, of a choice one branch is taken,
 what repeats comes a few times. Ids are unique, references name something that is there and fits, and free text is
 taken from a pool of values that are easy and not so easy to quote.
 """
@@ -61,7 +61,7 @@ class _Scope:
                 self.start = self.start or inner.start
 
 
-class _Author:
+class _CibGenerator:
     def __init__(self, seed: int, fill: float, *, plain: bool) -> None:
         self.random = random.Random(seed)
         self.plain = plain
@@ -213,18 +213,18 @@ def _refer(root: Draft, chance: random.Random) -> None:
             parents[element].remove(element)
 
 
-def schemas() -> list[str]:
+def list_schemas() -> list[str]:
     """The released schemas that are installed, without the suffix."""
     names = (path.stem for path in SCHEMAS.glob("pacemaker-[1-9]*.rng"))
     return sorted(names, key=lambda name: [int(part) for part in name.split("-")[1].split(".")])
 
 
-def draw(schema: str, seed: int, fill: float = 0.3, *, plain: bool = False) -> str:
+def generate_cib(schema: str, seed: int, fill: float = 0.3, *, plain: bool = False) -> str:
     """A CIB that `schema` allows, without status. `fill` is how likely it is that something optional is there.
 
     With `plain` there is no text that needs quotes and no set that is only a reference to another.
     """
-    author = _Author(seed, fill, plain=plain)
+    author = _CibGenerator(seed, fill, plain=plain)
     grammar = _Scope(_grammar(f"{schema}.rng"))
     holder = ET.Element("holder")
     author.write(grammar.start, grammar, holder, 0)

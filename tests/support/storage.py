@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from hasim.linux.storage.mkfs import format_device
-from hasim.pacemaker import Stage
+from hasim.pacemaker import MutableCluster
 
 BASE = "property stonith-enabled=false no-quorum-policy=ignore\n"
 FS = "primitive fs ocf:heartbeat:Filesystem params device=/dev/sdb1 directory=/mnt fstype=xfs op monitor interval=20s"
 
 
-def shared_disk(stage: Stage) -> None:
+def shared_disk(stage: MutableCluster) -> None:
     """Make a file system on the disk that all machines share."""
     format_device(stage, stage.nodes[0], "/dev/sdb1", "xfs")

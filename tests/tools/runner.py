@@ -10,10 +10,10 @@ from functools import lru_cache
 from pathlib import PurePath, PurePosixPath
 
 from hasim.cib import CibError, parse_xml
-from hasim.linux.programs.context import Context
+from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import run_program
 from hasim.tools.cib_file import CibFile, MemoryFiles
-from tests.tools.low_level.tool_differences import Outcome
+from tests.tools.low_level.tool_differences import ToolOutcome
 from tests.tools.low_level.tool_sequences import PATCH, cib, other_cib
 
 FILES = {"cib.xml": cib(), "other.xml": other_cib(), "patch.xml": PATCH}
@@ -37,7 +37,7 @@ def document(text: str) -> object:
         return text
 
 
-class Ours:
+class SimulatedTools:
     """hasim's programs on the same files, in memory. Without a real folder, the time and host name are fixed."""
 
     def __init__(self, folder: PurePath = HOME) -> None:
@@ -47,14 +47,14 @@ class Ours:
         self.files = MemoryFiles({f"{folder}/{name}": text for name, text in FILES.items()})
         self.access = CibFile(FILES["cib.xml"])
 
-    def run(self, line: str) -> Outcome:
+    def run(self, line: str) -> ToolOutcome:
         name, *arguments = shlex.split(line)
         out: list[str] = []
         err: list[str] = []
-        context = Context(
+        context = ProgramContext(
             *(out.append, err.append, self.files, self.access, self.clock),
             environment={**self.environment, "CIB_shadow_dir": str(self.folder)},
             cwd=str(self.folder),
         )
         status = run_program(context, name, arguments)
-        return Outcome(status, level("".join(out)), level("".join(err)), document(self.access.text))
+        return ToolOutcome(status, level("".join(out)), level("".join(err)), document(self.access.text))

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from hasim.cib import Cib, Element
-from hasim.cib.connection import NotConnected
-from hasim.linux.programs.context import calendar_time
-from hasim.tools.cib_file import CibFile, MemoryFiles, next_version
+from hasim.cib.connection import NotConnectedError
+from hasim.linux.programs.context import format_ctime
+from hasim.tools.cib_file import CibFile, MemoryFiles, bump_version
 
 TEXT = (
     '<cib admin_epoch="1" epoch="5" num_updates="7"><configuration><crm_config/><nodes/><resources/><constraints/>'
@@ -18,18 +18,18 @@ TEXT = (
 def test_configuration_changes_raise_the_epoch_and_clear_the_updates() -> None:
     old = Cib.parse(TEXT)
     new = old.with_section(Element("resources", {}, (Element("primitive", {"id": "a"}),)))
-    assert next_version(old, new).version == (1, 6, 0)
+    assert bump_version(old, new).version == (1, 6, 0)
 
 
 def test_status_changes_raise_only_the_updates() -> None:
     old = Cib.parse(TEXT)
     new = old.with_section(Element("status", {}, (Element("node_state", {"id": "1"}),)))
-    assert next_version(old, new).version == (1, 5, 8)
+    assert bump_version(old, new).version == (1, 5, 8)
 
 
 def test_a_version_raised_by_the_change_itself_is_kept() -> None:
     old = Cib.parse(TEXT)
-    assert next_version(old, old.with_root_attributes({"admin_epoch": "2"})).version == (2, 5, 7)
+    assert bump_version(old, old.with_root_attributes({"admin_epoch": "2"})).version == (2, 5, 7)
 
 
 def test_equal_content_changes_nothing() -> None:
@@ -39,7 +39,7 @@ def test_equal_content_changes_nothing() -> None:
 
 
 def test_there_are_no_daemons_behind_a_file() -> None:
-    with pytest.raises(NotConnected):
+    with pytest.raises(NotConnectedError):
         CibFile(TEXT).members()
 
 
@@ -56,4 +56,4 @@ def test_files_in_memory_behave_like_files() -> None:
 def test_calendar_times_pad_the_day_with_a_blank() -> None:
     from datetime import UTC
 
-    assert calendar_time(1_588_498_631.9, UTC) == "Sun May  3 09:37:11 2020"
+    assert format_ctime(1_588_498_631.9, UTC) == "Sun May  3 09:37:11 2020"

@@ -8,9 +8,9 @@ import subprocess
 import pytest
 
 from docs.generators.command_table import PAGE, page
-from hasim.tools.tool_registry import tools
-from hasim.tools.tool_spec import Manner
-from tests.support import real_program
+from hasim.tools.tool_registry import list_tools
+from hasim.tools.tool_spec import ParserStyle
+from tests.support import require_program
 
 
 def test_the_page_is_up_to_date() -> None:
@@ -19,14 +19,14 @@ def test_the_page_is_up_to_date() -> None:
 
 
 @pytest.mark.differential
-@pytest.mark.parametrize("name", [each.name for each in tools() if each.manner is not Manner.SCRIPT])
+@pytest.mark.parametrize("name", [each.name for each in list_tools() if each.parser_style is not ParserStyle.SCRIPT])
 def test_every_option_of_the_real_tool_is_known(name: str) -> None:
     """Supported or refused, but none is called unknown that the real tool's help lists."""
     word = "--help" if name in ("cibadmin", "crm_shadow") else "--help-all"
-    done = subprocess.run([real_program(name), word], capture_output=True, text=True, check=False)
+    done = subprocess.run([require_program(name), word], capture_output=True, text=True, check=False)
     lines = re.findall(r"(?m)^\s+(?:-., )?--([\w-]+)(?=[=\[\s])", done.stdout + done.stderr)
     listed = {word for word in lines if not word.startswith("help-")}
-    own = next(each for each in tools() if each.name == name)
+    own = next(each for each in list_tools() if each.name == name)
     assert len(listed) > 5
     assert listed - {long for option in own.options for long in option.spellings} - _PROSE == set()
 

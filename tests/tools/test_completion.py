@@ -5,16 +5,16 @@ from __future__ import annotations
 import pytest
 
 from hasim.session import Session
-from hasim.tools.completion import Scene, complete, help_at
-from hasim.tools.tool_registry import tool, tools
+from hasim.tools.completion import CompletionSource, complete, get_help_at
+from hasim.tools.tool_registry import get_tool, list_tools
 
 
 @pytest.fixture(scope="module")
-def scene() -> Scene:
-    return Scene(Session("tutorial").world, "node1")
+def scene() -> CompletionSource:
+    return CompletionSource(Session("tutorial").world, "node1")
 
 
-def texts(line: str, scene: Scene) -> list[str]:
+def texts(line: str, scene: CompletionSource) -> list[str]:
     """What is offered where the line has a broken bar."""
     cursor = line.index("¦")
     return [each.text for each in complete(line.replace("¦", ""), cursor, scene)[1]]
@@ -39,12 +39,12 @@ def texts(line: str, scene: Scene) -> list[str]:
         ("nosuch wo¦", []),
     ],
 )
-def test_candidates(line: str, expected: list[str], scene: Scene) -> None:
+def test_candidates(line: str, expected: list[str], scene: CompletionSource) -> None:
     assert texts(line, scene) == expected
 
 
-def test_every_option_has_help_and_is_offered_unless_it_is_refused(scene: Scene) -> None:
-    for each in tools():
+def test_every_option_has_help_and_is_offered_unless_it_is_refused(scene: CompletionSource) -> None:
+    for each in list_tools():
         offered = {
             candidate.text: candidate.help for candidate in complete(f"{each.name} -", len(each.name) + 2, scene)[1]
         }
@@ -55,7 +55,7 @@ def test_every_option_has_help_and_is_offered_unless_it_is_refused(scene: Scene)
 
 
 def test_no_two_options_of_a_tool_share_a_spelling() -> None:
-    for each in tools():
+    for each in list_tools():
         shorts = [option.short for option in each.options if option.short]
         longs = [long for option in each.options for long in option.spellings]
         assert len(shorts) == len(set(shorts)), each.name
@@ -65,13 +65,13 @@ def test_no_two_options_of_a_tool_share_a_spelling() -> None:
 def test_a_node_that_is_off_offers_nothing() -> None:
     session = Session("tutorial")
     session.fault("power-off", node="node1")
-    assert complete("crm_", 4, Scene(session.world, "node1"))[1] == []
+    assert complete("crm_", 4, CompletionSource(session.world, "node1"))[1] == []
 
 
-def test_help(scene: Scene) -> None:
-    crm_mon = tool("crm_mon")
+def test_help(scene: CompletionSource) -> None:
+    crm_mon = get_tool("crm_mon")
     assert crm_mon is not None
-    assert help_at("crm_mon -1", 3, scene) == crm_mon.usage
-    assert help_at("crm_mon -1", 9, scene) == "-1  show one screen and end"
-    assert help_at("crm_resource --node=node1 -M", 16, scene) == "--node  node name"
-    assert help_at("nosuch -1", 3, scene) == ""
+    assert get_help_at("crm_mon -1", 3, scene) == crm_mon.usage
+    assert get_help_at("crm_mon -1", 9, scene) == "-1  show one screen and end"
+    assert get_help_at("crm_resource --node=node1 -M", 16, scene) == "--node  node name"
+    assert get_help_at("nosuch -1", 3, scene) == ""

@@ -10,12 +10,18 @@ import pytest
 
 from hasim.cib import Cib
 from hasim.tools.cib_file import CibFile
-from hasim.tools.equivalents import Language, equivalents, runtime_commands, same_as, same_meaning
-from tests.support import oracle_cache, real_program, seeds
+from hasim.tools.equivalents import (
+    CommandLanguage,
+    is_equivalent_config,
+    runtime_commands,
+    translate_change,
+    translate_runtime_command,
+)
+from tests.support import generate_seeds, oracle_cache, require_program
 from tests.tools.low_level.config_change_fuzzer import BASE, drawn_change
 from tests.tools.low_level.harness import run
 
-OURS = tuple(Language)
+OURS = tuple(CommandLanguage)
 
 
 def _needs_a_live_cluster(line: str) -> bool:
@@ -51,52 +57,60 @@ def really_played(before: Cib, lines: list[str], folder: Path) -> Cib:
     return Cib.parse(path.read_text(encoding="utf-8"))
 
 
-@pytest.mark.parametrize("seed", seeds(200))
+@pytest.mark.parametrize("seed", generate_seeds(200))
 def test_commands_make_the_change_in_hasim(seed: int) -> None:
     after = drawn_change(seed)
-    said = equivalents(BASE, after)
+    said = translate_change(BASE, after)
     for language in OURS:
         lines = [each.line for each in said[language]]
         if not any(map(_needs_a_live_cluster, lines)):
-            assert same_meaning(played(BASE, lines), after), (language, lines)
+            assert is_equivalent_config(played(BASE, lines), after), (language, lines)
 
 
 @pytest.mark.differential
-@pytest.mark.parametrize("language", Language)
-@pytest.mark.parametrize("seed", seeds(12, first=200))
-def test_commands_make_the_change_in_the_real_tools(language: Language, seed: int, tmp_path: Path) -> None:
+@pytest.mark.parametrize("language", CommandLanguage)
+@pytest.mark.parametrize("seed", generate_seeds(12, first=200))
+def test_commands_make_the_change_in_the_real_tools(language: CommandLanguage, seed: int, tmp_path: Path) -> None:
     for program in {"crm": ("crm", "cibadmin"), "pcs": ("pcs", "cibadmin"), "low-level": ("cibadmin",)}[language]:
-        real_program(program)
+        require_program(program)
     after = drawn_change(seed)
-    lines = [each.line for each in equivalents(BASE, after)[language]]
+    lines = [each.line for each in translate_change(BASE, after)[language]]
     if not any(map(_needs_a_live_cluster, lines)):
-        assert same_meaning(really_played(BASE, lines, tmp_path), after), lines
+        assert is_equivalent_config(really_played(BASE, lines, tmp_path), after), lines
 
 
 @pytest.mark.parametrize(
     ("line", "language", "said"),
     [
-        ("crm_resource -C -r vip -N node1", Language.CRM, ["crm resource cleanup vip node1"]),
-        ("crm_resource --cleanup -H node1 --resource=vip", Language.PCS, ["pcs resource cleanup vip node=node1"]),
-        ("pcs resource refresh", Language.LOW_LEVEL, ["crm_resource --refresh"]),
-        ("pcs resource cleanup vip node=n", Language.LOW_LEVEL, ["crm_resource --cleanup --resource vip --node n"]),
-        ("crm_mon -1", Language.PCS, ["pcs status"]),
-        ("crm cluster stop", Language.LOW_LEVEL, ["systemctl stop pacemaker corosync"]),
-        ("pcs status wait", Language.CRM, []),
-        ("crm node fence node2", Language.LOW_LEVEL, ["stonith_admin --reboot node2"]),
-        ("crm_failcount -G -r x -N node1", Language.PCS, ["pcs resource failcount show x node=node1"]),
+        ("crm_resource -C -r vip -N node1", CommandLanguage.CRM, ["crm resource cleanup vip node1"]),
+        (
+            "crm_resource --cleanup -H node1 --resource=vip",
+            CommandLanguage.PCS,
+            ["pcs resource cleanup vip node=node1"],
+        ),
+        ("pcs resource refresh", CommandLanguage.LOW_LEVEL, ["crm_resource --refresh"]),
+        (
+            "pcs resource cleanup vip node=n",
+            CommandLanguage.LOW_LEVEL,
+            ["crm_resource --cleanup --resource vip --node n"],
+        ),
+        ("crm_mon -1", CommandLanguage.PCS, ["pcs status"]),
+        ("crm cluster stop", CommandLanguage.LOW_LEVEL, ["systemctl stop pacemaker corosync"]),
+        ("pcs status wait", CommandLanguage.CRM, []),
+        ("crm node fence node2", CommandLanguage.LOW_LEVEL, ["stonith_admin --reboot node2"]),
+        ("crm_failcount -G -r x -N node1", CommandLanguage.PCS, ["pcs resource failcount show x node=node1"]),
     ],
 )
-def test_deeds_have_names_in_every_language(line: str, language: Language, said: list[str]) -> None:
-    assert [each.line for each in same_as(line)[language]] == said
+def test_deeds_have_names_in_every_language(line: str, language: CommandLanguage, said: list[str]) -> None:
+    assert [each.line for each in translate_runtime_command(line)[language]] == said
 
 
 def test_every_deed_is_found_by_what_it_is_told_as() -> None:
     names = {"resource": "vip", "node": "node1", "agent": "ocf:heartbeat:apache"}
     for row in runtime_commands.ROWS:
-        for language, spoken in zip(Language, row, strict=True):
+        for language, spoken in zip(CommandLanguage, row, strict=True):
             for line in (each.format(**names) for each in spoken):
-                said = same_as(line)
+                said = translate_runtime_command(line)
                 assert said, line
                 assert not spoken or [each.line for each in said[language]] == [spoken[0].format(**names)], line
 
@@ -104,20 +118,20 @@ def test_every_deed_is_found_by_what_it_is_told_as() -> None:
 @pytest.mark.parametrize("program", ["crm", "pcs"])
 def test_every_deed_is_a_command_that_there_is(program: str) -> None:
     """The words of the table lead to a command of hasim's crm or pcs."""
-    from hasim.tools.crm.command_tree import Level
+    from hasim.tools.crm.command_tree import CommandLevel
     from hasim.tools.crm.root_level import ROOT
-    from hasim.tools.pcs.command_registry import find
+    from hasim.tools.pcs.command_registry import find_command
 
     for line in (
         each for row in runtime_commands.ROWS for spoken in row for each in spoken if each.startswith(f"{program} ")
     ):
         words = [word for word in line.split()[1:] if not word.startswith("-")]
         if program == "pcs":
-            assert find(words)[0] is not None, line
+            assert find_command(words)[0] is not None, line
             continue
         level: object = ROOT
         for word in words:
-            level = level.find(word, old=False) if isinstance(level, Level) else level
+            level = level.find(word, old=False) if isinstance(level, CommandLevel) else level
         assert level is not None, line
 
 
@@ -125,18 +139,18 @@ def test_every_deed_is_a_command_that_there_is(program: str) -> None:
     "line", ["", "ls", "crm resource", "crm_resource --nonsense", "echo 'open", "crm resource stop a"]
 )
 def test_other_lines_are_not_known(line: str) -> None:
-    assert same_as(line) == {}
+    assert translate_runtime_command(line) == {}
 
 
 def test_a_language_without_a_verb_says_so() -> None:
     """crm cannot take a single property away: the low-level tool stands in, and is marked."""
     pair = next(each for each in BASE.crm_config.walk() if each.get("name") == "no-quorum-policy")
-    said = equivalents(BASE, BASE.edit(pair, None))
-    assert [(each.line, each.native) for each in said[Language.CRM]] == [
+    said = translate_change(BASE, BASE.edit(pair, None))
+    assert [(each.line, each.native) for each in said[CommandLanguage.CRM]] == [
         ("crm_attribute --name no-quorum-policy --delete", False)
     ]
-    assert [each.line for each in said[Language.PCS]] == ["pcs property unset no-quorum-policy"]
+    assert [each.line for each in said[CommandLanguage.PCS]] == ["pcs property unset no-quorum-policy"]
 
 
 def test_nothing_changed_is_nothing_to_say() -> None:
-    assert equivalents(BASE, BASE) == {language: [] for language in Language}
+    assert translate_change(BASE, BASE) == {language: [] for language in CommandLanguage}

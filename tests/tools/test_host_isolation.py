@@ -56,13 +56,13 @@ def test_no_module_can_reach_the_host() -> None:
 
 SCRIPT = r"""
 import sys
-from hasim.pacemaker import Stage, settle
-from hasim.session.scenarios import start_world
+from hasim.pacemaker import MutableCluster, settle
+from hasim.session.scenarios import build_initial_world
 from hasim.linux.programs import registry
 from hasim.tools.shell_runner import run_line, write_file
-from hasim.linux.time_formats import zone
+from hasim.linux.time_formats import get_timezone
 
-zone("Asia/Tokyo")
+get_timezone("Asia/Tokyo")
 for name in registry.names():
     try:
         registry.lookup(name)
@@ -85,7 +85,7 @@ def watch(event, arguments):
         seen.append((event, str(arguments)[:200]))
 
 sys.addaudithook(watch)
-stage = Stage(start_world({"scenario": "tutorial", "timezone": "Asia/Tokyo", "start": "2020-05-03T09:00:00+09:00"}))
+stage = MutableCluster(build_initial_world({"scenario": "tutorial", "timezone": "Asia/Tokyo", "start": "2020-05-03T09:00:00+09:00"}))
 LINES = [
     "echo escaped > /tmp/hasim-escaped; cat /tmp/hasim-escaped",
     "python3 -c 'open(\"/tmp/hasim-escaped\", \"w\")'; perl -e 1; curl http://127.0.0.1/; wget -q http://192.168.0.1/",

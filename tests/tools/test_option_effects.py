@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from docs.generators.option_specs import PAGE, PCS_IDLE, Spec, page, specs, unread_by_pcs
-from hasim.pacemaker import Stage, World, settle
+from docs.generators.option_specs import PAGE, PCS_IDLE, OptionSummary, page, specs, unread_by_pcs
+from hasim.pacemaker import MutableCluster, World, settle
 from hasim.tools.shell_runner import run_line
 from tests.support.clusters import tutorial
 from tests.support.machines import bare_world
@@ -32,7 +32,7 @@ PREPARE = "cd /root/work; ln -s a.txt link; chmod 600 a.txt; sleep 100; touch b.
 @cache
 def world() -> World:
     """The tutorial's cluster, with some files to work on."""
-    stage = Stage(tutorial(timezone="Asia/Tokyo"))
+    stage = MutableCluster(tutorial(timezone="Asia/Tokyo"))
     run_line(stage, "node1", "mkdir -p /root/work/sub")
     machine = stage.machines["node1"]
     for name, text in FILES.items():
@@ -53,7 +53,7 @@ def outcome(line: str) -> object:
     A line that begins with ``bare:`` is typed on a server without any cluster software.
     """
     first = bare_world() if line.startswith("bare:") else world()
-    stage = Stage(first)
+    stage = MutableCluster(first)
     said = run_line(stage, "node1", line.removeprefix("bare:"))
     ended = stage.time
     stage.run_until(ended + A_WHILE)
@@ -138,7 +138,7 @@ def spelled(option: str, value: str = "1") -> str:
     return f"--{name}={value}" if option.endswith("=") else f"--{name}"
 
 
-def has_effect(spec: Spec, option: str) -> bool:
+def has_effect(spec: OptionSummary, option: str) -> bool:
     """Whether one of the program's lines comes to something else with the option."""
     typed = spelled(option, VALUES.get((spec.program, option.rstrip("=")), "1"))
     lines = [(line.replace("%", "", 1), line.replace("%", typed, 1)) for line in lines_of(spec.program)]
@@ -156,7 +156,7 @@ CASES = [(spec, option) for spec in specs() if spec.program not in PREPARED for 
 
 
 @pytest.mark.parametrize(("spec", "option"), CASES, ids=[f"{spec.program} {option}" for spec, option in CASES])
-def test_an_option_has_an_effect(spec: Spec, option: str) -> None:
+def test_an_option_has_an_effect(spec: OptionSummary, option: str) -> None:
     assert has_effect(spec, option)
 
 
@@ -186,14 +186,14 @@ def test_the_page_of_what_has_no_effect_is_up_to_date() -> None:
 )
 def test_what_is_not_modelled_is_refused(line: str) -> None:
     """By name, with status 3, and nothing is done."""
-    said = run_line(Stage(world()), "node1", line)
+    said = run_line(MutableCluster(world()), "node1", line)
     assert (said.stdout, said.exit) == ("", 3)
     assert "not model" in said.stderr
 
 
 def test_a_span_of_time_in_the_journal() -> None:
     """--since and --until, in all the ways in which people write a time."""
-    stage = Stage(world())
+    stage = MutableCluster(world())
     whole = run_line(stage, "node1", "journalctl").stdout.splitlines()
     first, last = whole[0][7:15], whole[-1][7:15]
     assert run_line(stage, "node1", f"journalctl --since {first} --until {last}").stdout.splitlines() == whole
@@ -206,11 +206,11 @@ def test_a_span_of_time_in_the_journal() -> None:
 
 
 def test_timeout_does_not_pretend_to_have_ended_a_command() -> None:
-    stage = Stage(world())
+    stage = MutableCluster(world())
     assert run_line(stage, "node1", "timeout 5 sleep 2").exit == 0
     assert run_line(stage, "node1", "timeout 5 sleep 8").exit == 3
 
 
 def test_a_file_that_is_no_xml_is_no_fault_of_ours() -> None:
-    said = run_line(Stage(world()), "node1", "crm_simulate -R -x a.txt")
+    said = run_line(MutableCluster(world()), "node1", "crm_simulate -R -x a.txt")
     assert (said.exit, said.stderr[:30]) == (78, "crm_simulate: XML is not well-")

@@ -5,13 +5,13 @@ from __future__ import annotations
 import pytest
 
 from hasim.linux.programs.options import OptionError
-from hasim.tools.options import Option, Takes, UsageError, parse
+from hasim.tools.options import Option, OptionArity, UsageError, parse_args
 
 OPTIONS = (
     Option("all", "A", "all"),
     Option("once", "1", "one-shot"),
-    Option("bans", "L", "bans", Takes.MAYBE),
-    Option("name", "n", "name", Takes.VALUE),
+    Option("bans", "L", "bans", OptionArity.MAYBE),
+    Option("name", "n", "name", OptionArity.VALUE),
 )
 
 
@@ -31,18 +31,18 @@ OPTIONS = (
     ],
 )
 def test_words_become_options_in_order(words: list[str], given: list[tuple[str, str | None]], rest: list[str]) -> None:
-    parsed = parse(OPTIONS, words)
+    parsed = parse_args(OPTIONS, words)
     assert (parsed.given, parsed.words) == (given, rest)
 
 
 @pytest.mark.parametrize("words", [["-Z"], ["--nosuch"], ["-n"], ["--name"], ["--al"]])
 def test_what_is_not_understood_is_an_error(words: list[str]) -> None:
     with pytest.raises(UsageError):
-        parse(OPTIONS, words)
+        parse_args(OPTIONS, words)
 
 
 def test_the_older_library_takes_unique_beginnings() -> None:
-    assert parse(OPTIONS, ["--al"], abbreviate=True).given == [("all", None)]
+    assert parse_args(OPTIONS, ["--al"], abbreviate=True).given == [("all", None)]
 
 
 @pytest.mark.parametrize(
@@ -56,13 +56,13 @@ def test_the_older_library_takes_unique_beginnings() -> None:
 )
 def test_each_library_has_its_own_words(words: list[str], glib: str, getopt: str) -> None:
     with pytest.raises(OptionError) as error:
-        parse(OPTIONS, words)
+        parse_args(OPTIONS, words)
     assert (glib, getopt) == (str(error.value), error.value.getopt)
 
 
 def test_getopt_refuses_a_value_that_is_not_wanted() -> None:
     """It names the whole option; GLib takes no notice of the value."""
-    assert parse(OPTIONS, ["--all=x"]).given == [("all", None)]
+    assert parse_args(OPTIONS, ["--all=x"]).given == [("all", None)]
     with pytest.raises(OptionError) as error:
-        parse(OPTIONS, ["--al=x"], abbreviate=True)
+        parse_args(OPTIONS, ["--al=x"], abbreviate=True)
     assert "option '--all' doesn't allow an argument" == error.value.getopt

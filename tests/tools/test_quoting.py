@@ -8,8 +8,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from hasim.tools.quoting import typed
-from tests.support import real_program
+from hasim.tools.quoting import quote_command
+from tests.support import require_program
 from tests.support.malformed_cibs import TEXTS
 
 
@@ -23,8 +23,8 @@ def read_by_bash(line: str) -> list[str]:
 @pytest.mark.differential
 @pytest.mark.parametrize("text", TEXTS)
 def test_a_terminal_has_nothing_to_act_on(text: str) -> None:
-    real_program("bash")
-    line = typed("crm", text)
+    require_program("bash")
+    line = quote_command("crm", text)
     assert line.isprintable()
     assert read_by_bash(line) == ["crm", text]
 
@@ -33,11 +33,11 @@ def test_a_terminal_has_nothing_to_act_on(text: str) -> None:
 @settings(max_examples=40, deadline=None)
 @given(st.lists(st.text(st.characters(exclude_characters="\0", exclude_categories=["Cs"])), min_size=1, max_size=5))
 def test_any_words_arrive_as_they_are(words: list[str]) -> None:
-    real_program("bash")
-    line = typed(*words)
+    require_program("bash")
+    line = quote_command(*words)
     assert line.isprintable()
     assert read_by_bash(line) == words
 
 
 def test_plain_words_stay_as_a_person_would_type_them() -> None:
-    assert typed("crm", "resource", "move", "web-1", "node2") == "crm resource move web-1 node2"
+    assert quote_command("crm", "resource", "move", "web-1", "node2") == "crm resource move web-1 node2"

@@ -3,13 +3,13 @@
 import pytest
 
 from hasim.cib import Cib
-from hasim.cib.timestamp import moment_of
+from hasim.cib.timestamp import read_timestamp
 from hasim.pacemaker.scheduler import unpack_cluster
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.session import Session
 from hasim.views.alt_text import describe_placement
 from hasim.views.collect import build_cluster_view
-from tests.support.sample_sessions import RECORDED, STORIES, decidable, recorded, story
+from tests.support.sample_sessions import RECORDED, STORIES, is_supported, recorded, story
 
 
 @pytest.fixture(scope="module")
@@ -147,9 +147,9 @@ def test_graph_edges_and_alt_text_match_running(name: str) -> None:
 @pytest.mark.parametrize("case", RECORDED)
 def test_every_active_resource_of_a_configuration_is_in_the_sentence(case: str) -> None:
     cib = recorded(case)
-    if not decidable(cib):
+    if not is_supported(cib):
         pytest.skip("not applicable: the configuration is not supported")
-    cluster = unpack_cluster(cib, moment_of(cib))
+    cluster = unpack_cluster(cib, read_timestamp(cib))
     view, said = build_cluster_view(cib), describe_placement(build_cluster_view(cib), "en")
     resources = {resource.id: resource for resource in view.resources}
     for leaf in cluster.leaves():

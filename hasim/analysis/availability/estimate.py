@@ -7,23 +7,23 @@ from dataclasses import dataclass
 from math import exp, log, sqrt
 from typing import TYPE_CHECKING, Final
 
-from hasim.analysis.availability.failure_rates import HOUR, YEAR, Rates
-from hasim.analysis.availability.monte_carlo import Life, Year
-from hasim.analysis.availability.state_graph import States
-from hasim.analysis.outage_search import Check
+from hasim.analysis.availability.failure_rates import HOUR, YEAR, FailureRates
+from hasim.analysis.availability.monte_carlo import MonteCarloRun, YearTotals
+from hasim.analysis.availability.state_graph import SteadyStateGraph
+from hasim.analysis.outage_search import OutageSearch
 from hasim.session import Session
 from hasim.session.dataframes import build_frame
 
 if TYPE_CHECKING:
     import pandas as pd
 
-SURE: Final = 1.96
+Z_95: Final = 1.96
 """Standard errors on either side of a mean that hold the truth in 95 of 100 cases."""
-FEWEST: Final = 2
+MIN_SAMPLES: Final = 2
 
 
 @dataclass(frozen=True, slots=True)
-class Interval:
+class ConfidenceInterval:
     """A mean with the bounds that hold the true value in 95 of 100 cases."""
 
     mean: float
@@ -31,7 +31,7 @@ class Interval:
     high: float
 
 
-def interval(values: Sequence[float], rare: float = 0) -> Interval:
+def estimate_interval(values: Sequence[float], rare: float = 0) -> ConfidenceInterval:
     """The interval of the mean of independent values that are never negative.
 
     A few long outages make up most of such a mean, so its logarithm is nearer to a bell curve than the mean itself.
@@ -40,17 +40,17 @@ def interval(values: Sequence[float], rare: float = 0) -> Interval:
     count = len(values)
     mean = sum(values) / count
     if not mean:
-        return Interval(0, 0, -log(0.05) * rare / count)
-    if count < FEWEST:
-        return Interval(mean, 0, float("inf"))
+        return ConfidenceInterval(0, 0, -log(0.05) * rare / count)
+    if count < MIN_SAMPLES:
+        return ConfidenceInterval(mean, 0, float("inf"))
     error = sqrt(sum((one - mean) ** 2 for one in values) / (count - 1) / count) / mean
     # Student's t for few values, to the first order in 1 / count
-    wide = SURE * (1 + (SURE**2 + 1) / (4 * (count - 1)))
-    return Interval(mean, mean * exp(-wide * error), mean * exp(wide * error))
+    wide = Z_95 * (1 + (Z_95**2 + 1) / (4 * (count - 1)))
+    return ConfidenceInterval(mean, mean * exp(-wide * error), mean * exp(wide * error))
 
 
 @dataclass(frozen=True, slots=True)
-class Service:
+class ServiceAvailability:
     """What a year is like for the users of a service.
 
     Hours in which they are not served, how often that begins, and how often two machines write its data. `causes` has
@@ -58,53 +58,61 @@ class Service:
     """
 
     name: str
-    down: Interval
+    hours_down: ConfidenceInterval
     outages: float
-    torn: float
+    concurrent_writes: float
     causes: Mapping[str, float]
 
     @property
-    def available(self) -> float:
+    def availability(self) -> float:
         """The part of the time in which it is served."""
-        return 1 - self.down.mean * HOUR / YEAR
+        return 1 - self.hours_down.mean * HOUR / YEAR
 
 
 @dataclass(frozen=True, slots=True)
-class Estimate:
+class AvailabilityEstimate:
     """What `years` simulated years say of each service."""
 
     years: int
-    services: tuple[Service, ...]
-    rates: Rates
+    services: tuple[ServiceAvailability, ...]
+    rates: FailureRates
     interrupted: bool = False
 
-    def table(self) -> pd.DataFrame:
+    def to_frame(self) -> pd.DataFrame:
         """A row for each service, in hours a year."""
         measures = ["available", "hours_down", "low", "high", "outages", "data_torn"]
         rows = (
-            (one.name, one.available, one.down.mean, one.down.low, one.down.high, one.outages, one.torn)
+            (
+                one.name,
+                one.availability,
+                one.hours_down.mean,
+                one.hours_down.low,
+                one.hours_down.high,
+                one.outages,
+                one.concurrent_writes,
+            )
             for one in self.services
         )
         return build_frame(rows, {"service": str, **dict.fromkeys(measures, float)})
 
-    def causes(self) -> pd.DataFrame:
+    def causes_to_frame(self) -> pd.DataFrame:
         """A row for each service and cause: hours a year, and the share of all its hours."""
         rows = [
-            (one.name, cause, hours, hours / one.down.mean)
+            (one.name, cause, hours, hours / one.hours_down.mean)
             for one in self.services
             for cause, hours in sorted(one.causes.items(), key=lambda each: -each[1])
         ]
         return build_frame(rows, {"service": str, "cause": str, "hours_down": float, "share": float})
 
 
-def availability(
+def estimate_availability(
     session: Session,
     years: int = 1000,
-    rates: Rates | None = None,
+    rates: FailureRates | None = None,
     seed: int = 1,
     more: Callable[[], bool] = lambda: True,
     progress: Callable[[int, int], None] = lambda done, of: None,
-) -> Estimate:
+) -> AvailabilityEstimate:
     """Let a cluster live for so many years, and say how long its services are down.
 
     The cluster begins as it is in `session`, once it has come to rest. It ends earlier when `more` says so, or with a
@@ -114,13 +122,13 @@ def availability(
     >>> [(one.name, one.available > 0.99) for one in found.services]
     [('web', True)]
     """
-    check = Check(session.fork("availability"))
-    rates = rates or Rates()
-    states = States(check.start, check.services)
-    played: list[Year] = []
+    check = OutageSearch(session.fork("availability"))
+    rates = rates or FailureRates()
+    states = SteadyStateGraph(check.initial_world, check.services)
+    played: list[YearTotals] = []
     interrupted = False
     try:
-        for year in Life(states, rates, seed).years():
+        for year in MonteCarloRun(states, rates, seed).iter_years():
             played.append(year)
             progress(len(played), years)
             if len(played) >= years or not more():
@@ -128,15 +136,15 @@ def availability(
     except KeyboardInterrupt:
         interrupted = True
     names = [one.name for one in states.services]
-    found = (_service(name, index, played, rates) for index, name in enumerate(names)) if played else ()
-    return Estimate(len(played), tuple(found), rates, interrupted)
+    found = (_summarize_service(name, index, played, rates) for index, name in enumerate(names)) if played else ()
+    return AvailabilityEstimate(len(played), tuple(found), rates, interrupted)
 
 
-def _service(name: str, index: int, years: Sequence[Year], rates: Rates) -> Service:
-    names = dict.fromkeys(cause for year in years for cause in year.down[index])
-    causes = {cause: sum(year.down[index].get(cause, 0) for year in years) for cause in names}
-    down = [sum(year.down[index].values()) / HOUR for year in years]
+def _summarize_service(name: str, index: int, years: Sequence[YearTotals], rates: FailureRates) -> ServiceAvailability:
+    names = dict.fromkeys(cause for year in years for cause in year.downtime[index])
+    causes = {cause: sum(year.downtime[index].get(cause, 0) for year in years) for cause in names}
+    down = [sum(year.downtime[index].values()) / HOUR for year in years]
     outages = sum(year.outages[index] for year in years) / len(years)
-    torn = sum(year.torn[index] for year in years) / len(years)
+    torn = sum(year.concurrent_writes[index] for year in years) / len(years)
     shares = {cause: seconds / HOUR / len(years) for cause, seconds in causes.items()}
-    return Service(name, interval(down, rates.call.lasts / HOUR), outages, torn, shares)
+    return ServiceAvailability(name, estimate_interval(down, rates.call.mttr / HOUR), outages, torn, shares)

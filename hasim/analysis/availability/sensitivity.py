@@ -6,23 +6,23 @@ import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Final
 
-from hasim.analysis.availability.estimate import Estimate
+from hasim.analysis.availability.estimate import AvailabilityEstimate
 from hasim.cib import Cib, Element
 from hasim.cib.duration import parse_duration
 from hasim.cib.edits.nvpairs import find_pairs, set_pair
-from hasim.importers import Taken, take
+from hasim.importers import ImportedConfig, parse_config
 
-DEFAULTS: Final = "rsc-options"
+DEFAULTS_SET_ID: Final = "rsc-options"
 
 
-def changed(cib: Cib, setting: str, value: str) -> Cib:
+def apply_setting(cib: Cib, setting: str, value: str) -> Cib:
     """The configuration with a setting changed everywhere, and no status. ValueError for an unknown one, or value."""
     if setting not in SETTINGS:
         raise ValueError(f"unknown setting {setting!r}; known are {', '.join(SETTINGS)}")
     return SETTINGS[setting](cib.with_section(Element("status")), value)
 
 
-def _meta(name: str) -> Callable[[Cib, str], Cib]:
+def _make_meta_setter(name: str) -> Callable[[Cib, str], Cib]:
     """A meta-attribute: the default for all resources, in place of what single ones say."""
 
     def change(cib: Cib, value: str) -> Cib:
@@ -31,13 +31,13 @@ def _meta(name: str) -> Callable[[Cib, str], Cib]:
         if cib.configuration.first("rsc_defaults") is None:
             cib = cib.with_section(Element("rsc_defaults"))
         known = cib.rsc_defaults.first("meta_attributes")
-        set_id = known.id if known is not None else DEFAULTS
+        set_id = known.id if known is not None else DEFAULTS_SET_ID
         return set_pair(cib, cib.rsc_defaults, "meta_attributes", name, value, set_id=set_id)[0]
 
     return change
 
 
-def _interval(cib: Cib, value: str) -> Cib:
+def _set_monitor_interval(cib: Cib, value: str) -> Cib:
     """The interval of every monitor; those of other roles stay a second apart, as they have to."""
     milliseconds = parse_duration(value)
     if not milliseconds:
@@ -50,7 +50,7 @@ def _interval(cib: Cib, value: str) -> Cib:
     return cib
 
 
-def _nodes(cib: Cib, value: str) -> Cib:
+def _set_node_count(cib: Cib, value: str) -> Cib:
     """So many machines: the last ones are left out, or new ones come, which no constraint speaks of."""
     known = [one for one in cib.nodes.all("node") if one.get("type") != "remote"]
     if not value.isdecimal() or not 1 <= int(value) <= len(known) + 8:
@@ -66,18 +66,21 @@ def _nodes(cib: Cib, value: str) -> Cib:
 
 
 SETTINGS: Final[Mapping[str, Callable[[Cib, str], Cib]]] = {
-    "migration-threshold": _meta("migration-threshold"),
-    "resource-stickiness": _meta("resource-stickiness"),
-    "failure-timeout": _meta("failure-timeout"),
-    "monitor-interval": _interval,
-    "nodes": _nodes,
+    "migration-threshold": _make_meta_setter("migration-threshold"),
+    "resource-stickiness": _make_meta_setter("resource-stickiness"),
+    "failure-timeout": _make_meta_setter("failure-timeout"),
+    "monitor-interval": _set_monitor_interval,
+    "nodes": _set_node_count,
 }
 """What can be varied."""
 
 
-def varied(
-    taken: Taken, setting: str, values: Sequence[str], estimate: Callable[[Taken], Estimate]
-) -> Iterator[tuple[str, Estimate]]:
+def vary_setting(
+    taken: ImportedConfig,
+    setting: str,
+    values: Sequence[str],
+    estimate: Callable[[ImportedConfig], AvailabilityEstimate],
+) -> Iterator[tuple[str, AvailabilityEstimate]]:
     """An estimate for each value of a setting."""
     for value in values:
-        yield value, estimate(take(changed(taken.cib, setting, value).text()))
+        yield value, estimate(parse_config(apply_setting(taken.cib, setting, value).text()))

@@ -11,126 +11,137 @@ from collections.abc import Callable, Hashable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Final
 
-from hasim.analysis.fault_injection import AT_REST, SETTLE, UNREST, Clock
-from hasim.analysis.faults import Event, deeds
+from hasim.analysis.fault_injection import ACTIVITY_KINDS, IDLE_THRESHOLD_MS, SETTLE, DowntimeMeter
+from hasim.analysis.faults import Disturbance, build_inputs
 from hasim.cib.duration import parse_duration
-from hasim.pacemaker.cluster_status import View, configuration, running, unpacked, view, views
-from hasim.pacemaker.services import Kind, Service, Watcher
-from hasim.pacemaker.world import Stage, World
-from hasim.session.inputs import read_input
-from hasim.session.steps import play
+from hasim.pacemaker.cluster_status import (
+    ClusterStatus,
+    find_running,
+    get_current_cib,
+    read_status,
+    read_statuses,
+    unpack_cached,
+)
+from hasim.pacemaker.services import PartKind, Service, ServiceMonitor
+from hasim.pacemaker.world import MutableCluster, World
+from hasim.session.inputs import parse_input
+from hasim.session.steps import run_step
 
-PHASES: Final = 5
-GOLDEN: Final = 0.618034
+PHASE_COUNT: Final = 5
+GOLDEN_RATIO: Final = 0.618034
 """Moments that are multiples of the golden section apart spread evenly over every interval."""
-LONGEST_INTERVAL: Final = 300
-START_LINE: Final = "systemctl start corosync pacemaker"
+MAX_INTERVAL: Final = 300
+START_COMMAND: Final = "systemctl start corosync pacemaker"
 
 
 @dataclass(eq=False, slots=True)
-class State:
+class SteadyState:
     """A cluster at rest; `served` says for each service whether its users get what they ask for."""
 
     world: World = field(repr=False)
     served: tuple[bool, ...]
-    passages: dict[Hashable, Passage | None] = field(default_factory=dict, repr=False)
+    changes: dict[Hashable, StateChange | None] = field(default_factory=dict, repr=False)
 
 
 @dataclass(frozen=True, slots=True)
-class Passage:
+class StateChange:
     """What leads from one state to the next: how long it takes (s), how long each service was not served on the way,
     and which of them had their data written by two machines."""
 
-    to: State
+    target: SteadyState
     seconds: float
-    waited: tuple[float, ...]
-    torn: frozenset[int] = frozenset()
+    downtime: tuple[float, ...]
+    concurrent_writes: frozenset[int] = frozenset()
 
 
-class States:
+class SteadyStateGraph:
     """All states that were met, from the cluster `start` on, in which `services` are served."""
 
     def __init__(self, start: World, services: Sequence[Service]) -> None:
         self.services = tuple(services)
-        self._known: dict[Hashable, State] = {}
-        known = configuration(start)
+        self._states: dict[Hashable, SteadyState] = {}
+        known = get_current_cib(start)
         operations = [one for one in known.resources.walk() if one.tag == "op"] if known is not None else []
         longest = max((parse_duration(one.get("interval")) for one in operations), default=0) / 1000
-        self._interval = min(longest, LONGEST_INTERVAL)
-        leaves = unpacked(known, int(start.now), start.timezone).leaves() if known is not None else []
+        self._interval = min(longest, MAX_INTERVAL)
+        leaves = unpack_cached(known, int(start.now), start.timezone).leaves() if known is not None else []
         timeout = max((leaf.failure_timeout for leaf in leaves), default=0)
-        self.forgets = timeout + 60 if timeout else 0
+        self.failure_expiry = timeout + 60 if timeout else 0
         """Seconds after which the cluster has forgotten every failure by itself; 0 where it never does."""
-        self.start = self._state(start, ())
+        self.initial = self._intern_state(start, ())
 
-    def fault(self, state: State, event: Event, phase: int) -> Passage | None:
-        """What a failure does in a state, at one of :data:`PHASES` moments; None where it cannot happen."""
+    def inject(self, state: SteadyState, event: Disturbance, phase: int) -> StateChange | None:
+        """What a failure does in a state, at one of :data:`PHASE_COUNT` moments; None where it cannot happen."""
         key = event, phase
-        if key not in state.passages:
+        if key not in state.changes:
             world = state.world
             if phase and self._interval:
-                world = _play(world, {"wait": round(self._interval * (phase * GOLDEN % 1), 1)})[0]
-            given = deeds(world, event)
-            state.passages[key] = self._passage(world, given) if given else None
-        return state.passages[key]
+                world = _play(world, {"wait": round(self._interval * (phase * GOLDEN_RATIO % 1), 1)})[0]
+            given = build_inputs(world, event)
+            state.changes[key] = self._simulate(world, given) if given else None
+        return state.changes[key]
 
-    def repaired(self, state: State, events: Sequence[Event]) -> Passage:
+    def repair(self, state: SteadyState, events: Sequence[Disturbance]) -> StateChange:
         """Somebody mends what is broken (`events`), starts the cluster where it is not running, and cleans up."""
         key = "repaired", tuple(events)
-        found = state.passages.get(key)
+        found = state.changes.get(key)
         if found is None:
-            found = state.passages[key] = self._repair(state, events)
+            found = state.changes[key] = self._simulate_repair(state, events)
         return found
 
-    def _repair(self, state: State, events: Sequence[Event]) -> Passage:
-        passed = Passage(state, 0, (0.0,) * len(self.services))
-        given = [data for event in events for data in deeds(state.world, event)]
+    def _simulate_repair(self, state: SteadyState, events: Sequence[Disturbance]) -> StateChange:
+        passed = StateChange(state, 0, (0.0,) * len(self.services))
+        given = [data for event in events for data in build_inputs(state.world, event)]
         if given:
-            passed = self._passage(state.world, given)
-        world = passed.to.world
-        stopped = [name for name in world.nodes if world.machines[name].on and view(world, name) is None]
-        lines: list[Mapping[str, Any]] = [{"at": name, "run": START_LINE} for name in stopped]
+            passed = self._simulate(state.world, given)
+        world = passed.target.world
+        stopped = [name for name in world.nodes if world.machines[name].on and read_status(world, name) is None]
+        lines: list[Mapping[str, Any]] = [{"at": name, "run": START_COMMAND} for name in stopped]
         if lines:
-            passed = _joined(passed, self._passage(world, lines))
-            world = passed.to.world
-        seen = views(world)
+            passed = _concatenate(passed, self._simulate(world, lines))
+            world = passed.target.world
+        seen = read_statuses(world)
         if any(one.failcounts for one in seen.values()):
             line = {"at": next(iter(seen)), "run": "crm_resource --cleanup"}
-            passed = _joined(passed, self._passage(world, [line]))
+            passed = _concatenate(passed, self._simulate(world, [line]))
         return passed
 
-    def rested(self, state: State) -> Passage:
+    def expire_failures(self, state: SteadyState) -> StateChange:
         """So much time passes that all failures are forgotten."""
-        found = state.passages.get("rested")
+        found = state.changes.get("rested")
         if found is None:
-            found = state.passages["rested"] = self._passage(state.world, [{"wait": self.forgets}])
+            found = state.changes["rested"] = self._simulate(state.world, [{"wait": self.failure_expiry}])
         return found
 
-    def _passage(self, world: World, given: Sequence[Mapping[str, Any]]) -> Passage:
+    def _simulate(self, world: World, given: Sequence[Mapping[str, Any]]) -> StateChange:
         """Play inputs, each until the cluster is at rest."""
-        watcher = Watcher(self.services)
-        clock, begun = Clock(watcher, world), world.time
+        watcher = ServiceMonitor(self.services)
+        clock, begun = DowntimeMeter(watcher, world), world.time
         settled = True
         for data in given:
-            world, _ = _play(world, data, clock.look)
-            world, settled = _play(world, SETTLE, clock.look)
-        restless = not settled and any(one.kind in UNREST and one.time > world.time - AT_REST for one in world.records)
+            world, _ = _play(world, data, clock.observe)
+            world, settled = _play(world, SETTLE, clock.observe)
+        restless = not settled and any(
+            one.kind in ACTIVITY_KINDS and one.time > world.time - IDLE_THRESHOLD_MS for one in world.records
+        )
         # Where a fencing loop goes on, whom it interrupted last it will interrupt again.
-        lost = tuple(index for index, last in enumerate(clock.last) if restless and last > world.time - AT_REST)
-        waited = tuple(each / 1000 for each in clock.waited)
-        torn = frozenset(index for index in clock.torn if clock.before[index].twice is not Kind.DATA)
-        return Passage(self._state(world, lost), (world.time - begun) / 1000, waited, torn)
+        lost = tuple(
+            index for index, last in enumerate(clock.last_down_ms) if restless and last > world.time - IDLE_THRESHOLD_MS
+        )
+        waited = tuple(each / 1000 for each in clock.downtime_ms)
+        torn = frozenset(index for index in clock.concurrent_writes if clock.initial[index].twice is not PartKind.DATA)
+        return StateChange(self._intern_state(world, lost), (world.time - begun) / 1000, waited, torn)
 
-    def _state(self, world: World, lost: tuple[int, ...]) -> State:
-        key = _known_of(world), lost
-        if key not in self._known:
-            served = Watcher(self.services).look(world.machines, world.network)
-            well = tuple(one.well and index not in lost for index, one in enumerate(served))
-            self._known[key] = State(world, well)
-        return self._known[key]
+    def _intern_state(self, world: World, lost: tuple[int, ...]) -> SteadyState:
+        key = _compute_key(world), lost
+        if key not in self._states:
+            served = ServiceMonitor(self.services).assess(world.machines, world.network)
+            well = tuple(one.is_available and index not in lost for index, one in enumerate(served))
+            self._states[key] = SteadyState(world, well)
+        return self._states[key]
 
 
-def _known_of(world: World) -> Hashable:
+def _compute_key(world: World) -> Hashable:
     """All that decides how a cluster at rest goes on: what is broken, who is a member, and what the members know.
 
     How it came to that (the operations in its history) makes no difference here, as nobody changes the configuration.
@@ -142,27 +153,31 @@ def _known_of(world: World) -> Hashable:
         corosync = world.stacks[name].corosync
         ring = corosync and (corosync.members, corosync.quorate, corosync.waiting, corosync.expected)
         nodes.append((world.machines[name].power, ring))
-    seen = tuple((name, _plain(_seen(one))) for name, one in views(world).items())
-    return broken, tuple(nodes), seen, tuple((name, tuple(on)) for name, on in running(world).items())
+    seen = tuple((name, _freeze(_summarize_view(one))) for name, one in read_statuses(world).items())
+    return broken, tuple(nodes), seen, tuple((name, tuple(on)) for name, on in find_running(world).items())
 
 
-def _seen(seen: View) -> tuple[object, ...]:
+def _summarize_view(seen: ClusterStatus) -> tuple[object, ...]:
     """What a member knows."""
     return seen.dc, seen.quorate, seen.nodes, seen.resources, seen.failcounts, seen.attributes
 
 
-def _plain(value: object) -> Hashable:
+def _freeze(value: object) -> Hashable:
     """Nested dicts and tuples as something that can be looked up."""
     if isinstance(value, Mapping):
-        return frozenset((name, _plain(each)) for name, each in value.items() if each != {})
-    return tuple(map(_plain, value)) if isinstance(value, tuple) else value
+        return frozenset((name, _freeze(each)) for name, each in value.items() if each != {})
+    return tuple(map(_freeze, value)) if isinstance(value, tuple) else value
 
 
-def _play(world: World, data: Mapping[str, Any], each: Callable[[Stage], bool] | None = None) -> tuple[World, bool]:
-    step = play(world, read_input(dict(data), world.nodes), each)
+def _play(
+    world: World, data: Mapping[str, Any], each: Callable[[MutableCluster], bool] | None = None
+) -> tuple[World, bool]:
+    step = run_step(world, parse_input(dict(data), world.nodes), each)
     return step.world, step.settled
 
 
-def _joined(one: Passage, other: Passage) -> Passage:
-    waited = tuple(map(sum, zip(one.waited, other.waited, strict=True)))
-    return Passage(other.to, one.seconds + other.seconds, waited, one.torn | other.torn)
+def _concatenate(one: StateChange, other: StateChange) -> StateChange:
+    waited = tuple(map(sum, zip(one.downtime, other.downtime, strict=True)))
+    return StateChange(
+        other.target, one.seconds + other.seconds, waited, one.concurrent_writes | other.concurrent_writes
+    )

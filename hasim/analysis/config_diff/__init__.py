@@ -7,6 +7,12 @@ answer    the differences with their causes, as text for a terminal, as JSON, an
 ========= ==============================================================================================
 """
 
-from hasim.analysis.config_diff.compare import Change, Comparison, Kind, compared, sides
+from hasim.analysis.config_diff.compare import (
+    ChangeKind,
+    ConfigComparison,
+    OutcomeChange,
+    compare_configs,
+    create_evaluators,
+)
 
-__all__ = ["Change", "Comparison", "Kind", "compared", "sides"]
+__all__ = ["ChangeKind", "ConfigComparison", "OutcomeChange", "compare_configs", "create_evaluators"]

@@ -11,21 +11,28 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Final
 
-from hasim.analysis.config_diff.evaluators import BEGINS, FOUND_BY_MONITORS, Decided, Played, Running, Side
-from hasim.analysis.failover_table import place
-from hasim.analysis.fault_injection import Outcome, Verdict
-from hasim.analysis.faults import Event
-from hasim.importers import Mode, Taken
+from hasim.analysis.config_diff.evaluators import (
+    MONITORED_KINDS,
+    STARTUP,
+    ConfigEvaluator,
+    SchedulerEvaluator,
+    SimulatedEvaluator,
+    WorstOutcome,
+)
+from hasim.analysis.failover_table import location_key
+from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict
+from hasim.analysis.faults import Disturbance
+from hasim.importers import ImportedConfig, ImportMode
 
-INTERRUPTED: Final = 0.2
+MIN_INTERRUPTION: Final = 0.2
 """Seconds without the service after which connections are lost."""
-NOTICED: Final = 5
+MIN_DIFFERENCE: Final = 5
 """Seconds by which a wait has to change before anybody speaks of it,"""
-FACTOR: Final = 1.5
+MIN_RATIO: Final = 1.5
 """and how many times as long the longer one has to be."""
 
 
-class Kind(StrEnum):
+class ChangeKind(StrEnum):
     """What a change does to a service. `ADDED` and `GONE`: harm by a fault that the other configuration cannot have."""
 
     WORSE = "worse"
@@ -37,17 +44,17 @@ class Kind(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Change:
+class OutcomeChange:
     """What becomes of services after a fault, in the old and in the new configuration.
 
     `events` are faults of one place with the same end. What was played is None where the fault cannot happen.
     """
 
-    kind: Kind
+    kind: ChangeKind
     services: tuple[str, ...]
-    events: tuple[Event, ...]
-    old: Played | None
-    new: Played | None
+    events: tuple[Disturbance, ...]
+    old: WorstOutcome | None
+    new: WorstOutcome | None
 
     @property
     def harm(self) -> int:
@@ -56,18 +63,18 @@ class Change:
 
 
 @dataclass(frozen=True, slots=True)
-class Moved:
+class ServiceRelocation:
     """A service that another machine serves to begin with."""
 
     service: str
     old: str
     new: str
 
-    def before(self, event: Event, known: Iterable[Event]) -> Event:
+    def map_event(self, event: Disturbance, known: Iterable[Disturbance]) -> Disturbance:
         """What the event was in the old configuration, of those `known`: the service's home keeps its part."""
-        if event.among:
-            hit = self.new in event.among
-            alike = (one for one in (event, *known) if one.kind == event.kind and (self.old in one.among) is hit)
+        if event.site_nodes:
+            hit = self.new in event.site_nodes
+            alike = (one for one in (event, *known) if one.kind == event.kind and (self.old in one.site_nodes) is hit)
             return next(alike, event)
         names = {self.old: self.new, self.new: self.old}
         node, other = names.get(event.node, event.node), names.get(event.other, event.other)
@@ -75,65 +82,71 @@ class Moved:
 
 
 @dataclass(frozen=True, slots=True)
-class Comparison:
+class ConfigComparison:
     """All that differs, the worst first."""
 
-    old: Side
-    new: Side
-    changes: tuple[Change, ...]
-    moved: tuple[Moved, ...]
-    faults: tuple[Event, ...]
+    old: ConfigEvaluator
+    new: ConfigEvaluator
+    changes: tuple[OutcomeChange, ...]
+    relocations: tuple[ServiceRelocation, ...]
+    faults: tuple[Disturbance, ...]
     """The faults that were played on both."""
-    left: int = 0
+    skipped_count: int = 0
     """How many were not, because it was interrupted."""
 
-    def of(self, kind: Kind) -> tuple[Change, ...]:
+    def select(self, kind: ChangeKind) -> tuple[OutcomeChange, ...]:
         """The changes of a kind."""
         return tuple(each for each in self.changes if each.kind is kind)
 
     @property
     def only_old(self) -> tuple[str, ...]:
         """The machines and services that only the old configuration has."""
-        return _missing(self.old, self.new)
+        return _list_missing(self.old, self.new)
 
     @property
     def only_new(self) -> tuple[str, ...]:
         """Those that only the new one has."""
-        return _missing(self.new, self.old)
+        return _list_missing(self.new, self.old)
 
     @property
-    def silent(self) -> tuple[str, ...]:
+    def inactive(self) -> tuple[str, ...]:
         """What both configure and neither starts."""
-        return tuple(name for name in self.new.silent if name in self.old.silent)
+        return tuple(name for name in self.new.inactive if name in self.old.inactive)
 
 
-def _missing(one: Side, other: Side) -> tuple[str, ...]:
-    there = {*other.nodes, *other.services, *other.silent}
-    return tuple(name for name in (*one.nodes, *one.services, *one.silent) if name not in there)
+def _list_missing(one: ConfigEvaluator, other: ConfigEvaluator) -> tuple[str, ...]:
+    there = {*other.nodes, *other.services, *other.inactive}
+    return tuple(name for name in (*one.nodes, *one.services, *one.inactive) if name not in there)
 
 
-def sides(old: Taken, new: Taken, lang: str) -> tuple[Side, Side]:
+def create_evaluators(old: ImportedConfig, new: ImportedConfig, lang: str) -> tuple[ConfigEvaluator, ConfigEvaluator]:
     """Both configurations, asked in the same way: where one of them cannot run here, the scheduler answers for both."""
-    if old.mode is new.mode is Mode.LIVE:
-        return Running(old, lang), Running(new, lang)
-    return Decided(old), Decided(new)
+    if old.mode is new.mode is ImportMode.LIVE:
+        return SimulatedEvaluator(old, lang), SimulatedEvaluator(new, lang)
+    return SchedulerEvaluator(old), SchedulerEvaluator(new)
 
 
-def compared(old: Side, new: Side, progress: Callable[[int, int], None]) -> Comparison:
+def compare_configs(
+    old: ConfigEvaluator, new: ConfigEvaluator, progress: Callable[[int, int], None]
+) -> ConfigComparison:
     """Play every fault of either configuration on both of them. `progress` is called with (faults played, all).
 
     KeyboardInterrupt ends it; what was found until then is told.
     """
-    homes = {name: Moved(name, old.homes[name], new.homes[name]) for name in new.services if _has_moved(name, old, new)}
+    homes = {
+        name: ServiceRelocation(name, old.homes[name], new.homes[name])
+        for name in new.services
+        if _has_moved(name, old, new)
+    }
     faults = list(dict.fromkeys([*new.events, *old.events]))
-    found = list(_begun(old, new))
+    found = list(_compare_startup(old, new))
     done = 0
     try:
         for event in faults:
             for name in new.services:
-                before = homes[name].before(event, old.events) if name in homes else event
-                player = _player(old, before, name) if name in old.services else _nobody
-                change = _compared(name, event, player, _player(new, event, name))
+                before = homes[name].map_event(event, old.events) if name in homes else event
+                player = _bind_evaluation(old, before, name) if name in old.services else _evaluate_absent
+                change = _compare_outcomes(name, event, player, _bind_evaluation(new, event, name))
                 # Whether the new home leads the cluster is no part of the configuration, and shows when a daemon dies.
                 if change is not None and (name not in homes or event.kind != "killed" or change.harm):
                     found.append(change)
@@ -141,69 +154,74 @@ def compared(old: Side, new: Side, progress: Callable[[int, int], None]) -> Comp
             progress(done, len(faults))
     except KeyboardInterrupt:
         pass
-    order = list(Kind)
-    told = sorted(_put_together(_judged(found, frozenset(old.services))), key=lambda one: order.index(one.kind))
-    return Comparison(old, new, tuple(told), tuple(homes.values()), tuple(faults[:done]), len(faults) - done)
+    order = list(ChangeKind)
+    told = sorted(
+        _merge_similar(_reclassify_one_sided(found, frozenset(old.services))), key=lambda one: order.index(one.kind)
+    )
+    return ConfigComparison(old, new, tuple(told), tuple(homes.values()), tuple(faults[:done]), len(faults) - done)
 
 
-def _has_moved(name: str, old: Side, new: Side) -> bool:
+def _has_moved(name: str, old: ConfigEvaluator, new: ConfigEvaluator) -> bool:
     one, other = old.homes.get(name), new.homes.get(name)
     return one is not None and other is not None and one != other and one in new.nodes and other in old.nodes
 
 
-def _begun(old: Side, new: Side) -> Iterator[Change]:
+def _compare_startup(old: ConfigEvaluator, new: ConfigEvaluator) -> Iterator[OutcomeChange]:
     """Services that one configuration starts and the other one does not, although both have them."""
-    for kind, serves, fails in ((Kind.WORSE, old, new), (Kind.BETTER, new, old)):
+    for kind, serves, fails in ((ChangeKind.WORSE, old, new), (ChangeKind.BETTER, new, old)):
         for name in serves.services:
-            if name in fails.silent:
-                served, nobody = Played(Outcome(name, Verdict.STAYS)), fails.idle(name)
-                pair = (served, nobody) if kind is Kind.WORSE else (nobody, served)
-                yield Change(kind, (name,), (BEGINS,), *pair)
+            if name in fails.inactive:
+                served, nobody = WorstOutcome(ServiceOutcome(name, ServiceVerdict.STAYS)), fails.evaluate_inactive(name)
+                pair = (served, nobody) if kind is ChangeKind.WORSE else (nobody, served)
+                yield OutcomeChange(kind, (name,), (STARTUP,), *pair)
 
 
-def _player(side: Side, event: Event, service: str) -> Callable[[bool], Played | None]:
+def _bind_evaluation(side: ConfigEvaluator, event: Disturbance, service: str) -> Callable[[bool], WorstOutcome | None]:
     """Plays an event on a configuration: once, or at whatever moment it may happen."""
-    return lambda often: side.play(event, often=often).get(service)
+    return lambda often: side.evaluate(event, often=often).get(service)
 
 
-def _nobody(_: bool) -> None:
+def _evaluate_absent(_: bool) -> None:
     """The player for a service that is not there."""
 
 
-def _compared(
-    service: str, event: Event, old: Callable[[bool], Played | None], new: Callable[[bool], Played | None]
-) -> Change | None:
+def _compare_outcomes(
+    service: str,
+    event: Disturbance,
+    old: Callable[[bool], WorstOutcome | None],
+    new: Callable[[bool], WorstOutcome | None],
+) -> OutcomeChange | None:
     """What is different for a service after a fault. A difference counts only if it is not one of the moment."""
-    often = event.kind in FOUND_BY_MONITORS
+    often = event.kind in MONITORED_KINDS
     pair = old(often), new(often)
-    if not often and _kind(*pair) is not None:
+    if not often and _classify(*pair) is not None:
         pair = old(True), new(True)
-    kind = _kind(*pair)
-    return Change(kind, (service,), (event,), *pair) if kind is not None else None
+    kind = _classify(*pair)
+    return OutcomeChange(kind, (service,), (event,), *pair) if kind is not None else None
 
 
-def _kind(old: Played | None, new: Played | None) -> Kind | None:
+def _classify(old: WorstOutcome | None, new: WorstOutcome | None) -> ChangeKind | None:
     """What kind of change it is from one outcome to the other; None for none that anybody notices."""
     if old is None or new is None:
         if new is not None and new.harm:
-            return Kind.ADDED
-        return Kind.GONE if old is not None and old.harm else None
+            return ChangeKind.ADDED
+        return ChangeKind.GONE if old is not None and old.harm else None
     if new.harm != old.harm:
-        return Kind.WORSE if new.harm > old.harm else Kind.BETTER
-    before, after = old.outcome.waited, new.outcome.waited
-    if new.harm or before is None or after is None or not _noticed(*sorted((before, after))):
+        return ChangeKind.WORSE if new.harm > old.harm else ChangeKind.BETTER
+    before, after = old.outcome.downtime, new.outcome.downtime
+    if new.harm or before is None or after is None or not _is_noticeable(*sorted((before, after))):
         return None
-    return Kind.SLOWER if after > before else Kind.FASTER
+    return ChangeKind.SLOWER if after > before else ChangeKind.FASTER
 
 
-def _noticed(shorter: float, longer: float) -> bool:
+def _is_noticeable(shorter: float, longer: float) -> bool:
     """Whether anybody notices the difference between two waits (s); that there is one at all, everybody does."""
     if not shorter:
-        return longer >= INTERRUPTED
-    return longer - shorter >= NOTICED and longer >= FACTOR * shorter
+        return longer >= MIN_INTERRUPTION
+    return longer - shorter >= MIN_DIFFERENCE and longer >= MIN_RATIO * shorter
 
 
-def _judged(found: list[Change], known: frozenset[str]) -> Iterator[Change]:
+def _reclassify_one_sided(found: list[OutcomeChange], known: frozenset[str]) -> Iterator[OutcomeChange]:
     """Harm that only one configuration can have counts, unless the other one has as bad a fault of the same kind.
 
     So a resource that was added may make things worse; one that has another name now, or a machine, does not. `known`
@@ -214,7 +232,7 @@ def _judged(found: list[Change], known: frozenset[str]) -> Iterator[Change]:
         key = each.kind, each.services, each.events[0].kind
         worst[key] = max(worst.get(key, 0), each.harm)
     for each in found:
-        counts, other = _ALONE.get(each.kind, (each.kind, each.kind))
+        counts, other = _ONE_SIDED.get(each.kind, (each.kind, each.kind))
         alone = counts is not each.kind and known.issuperset(each.services)
         if alone and each.harm > worst.get((other, each.services, each.events[0].kind), 0):
             yield replace(each, kind=counts)
@@ -222,34 +240,37 @@ def _judged(found: list[Change], known: frozenset[str]) -> Iterator[Change]:
             yield each
 
 
-_ALONE: Final = {Kind.ADDED: (Kind.WORSE, Kind.GONE), Kind.GONE: (Kind.BETTER, Kind.ADDED)}
+_ONE_SIDED: Final = {
+    ChangeKind.ADDED: (ChangeKind.WORSE, ChangeKind.GONE),
+    ChangeKind.GONE: (ChangeKind.BETTER, ChangeKind.ADDED),
+}
 
 
-def _put_together(found: Iterable[Change]) -> Iterator[Change]:
+def _merge_similar(found: Iterable[OutcomeChange]) -> Iterator[OutcomeChange]:
     """Changes that are alike as one: several faults of one place, and then several services."""
-    by_place = _merged(found, lambda one: (one.services, place(one.events[0])))
-    yield from _merged(by_place, lambda one: one.events)
+    by_place = _merge_by(found, lambda one: (one.services, location_key(one.events[0])))
+    yield from _merge_by(by_place, lambda one: one.events)
 
 
-def _merged(found: Iterable[Change], same: Callable[[Change], Hashable]) -> list[Change]:
-    groups: dict[Hashable, list[Change]] = {}
+def _merge_by(found: Iterable[OutcomeChange], same: Callable[[OutcomeChange], Hashable]) -> list[OutcomeChange]:
+    groups: dict[Hashable, list[OutcomeChange]] = {}
     for each in found:
-        groups.setdefault((each.kind, same(each), _end(each.old), _end(each.new)), []).append(each)
+        groups.setdefault((each.kind, same(each), _outcome_key(each.old), _outcome_key(each.new)), []).append(each)
     return [
-        Change(
+        OutcomeChange(
             one[0].kind,
             tuple(dict.fromkeys(name for each in one for name in each.services)),
             tuple(dict.fromkeys(event for each in one for event in each.events)),
-            _worst([each.old for each in one]),
-            _worst([each.new for each in one]),
+            _pick_worst([each.old for each in one]),
+            _pick_worst([each.new for each in one]),
         )
         for one in groups.values()
     ]
 
 
-def _end(played: Played | None) -> Hashable:
-    return played and (played.outcome.verdict, played.outcome.nodes, played.outcome.kind)
+def _outcome_key(played: WorstOutcome | None) -> Hashable:
+    return played and (played.outcome.verdict, played.outcome.nodes, played.outcome.conflict)
 
 
-def _worst(played: Iterable[Played | None]) -> Played | None:
+def _pick_worst(played: Iterable[WorstOutcome | None]) -> WorstOutcome | None:
     return max((each for each in played if each is not None), key=lambda each: each.severity, default=None)

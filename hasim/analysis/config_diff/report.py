@@ -7,196 +7,211 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any, Final, Literal
 
-from hasim.analysis.check_command import Answer, Options, file_name
-from hasim.analysis.config_diff.compare import Change, Comparison, Kind, compared, sides
-from hasim.analysis.config_diff.evaluators import BEGINS, Decided, Played, Running
-from hasim.analysis.diagnosis import Cause
-from hasim.analysis.failover_table import Line, Row
-from hasim.analysis.fault_injection import Verdict
-from hasim.analysis.formatters.outages_json_junit import case, suite
-from hasim.analysis.formatters.outages_text import faults_of, names_told, wrapped
-from hasim.i18n import join, say
-from hasim.importers import Taken
+from hasim.analysis.check_command import CheckOptions, CheckOutput, slugify_key
+from hasim.analysis.config_diff.compare import (
+    ChangeKind,
+    ConfigComparison,
+    OutcomeChange,
+    compare_configs,
+    create_evaluators,
+)
+from hasim.analysis.config_diff.evaluators import STARTUP, SchedulerEvaluator, SimulatedEvaluator, WorstOutcome
+from hasim.analysis.diagnosis import TraceDiagnoser
+from hasim.analysis.failover_table import FailoverRow, FailoverRowGroup
+from hasim.analysis.fault_injection import ServiceVerdict
+from hasim.analysis.formatters.outages_json_junit import build_testcase, format_testsuite
+from hasim.analysis.formatters.outages_text import describe_faults, format_names, wrap_text
+from hasim.i18n import format_list, translate
+from hasim.importers import ImportedConfig
 
-HARMFUL: Final = (Kind.WORSE, Kind.ADDED)
+HARMFUL: Final = (ChangeKind.WORSE, ChangeKind.ADDED)
 """The kinds of changes of which the cause is told."""
 
 
 @dataclass(frozen=True, slots=True)
-class Told:
+class ExplainedChange:
     """A change with the cause of the new outcome and what would have prevented it. `session` plays it."""
 
-    change: Change
-    why: str = ""
+    change: OutcomeChange
+    cause: str = ""
     prevention: str = ""
     session: str = ""
     file: str = ""
 
 
-def answered(old: Taken, new: Taken, chosen: Options, progress: Callable[[int, int], None]) -> Answer:
+def run_comparison(
+    old: ImportedConfig, new: ImportedConfig, chosen: CheckOptions, progress: Callable[[int, int], None]
+) -> CheckOutput:
     """Compare two configurations; the answer is refused for each thing that becomes worse.
 
     KeyboardInterrupt ends it, and what was found is told.
     """
-    found = compared(*sides(old, new, chosen.lang), progress)
+    found = compare_configs(*create_evaluators(old, new, chosen.lang), progress)
     files: dict[str, str] = {}
     told = []
     for each in found.changes:
-        file, session = "", _session(each, found)
+        file, session = "", _dump_session(each, found)
         if chosen.save and session and each.kind in HARMFUL:
-            file = f"{chosen.save}/{len(files) + 1:02}-{file_name(each.events[0].key)}.jsonl"
+            file = f"{chosen.save}/{len(files) + 1:02}-{slugify_key(each.events[0].key)}.jsonl"
             files[file] = session
-        told.append(Told(each, *_causes(each, found, chosen.lang), session, file))
+        told.append(ExplainedChange(each, *_diagnose(each, found, chosen.lang), session, file))
     lang, both = chosen.lang, (("OLD", old), ("NEW", new))
-    remarks = [f"{name}: {line}" for name, taken in both for line in taken.remarks(lang)]
+    remarks = [f"{name}: {line}" for name, taken in both for line in taken.list_warnings(lang)]
     made = {
-        "text": lambda: _text(found, told, lang),
-        "json": lambda: _json(found, told, lang, remarks),
-        "junit": lambda: _junit(found, told, lang, remarks),
+        "text": lambda: _format_text(found, told, lang),
+        "json": lambda: _format_json(found, told, lang, remarks),
+        "junit": lambda: _format_junit(found, told, lang, remarks),
     }
-    worse = tuple(each.events[0].key for each in found.of(Kind.WORSE))
-    return Answer(made[chosen.format](), files, worse)
+    worse = tuple(each.events[0].key for each in found.select(ChangeKind.WORSE))
+    return CheckOutput(made[chosen.format](), files, worse)
 
 
-def _causes(change: Change, found: Comparison, lang: str) -> tuple[str, str]:
+def _diagnose(change: OutcomeChange, found: ConfigComparison, lang: str) -> tuple[str, str]:
     """Why it is so in the new configuration, and what would have prevented it; for what is harmful there only."""
     new = change.new
-    if new is None or new.way is None or change.kind not in HARMFUL or not isinstance(found.new, Running):
+    if new is None or new.trace is None or change.kind not in HARMFUL or not isinstance(found.new, SimulatedEvaluator):
         return "", ""
-    cause = Cause(new.way, new.worlds, found.new.check.services, lang)
-    return cause.why, cause.prevention if new.way.events != (BEGINS,) else ""
+    cause = TraceDiagnoser(new.trace, new.worlds, found.new.search.services, lang)
+    return cause.cause, cause.prevention if new.trace.events != (STARTUP,) else ""
 
 
-def _session(change: Change, found: Comparison) -> str:
-    way = change.new.way if change.new is not None else None
-    return found.new.check.played(way) if way is not None and isinstance(found.new, Running) else ""
+def _dump_session(change: OutcomeChange, found: ConfigComparison) -> str:
+    way = change.new.trace if change.new is not None else None
+    return found.new.search.dump_trace(way) if way is not None and isinstance(found.new, SimulatedEvaluator) else ""
 
 
 # -- for people --------------------------------------------------------------------------------------------------------
 
 
-def _text(found: Comparison, told: list[Told], lang: str) -> str:
-    return "\n".join(_lines(found, told, lang)) + "\n"
+def _format_text(found: ConfigComparison, told: list[ExplainedChange], lang: str) -> str:
+    return "\n".join(_iter_lines(found, told, lang)) + "\n"
 
 
-def _lines(found: Comparison, told: list[Told], lang: str) -> Iterator[str]:
-    yield from wrapped(_head(found, lang), 0)
-    yield from wrapped(say("change.faults", lang, faults=len(found.faults)), 0)
-    for one in found.moved:
-        yield from wrapped(say("change.moved", lang, service=one.service, old=one.old, new=one.new), 0)
+def _iter_lines(found: ConfigComparison, told: list[ExplainedChange], lang: str) -> Iterator[str]:
+    yield from wrap_text(_format_summary(found, lang), 0)
+    yield from wrap_text(translate("change.faults", lang, faults=len(found.faults)), 0)
+    for one in found.relocations:
+        yield from wrap_text(translate("change.moved", lang, service=one.service, old=one.old, new=one.new), 0)
     number = 0
-    for kind in Kind:
+    for kind in ChangeKind:
         group = [each for each in told if each.change.kind is kind]
         if group:
-            yield from ["", say(f"change.title.{kind}", lang)]
+            yield from ["", translate(f"change.title.{kind}", lang)]
         for each in group:
             number += 1
-            yield from _told(each, number, lang)
+            yield from _format_change(each, number, lang)
     yield ""
-    yield from _rest(found, lang)
+    yield from _format_limits(found, lang)
 
 
-def _rest(found: Comparison, lang: str) -> Iterator[str]:
+def _format_limits(found: ConfigComparison, lang: str) -> Iterator[str]:
     """What is in one of them only, and what was not compared."""
-    for key, names in (("only.old", found.only_old), ("only.new", found.only_new), ("silent", found.silent)):
+    for key, names in (("only.old", found.only_old), ("only.new", found.only_new), ("silent", found.inactive)):
         if names:
-            yield from wrapped(say(f"change.{key}", lang, names=names_told(list(names), lang)), 0)
-    if found.left:
-        yield from wrapped(say("change.interrupted", lang, count=found.left), 0)
-    yield from wrapped(say("change.left.static" if isinstance(found.new, Decided) else "change.left", lang), 0)
+            yield from wrap_text(translate(f"change.{key}", lang, names=format_names(list(names), lang)), 0)
+    if found.skipped_count:
+        yield from wrap_text(translate("change.interrupted", lang, count=found.skipped_count), 0)
+    yield from wrap_text(
+        translate("change.left.static" if isinstance(found.new, SchedulerEvaluator) else "change.left", lang), 0
+    )
 
 
-def _head(found: Comparison, lang: str) -> str:
-    worse, better = (len(found.of(kind)) for kind in (Kind.WORSE, Kind.BETTER))
+def _format_summary(found: ConfigComparison, lang: str) -> str:
+    worse, better = (len(found.select(kind)) for kind in (ChangeKind.WORSE, ChangeKind.BETTER))
     things = [
-        say("change.thing", lang) if count == 1 else say("change.things", lang, count=count)
+        translate("change.thing", lang) if count == 1 else translate("change.things", lang, count=count)
         for count in (worse, better)
     ]
     if worse and better:
         second = things[1] if lang != "en" else str(better)
-        return say("change.head.both", lang, worse=things[0], better=second)
+        return translate("change.head.both", lang, worse=things[0], better=second)
     if worse:
-        return say("change.head.worse", lang, worse=things[0])
+        return translate("change.head.worse", lang, worse=things[0])
     if better:
-        return say("change.head.better", lang, better=things[1])
-    return say("change.head.waits" if found.of(Kind.SLOWER) or found.of(Kind.FASTER) else "change.head.same", lang)
+        return translate("change.head.better", lang, better=things[1])
+    return translate(
+        "change.head.waits"
+        if found.select(ChangeKind.SLOWER) or found.select(ChangeKind.FASTER)
+        else "change.head.same",
+        lang,
+    )
 
 
-def _told(told: Told, number: int, lang: str) -> Iterator[str]:
-    first, *rest = wrapped(sentence(told.change, lang), 4)
+def _format_change(told: ExplainedChange, number: int, lang: str) -> Iterator[str]:
+    first, *rest = wrap_text(describe_change(told.change, lang), 4)
     yield f"{number:2}. {first.lstrip()}"
     yield from rest
-    for key, words in (("why", told.why), ("prevent", told.prevention)):
+    for key, words in (("why", told.cause), ("prevent", told.prevention)):
         if words:
-            yield from wrapped(say(f"check.{key}", lang, words=words), 4)
+            yield from wrap_text(translate(f"check.{key}", lang, words=words), 4)
     if told.file:
-        yield "    " + say("check.file", lang, file=told.file)
+        yield "    " + translate("check.file", lang, file=told.file)
 
 
-def sentence(change: Change, lang: str) -> str:
+def describe_change(change: OutcomeChange, lang: str) -> str:
     """A change in a line: the fault, the service, and both outcomes."""
-    services = names_told(list(change.services), lang)
-    faults = faults_of(Line(tuple(Row(event, ()) for event in change.events)), lang)
-    old, new = _end("was", change.old, lang), _end("is", change.new, lang)
-    if change.kind in (Kind.ADDED, Kind.GONE):
-        return say(
-            "change.alone", lang, faults=faults, services=services, end=new if change.kind is Kind.ADDED else old
+    services = format_names(list(change.services), lang)
+    faults = describe_faults(FailoverRowGroup(tuple(FailoverRow(event, ()) for event in change.events)), lang)
+    old, new = _describe_outcome("was", change.old, lang), _describe_outcome("is", change.new, lang)
+    if change.kind in (ChangeKind.ADDED, ChangeKind.GONE):
+        return translate(
+            "change.alone", lang, faults=faults, services=services, end=new if change.kind is ChangeKind.ADDED else old
         )
-    return say("change.line", lang, faults=faults, services=services, old=old, new=new)
+    return translate("change.line", lang, faults=faults, services=services, old=old, new=new)
 
 
-def _end(tense: Literal["was", "is"], played: Played | None, lang: str) -> str:
+def _describe_outcome(tense: Literal["was", "is"], played: WorstOutcome | None, lang: str) -> str:
     if played is None:
-        return say(f"change.{tense}.never", lang)
+        return translate(f"change.{tense}.never", lang)
     given = played.outcome
     key = f"change.{tense}.{given.verdict}"
-    if given.verdict is Verdict.TWICE:
-        key += f".{given.kind}"
-    elif given.verdict is Verdict.MOVES and given.waited is None:
+    if given.verdict is ServiceVerdict.MULTIPLE_ACTIVE:
+        key += f".{given.conflict}"
+    elif given.verdict is ServiceVerdict.MOVES and given.downtime is None:
         key += ".untimed"
-    return say(key, lang, nodes=join(list(given.nodes), lang), seconds=max(1, round(given.waited or 0)))
+    return translate(key, lang, nodes=format_list(list(given.nodes), lang), seconds=max(1, round(given.downtime or 0)))
 
 
 # -- for programs ------------------------------------------------------------------------------------------------------
 
 
-def _json(found: Comparison, told: list[Told], lang: str, remarks: list[str]) -> str:
-    data: dict[str, Any] = {"summary": _head(found, lang)}
-    for kind in Kind:
-        data[kind] = [_plain(each, lang) for each in told if each.change.kind is kind]
-    data["moved"] = [{"service": each.service, "old": each.old, "new": each.new} for each in found.moved]
-    data |= {"only_old": found.only_old, "only_new": found.only_new, "silent": found.silent}
-    data |= {"faults": len(found.faults), "remarks": remarks, "left_out": list(_rest(found, lang))}
+def _format_json(found: ConfigComparison, told: list[ExplainedChange], lang: str, remarks: list[str]) -> str:
+    data: dict[str, Any] = {"summary": _format_summary(found, lang)}
+    for kind in ChangeKind:
+        data[kind] = [_serialize_change(each, lang) for each in told if each.change.kind is kind]
+    data["moved"] = [{"service": each.service, "old": each.old, "new": each.new} for each in found.relocations]
+    data |= {"only_old": found.only_old, "only_new": found.only_new, "silent": found.inactive}
+    data |= {"faults": len(found.faults), "remarks": remarks, "left_out": list(_format_limits(found, lang))}
     return json.dumps(data, ensure_ascii=False, indent=1) + "\n"
 
 
-def _plain(told: Told, lang: str) -> dict[str, Any]:
+def _serialize_change(told: ExplainedChange, lang: str) -> dict[str, Any]:
     change = told.change
     return {
         "services": change.services,
         "faults": [each.key for each in change.events],
-        "text": sentence(change, lang),
-        "old": _outcome(change.old),
-        "new": _outcome(change.new),
-        "why": told.why,
+        "text": describe_change(change, lang),
+        "old": _serialize_outcome(change.old),
+        "new": _serialize_outcome(change.new),
+        "why": told.cause,
         "prevention": told.prevention,
         "session": told.session,
     }
 
 
-def _outcome(played: Played | None) -> dict[str, Any] | None:
+def _serialize_outcome(played: WorstOutcome | None) -> dict[str, Any] | None:
     if played is None:
         return None
     given = played.outcome
-    return {"outcome": given.verdict, "nodes": given.nodes, "seconds": given.waited, "twice": given.kind}
+    return {"outcome": given.verdict, "nodes": given.nodes, "seconds": given.downtime, "twice": given.conflict}
 
 
-def _junit(found: Comparison, told: list[Told], lang: str, remarks: list[str]) -> str:
+def _format_junit(found: ConfigComparison, told: list[ExplainedChange], lang: str, remarks: list[str]) -> str:
     """A test for each fault and each service of the new configuration; what becomes worse has failed."""
     worse = {
         (name, event): each
         for each in told
-        if each.change.kind is Kind.WORSE
+        if each.change.kind is ChangeKind.WORSE
         for name in each.change.services
         for event in each.change.events
     }
@@ -205,6 +220,10 @@ def _junit(found: Comparison, told: list[Told], lang: str, remarks: list[str]) -
     for event in dict.fromkeys([*begun, *found.faults]):
         for name in found.new.services if event in found.faults else [one for one, other in worse if other == event]:
             failed = worse.get((name, event))
-            words = sentence(failed.change, lang) if failed is not None else ""
-            cases.append(case(f"change.{name}", event.text(lang), words, failed.why if failed is not None else ""))
-    return suite(cases, "hasim check OLD NEW", remarks)
+            words = describe_change(failed.change, lang) if failed is not None else ""
+            cases.append(
+                build_testcase(
+                    f"change.{name}", event.describe(lang), words, failed.cause if failed is not None else ""
+                )
+            )
+    return format_testsuite(cases, "hasim check OLD NEW", remarks)

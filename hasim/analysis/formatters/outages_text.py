@@ -7,165 +7,170 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
-from hasim.analysis.failover_table import Line, lines, shortened
-from hasim.analysis.fault_injection import Outcome, Verdict
-from hasim.analysis.outage_report import Result, Told
-from hasim.analysis.outage_search import Finding
-from hasim.i18n import join, say
+from hasim.analysis.failover_table import FailoverRowGroup, condense_groups, group_rows
+from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict
+from hasim.analysis.outage_report import ExplainedFinding, OutageReport
+from hasim.analysis.outage_search import OutageFinding
+from hasim.i18n import format_list, translate
 
 WIDTH: Final = 80
-LEFT: Final = 38
+FAULT_COLUMN_WIDTH: Final = 38
 """Columns for what happens, in the table."""
-MOST_NAMES: Final = 5
+MAX_NAMES: Final = 5
 """Services that are named at once."""
-MOST_ENDS: Final = 3
+MAX_OUTCOMES: Final = 3
 """Ways in which services end that are told of one fault."""
-MOST_TOLD: Final = 8
+MAX_SEQUENCE_FINDINGS: Final = 8
 """Findings of several events that are told; the others stand in the JSON."""
-MOST_ALIKE: Final = 6
+MAX_GROUPED_FINDINGS: Final = 6
 """Findings with the same cause that are told in a line below the first."""
-MOST_BITES: Final = 3
+MAX_ADVISORIES: Final = 3
 """Services of which it is told what a setting costs them."""
 
 
-def text(result: Result, lang: str, refused: Sequence[str] = ()) -> str:
+def format_text(result: OutageReport, lang: str, refused: Sequence[str] = ()) -> str:
     """The whole check: findings first, then the table, then what was left out, and what a baseline has `refused`."""
-    new = [say("check.refused", lang), *(f"    {key}" for key in refused)] if refused else []
-    return "\n".join([*_lines(result, lang), *new]) + "\n"
+    new = [translate("check.refused", lang), *(f"    {key}" for key in refused)] if refused else []
+    return "\n".join([*_iter_lines(result, lang), *new]) + "\n"
 
 
-def _lines(result: Result, lang: str) -> Iterator[str]:
-    names = names_told(list(result.services), lang) or say("check.none", lang)
-    head = say("check.head", lang, machines=len(result.nodes), services=names, faults=len(result.table))
-    yield from wrapped(head, 0)
-    if result.silent:
-        yield from wrapped(say("check.silent", lang, names=names_told(list(result.silent), lang)), 0)
-    if result.silent_why.why:
-        yield from wrapped(say("check.why", lang, words=result.silent_why.why), 4)
-    if result.silent_why.prevention:
-        yield from wrapped(say("check.helps", lang, words=result.silent_why.prevention), 4)
-    shown = [each for each in result.told if not each.like]
-    single = [each for each in shown if each.finding.single]
-    series = [each for each in shown if not each.finding.single]
-    complete = len(result.table) == result.faults and result.left >= 0
-    if complete and result.services and not result.lost and not result.silent:
-        yield from wrapped(say("check.safe", lang), 0)
-    for title, found in (("single", single), ("series", series[:MOST_TOLD])):
+def _iter_lines(result: OutageReport, lang: str) -> Iterator[str]:
+    names = format_names(list(result.services), lang) or translate("check.none", lang)
+    head = translate("check.head", lang, machines=len(result.nodes), services=names, faults=len(result.table))
+    yield from wrap_text(head, 0)
+    if result.inactive:
+        yield from wrap_text(translate("check.silent", lang, names=format_names(list(result.inactive), lang)), 0)
+    if result.inactive_diagnosis.cause:
+        yield from wrap_text(translate("check.why", lang, words=result.inactive_diagnosis.cause), 4)
+    if result.inactive_diagnosis.prevention:
+        yield from wrap_text(translate("check.helps", lang, words=result.inactive_diagnosis.prevention), 4)
+    shown = [each for each in result.findings if not each.grouped_under]
+    single = [each for each in shown if each.finding.is_single_fault]
+    series = [each for each in shown if not each.finding.is_single_fault]
+    complete = len(result.table) == result.fault_count and result.unexpanded >= 0
+    if complete and result.services and not result.single_fault_keys and not result.inactive:
+        yield from wrap_text(translate("check.safe", lang), 0)
+    for title, found in (("single", single), ("series", series[:MAX_SEQUENCE_FINDINGS])):
         if found:
-            yield from ["", say(f"check.title.{title}", lang)]
+            yield from ["", translate(f"check.title.{title}", lang)]
             for each in found:
-                yield from _finding(each, result, lang)
-    kinds = {each.kind: [one for one in result.bites if one.kind == each.kind] for each in result.bites}
-    costs = [each for some in kinds.values() for each in some[:MOST_BITES]]
+                yield from _format_finding(each, result, lang)
+    kinds = {each.kind: [one for one in result.advisories if one.kind == each.kind] for each in result.advisories}
+    costs = [each for some in kinds.values() for each in some[:MAX_ADVISORIES]]
     if costs:
-        yield from ["", say("check.title.bites", lang)]
+        yield from ["", translate("check.title.bites", lang)]
     for number, bite in enumerate(costs, len(shown) + 1):
-        first, *rest = wrapped(bite.text(lang), 4)
+        first, *rest = wrap_text(bite.describe(lang), 4)
         yield f"{number:2}. {first.lstrip()}"
-        yield from [*rest, *wrapped(say("check.bite.tried", lang, line=bite.line), 4)]
+        yield from [*rest, *wrap_text(translate("check.bite.tried", lang, line=bite.command), 4)]
     if result.services:
-        yield from ["", say("check.title.table", lang)]
-        yield from _table(result, lang)
+        yield from ["", translate("check.title.table", lang)]
+        yield from _format_table(result, lang)
     yield ""
-    for words in result.left_out(lang):
-        yield from wrapped(words, 0)
-    more = len(shown) - len(single) - len(series[:MOST_TOLD]) + len(result.bites) - len(costs)
+    for words in result.describe_limits(lang):
+        yield from wrap_text(words, 0)
+    more = len(shown) - len(single) - len(series[:MAX_SEQUENCE_FINDINGS]) + len(result.advisories) - len(costs)
     if more:
-        yield from wrapped(say("check.more", lang, count=more), 0)
+        yield from wrap_text(translate("check.more", lang, count=more), 0)
 
 
-def _finding(told: Told, result: Result, lang: str) -> Iterator[str]:
-    number = f"{result.told.index(told) + 1:2}. "
-    first, *rest = wrapped(sentence(told.finding, lang), 4)
+def _format_finding(told: ExplainedFinding, result: OutageReport, lang: str) -> Iterator[str]:
+    number = f"{result.findings.index(told) + 1:2}. "
+    first, *rest = wrap_text(describe_finding(told.finding, lang), 4)
     yield number + first.lstrip()
     yield from rest
-    for key, words in (("why", told.why), ("prevent", told.prevention)):
+    for key, words in (("why", told.cause), ("prevent", told.prevention)):
         if words:
-            yield from wrapped(say(f"check.{key}", lang, words=words), 4)
-    others = [happens(each.finding, lang) for each in result.told if each.like == told.finding.key]
+            yield from wrap_text(translate(f"check.{key}", lang, words=words), 4)
+    others = [describe_events(each.finding, lang) for each in result.findings if each.grouped_under == told.finding.key]
     if others:
-        yield from wrapped(say("check.too", lang, events=say("check.semicolon", lang).join(others[:MOST_ALIKE])), 4)
-    like = len(told.finding.like) + len(others[MOST_ALIKE:])
+        yield from wrap_text(
+            translate("check.too", lang, events=translate("check.semicolon", lang).join(others[:MAX_GROUPED_FINDINGS])),
+            4,
+        )
+    like = len(told.finding.similar) + len(others[MAX_GROUPED_FINDINGS:])
     if like:
-        yield from wrapped(say("check.like", lang, count=like), 4)
+        yield from wrap_text(translate("check.like", lang, count=like), 4)
     if told.file:
-        yield "    " + say("check.file", lang, file=told.file)
+        yield "    " + translate("check.file", lang, file=told.file)
 
 
-def sentence(finding: Finding, lang: str) -> str:
+def describe_finding(finding: OutageFinding, lang: str) -> str:
     """What happens, and what it ends in."""
-    return f"{happens(finding, lang)}{say('check.colon', lang)}{ends_of(finding.way.outcomes, lang, named=True)}"
+    return f"{describe_events(finding, lang)}{translate('check.colon', lang)}{describe_outcomes(finding.trace.outcomes, lang, named=True)}"
 
 
-def happens(finding: Finding, lang: str) -> str:
+def describe_events(finding: OutageFinding, lang: str) -> str:
     """What happens, one after the other."""
-    return say("check.then", lang).join(each.text(lang) for each in finding.way.events)
+    return translate("check.then", lang).join(each.describe(lang) for each in finding.trace.events)
 
 
-def _table(result: Result, lang: str) -> Iterator[str]:
+def _format_table(result: OutageReport, lang: str) -> Iterator[str]:
     quiet: list[str] = []
-    for line in shortened(lines(result.table)):
-        if line.rows[0].quiet:
-            quiet.append(faults_of(line, lang))
+    for line in condense_groups(group_rows(result.table)):
+        if line.rows[0].is_harmless:
+            quiet.append(describe_faults(line, lang))
             continue
-        left = wrapped(faults_of(line, lang), 0, LEFT)
-        right = wrapped(ends_of(line.outcomes, lang, named=False), 0, WIDTH - LEFT - 2)
+        left = wrap_text(describe_faults(line, lang), 0, FAULT_COLUMN_WIDTH)
+        right = wrap_text(describe_outcomes(line.outcomes, lang, named=False), 0, WIDTH - FAULT_COLUMN_WIDTH - 2)
         for index in range(max(len(left), len(right))):
             one = left[index] if index < len(left) else ""
             other = right[index] if index < len(right) else ""
-            yield (one + " " * (LEFT + 2 - width(one)) + other).rstrip()
+            yield (one + " " * (FAULT_COLUMN_WIDTH + 2 - width(one)) + other).rstrip()
     if quiet:
-        yield from wrapped(say("check.quiet", lang, faults=say("check.semicolon", lang).join(quiet)), 0)
+        yield from wrap_text(translate("check.quiet", lang, faults=translate("check.semicolon", lang).join(quiet)), 0)
 
 
-def faults_of(line: Line, lang: str) -> str:
+def describe_faults(line: FailoverRowGroup, lang: str) -> str:
     """What happens in the rows of a line, said once."""
     first = line.rows[0].event
     *names, last = [row.event.other for row in line.rows]
-    others = say("check.or", lang, names=", ".join(names), last=last) if names else last
-    words = replace(first, other=others).text(lang)
-    return say("check.row.like", lang, faults=words, count=line.like) if line.like else words
+    others = translate("check.or", lang, names=", ".join(names), last=last) if names else last
+    words = replace(first, other=others).describe(lang)
+    return translate("check.row.like", lang, faults=words, count=line.similar_count) if line.similar_count else words
 
 
-def ends_of(outcomes: Sequence[Outcome], lang: str, *, named: bool) -> str:
+def describe_outcomes(outcomes: Sequence[ServiceOutcome], lang: str, *, named: bool) -> str:
     """What becomes of services, the worst first: those with the same end together, those that stay not at all.
 
     Where all of them end in the same way, they need no names unless they are to be `named`.
     """
-    ends: dict[str, list[Outcome]] = {}
-    for each in sorted(outcomes, key=lambda one: not one.verdict.lost):
-        if each.verdict is not Verdict.STAYS:
-            ends.setdefault(outcome(each, lang), []).append(each)
+    ends: dict[str, list[ServiceOutcome]] = {}
+    for each in sorted(outcomes, key=lambda one: not one.verdict.is_outage):
+        if each.verdict is not ServiceVerdict.STAYS:
+            ends.setdefault(describe_outcome(each, lang), []).append(each)
     if not named and list(map(len, ends.values())) == [len(outcomes)]:
         return next(iter(ends))
-    told = [_end_of(some, lang) for some in ends.values()]
-    rest = sum(map(len, list(ends.values())[MOST_ENDS:]))
-    more = [say("check.of.more", lang, count=rest)] if rest else []
-    return say("check.semicolon", lang).join([*told[:MOST_ENDS], *more])
+    told = [_describe_shared_outcome(some, lang) for some in ends.values()]
+    rest = sum(map(len, list(ends.values())[MAX_OUTCOMES:]))
+    more = [translate("check.of.more", lang, count=rest)] if rest else []
+    return translate("check.semicolon", lang).join([*told[:MAX_OUTCOMES], *more])
 
 
-def _end_of(alike: Sequence[Outcome], lang: str) -> str:
+def _describe_shared_outcome(alike: Sequence[ServiceOutcome], lang: str) -> str:
     """The names of services, and the end that all of them come to."""
-    end = outcome(alike[0], lang, many=len(alike) > 1)
-    return say("check.of", lang, names=names_told([each.service for each in alike], lang), end=end)
+    end = describe_outcome(alike[0], lang, many=len(alike) > 1)
+    return translate("check.of", lang, names=format_names([each.service for each in alike], lang), end=end)
 
 
-def names_told(names: list[str], lang: str) -> str:
+def format_names(names: list[str], lang: str) -> str:
     """The names of services; of many only the first, and how many more there are."""
-    if len(names) <= MOST_NAMES:
-        return join(names, lang)
-    return say("check.names", lang, names=", ".join(names[: MOST_NAMES - 1]), count=len(names) - MOST_NAMES + 1)
+    if len(names) <= MAX_NAMES:
+        return format_list(names, lang)
+    return translate("check.names", lang, names=", ".join(names[: MAX_NAMES - 1]), count=len(names) - MAX_NAMES + 1)
 
 
-def outcome(given: Outcome, lang: str, *, many: bool = False) -> str:
+def describe_outcome(given: ServiceOutcome, lang: str, *, many: bool = False) -> str:
     """What becomes of a service, in a few words; `many` for several that end alike."""
     number = ".many" if many else ""
-    nodes = join(list(given.nodes), lang)
-    if given.verdict is Verdict.TWICE:
-        return say(f"check.end.twice.{given.kind}{number}", lang, nodes=nodes)
-    if given.waited is None and given.verdict is Verdict.MOVES:
-        return say(f"check.end.moves.untimed{number}", lang, nodes=nodes)
-    return say(f"check.end.{given.verdict}{number}", lang, nodes=nodes, seconds=max(1, round(given.waited or 0)))
+    nodes = format_list(list(given.nodes), lang)
+    if given.verdict is ServiceVerdict.MULTIPLE_ACTIVE:
+        return translate(f"check.end.twice.{given.conflict}{number}", lang, nodes=nodes)
+    if given.downtime is None and given.verdict is ServiceVerdict.MOVES:
+        return translate(f"check.end.moves.untimed{number}", lang, nodes=nodes)
+    return translate(
+        f"check.end.{given.verdict}{number}", lang, nodes=nodes, seconds=max(1, round(given.downtime or 0))
+    )
 
 
 # -- columns ---------------------------------------------------------------------------------------------------------
@@ -176,7 +181,7 @@ def width(words: str) -> int:
     return sum(2 if unicodedata.east_asian_width(letter) in "WF" else 1 for letter in words)
 
 
-def wrapped(words: str, indent: int, columns: int = WIDTH) -> list[str]:
+def wrap_text(words: str, indent: int, columns: int = WIDTH) -> list[str]:
     """A text in lines that fit; between wide letters it may break anywhere."""
     found, line = [], " " * indent
     for piece in _pieces(words):

@@ -8,29 +8,29 @@ from hasim.cib import Element, write_xml
 
 __all__ = ["on_disk_digest", "versioned_digest"]
 
-_UNTOLD = ("crm-debug-origin", "cib-last-written", "update-origin", "update-client", "update-user")
+_IGNORED_ATTRIBUTES = ("crm-debug-origin", "cib-last-written", "update-origin", "update-client", "update-user")
 """Attributes that say who changed the CIB, and when: copies that differ only there are the same."""
 
 
 def on_disk_digest(root: Element) -> str:
     """The digest stored beside the CIB's file: of its text on one line, with a leading blank and a final newline."""
-    return _md5(f" {_in_one_line(root)}\n")
+    return _md5(f" {_serialize(root)}\n")
 
 
 def versioned_digest(root: Element) -> str:
     """The digest that is sent with a CIB; comments and attributes that describe its last change do not count."""
-    return _md5(_in_one_line(_filtered(root)))
+    return _md5(_serialize(_filter_element(root)))
 
 
 def _md5(text: str) -> str:
     return hashlib.md5(text.encode(), usedforsecurity=False).hexdigest()
 
 
-def _in_one_line(element: Element) -> str:
+def _serialize(element: Element) -> str:
     return write_xml(element, 0, own_writer=True).replace("\n", "")
 
 
-def _filtered(element: Element) -> Element:
-    changes = dict.fromkeys(name for name in _UNTOLD if name in element.attributes)
-    children = tuple(_filtered(child) for child in element.children if not child.tag.startswith("#"))
+def _filter_element(element: Element) -> Element:
+    changes = dict.fromkeys(name for name in _IGNORED_ATTRIBUTES if name in element.attributes)
+    children = tuple(_filter_element(child) for child in element.children if not child.tag.startswith("#"))
     return element.with_attributes(changes).with_children(children)

@@ -7,7 +7,7 @@ import re
 from hasim.cib import Cib, Element
 from hasim.cib.score import parse_score
 
-__all__ = ["EditError", "counted", "created", "deleted", "merged", "replaced"]
+__all__ = ["EditError", "create_element", "delete_element", "expand_increment", "modify_element", "replace_element"]
 
 
 class EditError(Exception):
@@ -25,7 +25,7 @@ def _section(cib: Cib, scope: str) -> Element:
     return cib.configuration if scope == "configuration" else cib.section(scope)
 
 
-def _pieces(piece: Element, section: Element) -> list[Element]:
+def _list_fragments(piece: Element, section: Element) -> list[Element]:
     """The elements to put into `section`: `piece`, or its children if `piece` is such a section itself."""
     return list(piece.children) if piece.tag == section.tag else [piece]
 
@@ -36,32 +36,32 @@ def _with(cib: Cib, section: Element, changed: Element) -> Cib:
     return cib.with_section(changed)
 
 
-def created(cib: Cib, scope: str, piece: Element) -> Cib:
+def create_element(cib: Cib, scope: str, piece: Element) -> Cib:
     """The CIB with `piece` added to the section `scope`. Raises EditError for an element that exists already."""
     section = _section(cib, scope)
     changed = section
     if not scope and piece.tag != "cib":
         raise EditError("No such device or address", piece)
-    for each in _pieces(piece, section):
+    for each in _list_fragments(piece, section):
         if any(child.tag == each.tag and child.id == each.id for child in changed.children):
             raise EditError("File exists", each)
         changed = changed.with_child(each)
     return _with(cib, section, changed)
 
 
-def merged(cib: Cib, scope: str, piece: Element, *, create: bool) -> Cib:
+def modify_element(cib: Cib, scope: str, piece: Element, *, create: bool) -> Cib:
     """The CIB with `piece` merged into the existing element of the same tag and id.
 
     An element that does not exist is added if `create`, else EditError is raised.
     """
     if piece.tag == "cib":
-        return _with_updates(Cib(_lay_over(cib.root, piece)), cib)
+        return _with_updates(Cib(_merge(cib.root, piece)), cib)
     section = _section(cib, scope)
-    for each in _pieces(piece, section):
+    for each in _list_fragments(piece, section):
         section = _section(cib, scope)
         present = _find(section, each)
         if present is not None:
-            cib = Cib(_lay_over(present, each)) if present is cib.root else cib.edit(present, _lay_over(present, each))
+            cib = Cib(_merge(present, each)) if present is cib.root else cib.edit(present, _merge(present, each))
         elif create:
             cib = _with(cib, section, section.with_child(each))
         else:
@@ -86,7 +86,7 @@ def _with_updates(changed: Cib, cib: Cib) -> Cib:
 _COUNT = re.compile(r"(?:\+\+|\+=(-?\d+))$")
 
 
-def counted(present: Element, name: str, value: str) -> str:
+def expand_increment(present: Element, name: str, value: str) -> str:
     """The new value of the attribute `name`; ``epoch++`` or ``value+=5`` add to its present value."""
     more = _COUNT.match(value.removeprefix(name)) if value.startswith(name) else None
     if more is None:
@@ -94,20 +94,20 @@ def counted(present: Element, name: str, value: str) -> str:
     return str(parse_score(present.get(name) or "0") + int(more[1] or 1))
 
 
-def _lay_over(present: Element, piece: Element) -> Element:
-    changed = present.with_attributes({name: counted(present, name, value) for name, value in piece.attributes.items()})
+def _merge(present: Element, piece: Element) -> Element:
+    changed = present.with_attributes(
+        {name: expand_increment(present, name, value) for name, value in piece.attributes.items()}
+    )
     for child in piece.children:
         match = next((each for each in changed.children if each.tag == child.tag and each.id == child.id), None)
         if match is None:
             changed = changed.with_child(child)
         else:
-            changed = changed.with_children(
-                _lay_over(each, child) if each is match else each for each in changed.children
-            )
+            changed = changed.with_children(_merge(each, child) if each is match else each for each in changed.children)
     return changed
 
 
-def replaced(cib: Cib, scope: str, piece: Element) -> Cib:
+def replace_element(cib: Cib, scope: str, piece: Element) -> Cib:
     """The CIB with an element in place of the one of the same tag and id; EditError if there is none.
 
     A whole CIB that is older than the present one is refused.
@@ -125,7 +125,7 @@ def replaced(cib: Cib, scope: str, piece: Element) -> Cib:
     return cib.edit(present, piece)
 
 
-def deleted(cib: Cib, scope: str, piece: Element) -> Cib:
+def delete_element(cib: Cib, scope: str, piece: Element) -> Cib:
     """The CIB without the first element that has the tag and all attributes of `piece`; unchanged if there is none.
 
     If `piece` is the section `scope` itself, this is done for each of its children. ``cibadmin --delete`` does so, and
@@ -134,7 +134,7 @@ def deleted(cib: Cib, scope: str, piece: Element) -> Cib:
     section = _section(cib, scope)
     if scope and piece.tag == section.tag:
         for child in piece.children:
-            cib = deleted(cib, scope, child)
+            cib = delete_element(cib, scope, child)
         return cib
     for each in section.walk():
         if each.tag == piece.tag and all(each.get(name) == value for name, value in piece.attributes.items()):

@@ -6,13 +6,13 @@ from dataclasses import dataclass
 
 from hasim.cib import Cib, Element
 
-__all__ = ["Found", "add_pair", "delete_pair", "find_pairs", "safe_id", "set_pair"]
+__all__ = ["NvpairMatch", "add_pair", "delete_pair", "find_pairs", "make_safe_id", "set_pair"]
 
 _KEPT = "-_."
 
 
 @dataclass(frozen=True, slots=True)
-class Found:
+class NvpairMatch:
     """An existing name/value pair and the set that contains it."""
 
     set: Element
@@ -24,21 +24,21 @@ class Found:
         return self.pair.get("value") or ""
 
 
-def safe_id(text: str) -> str:
+def make_safe_id(text: str) -> str:
     """Text as (part of) an XML id: characters that an id cannot hold become dots."""
     return "".join(letter if letter.isalnum() or letter in _KEPT else "." for letter in text)
 
 
 def find_pairs(
     holder: Element, set_tag: str, name: str = "", *, set_id: str = "", pair_id: str = "", deep: bool = False
-) -> list[Found]:
+) -> list[NvpairMatch]:
     """The name/value pairs in those sets of `holder` that are called `set_tag`, in document order.
 
     `name`, `set_id` and `pair_id` restrict the result where given. `deep` also searches all elements below `holder`.
     """
     sets = [each for each in (holder.walk() if deep else holder.children) if each.tag == set_tag]
     return [
-        Found(each, pair)
+        NvpairMatch(each, pair)
         for each in sets
         if not set_id or each.id == set_id
         for pair in each.all("nvpair")
@@ -53,7 +53,7 @@ def set_pair(
 
     A missing set is created. An existing pair with that name or id is changed in place.
     """
-    pair_id = pair_id or f"{set_id}-{safe_id(name)}"
+    pair_id = pair_id or f"{set_id}-{make_safe_id(name)}"
     for found in find_pairs(holder, set_tag, set_id=set_id):
         if found.pair.id == pair_id or found.pair.get("name") == name:
             changed = found.pair.with_attributes({"name": name, "value": value})
@@ -70,6 +70,6 @@ def add_pair(cib: Cib, holder: Element, set_tag: str, pair: Element, *, set_id: 
     return cib.edit(target, target.with_child(pair))
 
 
-def delete_pair(cib: Cib, found: Found) -> Cib:
+def delete_pair(cib: Cib, found: NvpairMatch) -> Cib:
     """The CIB without that pair; the set stays, even if it is empty then."""
     return cib.edit(found.pair, None)

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 
 from hasim.cib import Element
 
-__all__ = ["PatchError", "difference", "patched", "source_version"]
+__all__ = ["PatchError", "apply_patchset", "create_patchset", "source_version"]
 
 _VERSION = ("admin_epoch", "epoch", "num_updates")
 
@@ -20,7 +20,7 @@ class PatchError(Exception):
     """The patch cannot be applied to the document. The message is the path of the change that failed."""
 
 
-def difference(old: Element, new: Element, *, versions: bool = True) -> Element | None:
+def create_patchset(old: Element, new: Element, *, versions: bool = True) -> Element | None:
     """The patch that turns `old` into `new`; None if they are equal. Without `versions`, the versions are ignored."""
     if not versions:
         old, new = (each.with_attributes(dict.fromkeys(_VERSION)) for each in (old, new))
@@ -58,7 +58,7 @@ def _changes(old: Element, new: Element, path: str) -> Iterator[Element]:
         result = Element("change-result", {}, (new.with_children(()),))
         if listed:
             yield Element("change", {"operation": "modify", "path": path}, (Element("change-list", {}, listed), result))
-    moved = _moved(old, new)
+    moved = _find_moved(old, new)
     for position, child in enumerate(new.children):
         before = _match(child, old.children)
         if before is None:
@@ -80,7 +80,7 @@ def _attribute_changes(old: Element, new: Element) -> Iterator[Element]:
             yield Element("change-attr", {"name": name, "operation": "unset"})
 
 
-def _moved(old: Element, new: Element) -> set[int]:
+def _find_moved(old: Element, new: Element) -> set[int]:
     """The indexes in `new` of the children that have to be moved, counting only children that both elements have."""
     skipped_old = {index for index, child in enumerate(old.children) if _match(child, new.children) is None}
     skipped_new = {index for index, child in enumerate(new.children) if _match(child, old.children) is None}
@@ -110,7 +110,7 @@ def source_version(patch: Element) -> tuple[int, int, int] | None:
     return admin_epoch, epoch, num_updates
 
 
-def patched(root: Element, patch: Element) -> Element:
+def apply_patchset(root: Element, patch: Element) -> Element:
     """The document with a patch applied. Raises PatchError if that is impossible."""
     moves = []
     for change in patch.all("change"):
@@ -140,7 +140,7 @@ def _apply(root: Element, change: Element) -> Element:
 def _at(element: Element, steps: list[tuple[str, str]], change: Element, operation: str) -> Element | None:
     """`element` with `change` applied to its descendant at the path `steps`; None if it is itself deleted."""
     if not steps:
-        return _changed(element, change, operation)
+        return _apply_change(element, change, operation)
     tag, id = steps[0]
     children = list(element.children)
     index = next((n for n, each in enumerate(children) if each.tag == tag and each.id == id), None)
@@ -162,7 +162,7 @@ def _position(change: Element, number: int) -> int:
     return min(int(text), number) if text.isdigit() else number
 
 
-def _changed(element: Element, change: Element, operation: str) -> Element | None:
+def _apply_change(element: Element, change: Element, operation: str) -> Element | None:
     if operation == "delete":
         return None
     if operation == "create":

@@ -8,7 +8,7 @@ from xml.etree import ElementTree
 
 from hasim.cib import Element
 
-__all__ = ["Match", "XPathError", "select"]
+__all__ = ["XPathError", "XPathMatch", "select"]
 
 _LAST_ATTRIBUTE = re.compile(r"/@([\w.-]+)(?=\s*(?:\||$))")
 
@@ -18,7 +18,7 @@ class XPathError(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Match:
+class XPathMatch:
     """An element that was found, with its ancestors from the root down."""
 
     element: Element
@@ -31,7 +31,7 @@ class Match:
         return "".join(f"/{each.tag}" + (f"[@id='{each.id}']" if each.id else "") for each in way)
 
 
-def select(root: Element, expression: str) -> list[Match]:
+def select(root: Element, expression: str) -> list[XPathMatch]:
     """The elements that `expression` selects, in document order. Raises XPathError if it is not valid.
 
     An expression that ends with an attribute selects the elements that have it, as in Pacemaker's tools. One that
@@ -40,8 +40,8 @@ def select(root: Element, expression: str) -> list[Match]:
     import elementpath  # not at the top: takes tenths of a second, and few commands need it
     from elementpath.xpath1 import XPath1Parser
 
-    known: dict[ElementTree.Element, Match] = {}
-    tree = ElementTree.ElementTree(_mirrored(root, (), known))
+    known: dict[ElementTree.Element, XPathMatch] = {}
+    tree = ElementTree.ElementTree(_copy_to_etree(root, (), known))
     try:
         found = elementpath.select(tree, _LAST_ATTRIBUTE.sub(r"[@\1]", expression), parser=XPath1Parser)
     except (elementpath.ElementPathError, ArithmeticError, ValueError, TypeError) as error:
@@ -49,13 +49,13 @@ def select(root: Element, expression: str) -> list[Match]:
     return [known[each] for each in found if each in known] if isinstance(found, list) else []
 
 
-def _mirrored(
-    element: Element, ancestors: tuple[Element, ...], known: dict[ElementTree.Element, Match]
+def _copy_to_etree(
+    element: Element, ancestors: tuple[Element, ...], known: dict[ElementTree.Element, XPathMatch]
 ) -> ElementTree.Element:
     """A copy of the element for ``elementpath``; `known` maps each copy to its original."""
     copy = ElementTree.Element(element.tag, dict(element.attributes))
     copy.text = element.text
-    known[copy] = Match(element, ancestors)
+    known[copy] = XPathMatch(element, ancestors)
     below = (child for child in element.children if not child.tag.startswith("#"))
-    copy.extend(_mirrored(child, (*ancestors, element), known) for child in below)
+    copy.extend(_copy_to_etree(child, (*ancestors, element), known) for child in below)
     return copy

@@ -9,10 +9,10 @@ from collections import Counter
 from collections.abc import Iterator
 
 from hasim.cib import Cib
-from hasim.cib.ids import wrong_ids
-from hasim.cib.schema.structure import shape_problems
+from hasim.cib.ids import find_invalid_ids
+from hasim.cib.schema.structure import find_structure_violations
 
-__all__ = ["problems"]
+__all__ = ["find_schema_violations"]
 
 _REFERENCES = {
     "rsc_location": ("rsc",),
@@ -58,30 +58,36 @@ _SHARED_IDS = (
 )
 
 
-def problems(cib: Cib, *, shape: bool = True) -> list[str]:
+def find_schema_violations(cib: Cib, *, shape: bool = True) -> list[str]:
     """The violations of the schema in the configuration, one line each; empty if it is valid.
 
     Without `shape`, wrong children, attributes and values are not looked for: the caller has reported them itself.
     """
-    found = [*_misnamed(cib), *_missing(cib), *_duplicates(cib), *_dangling(cib), *_contradictions(cib)]
+    found = [
+        *_check_id_syntax(cib),
+        *_check_required(cib),
+        *_check_duplicates(cib),
+        *_check_references(cib),
+        *_check_contradictions(cib),
+    ]
     checked = (cib.root.get("validate-with") or "").startswith("pacemaker-3.")
-    return found or (list(shape_problems(cib.root)) if checked and shape else [])
+    return found or (list(find_structure_violations(cib.root)) if checked and shape else [])
 
 
-def _misnamed(cib: Cib) -> Iterator[str]:
+def _check_id_syntax(cib: Cib) -> Iterator[str]:
     if (cib.root.get("validate-with") or "").startswith("pacemaker-"):
-        for one in wrong_ids(cib.configuration):
+        for one in find_invalid_ids(cib.configuration):
             yield f"element {one.tag}: Relax-NG validity error : Type ID doesn't allow value '{one.id}'"
 
 
-def _missing(cib: Cib) -> Iterator[str]:
+def _check_required(cib: Cib) -> Iterator[str]:
     for element in cib.configuration.walk():
         for name in _REQUIRED.get(element.tag, ()):
             if element.get(name) is None:
                 yield f"element {element.tag}: Relax-NG validity error : Element {element.tag} lacks attribute {name}"
 
 
-def _duplicates(cib: Cib) -> Iterator[str]:
+def _check_duplicates(cib: Cib) -> Iterator[str]:
     owners = [element for element in cib.configuration.walk() if element.id and element.tag not in _SHARED_IDS]
     for id, number in Counter(element.id for element in owners).items():
         if number > 1:
@@ -89,7 +95,7 @@ def _duplicates(cib: Cib) -> Iterator[str]:
             yield f"element {last.tag}: Relax-NG validity error : ID {id} already defined"
 
 
-def _dangling(cib: Cib) -> Iterator[str]:
+def _check_references(cib: Cib) -> Iterator[str]:
     known = {element.id for element in cib.configuration.walk() if element.tag not in _WITHOUT_ID}
     known_or_absent = known | {""}
     for element in cib.configuration.walk():
@@ -110,7 +116,7 @@ def _dangling(cib: Cib) -> Iterator[str]:
             yield f"element resource_ref: {_UNKNOWN.format('id', element.id)}"
 
 
-def _contradictions(cib: Cib) -> Iterator[str]:
+def _check_contradictions(cib: Cib) -> Iterator[str]:
     for element in cib.constraints.all("rsc_location"):
         if element.get("node") is not None and element.first("rule") is not None:
             yield "element rsc_location: Relax-NG validity error : Element rsc_location has extra content: rule"

@@ -11,15 +11,15 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 
 from hasim.cib import Element
-from hasim.cib.cache import by_identity
+from hasim.cib.cache import cache_by_identity
 from hasim.cib.ids import is_id
 
-__all__ = ["shape_problems"]
+__all__ = ["find_structure_violations"]
 
-Check = Callable[[str], object]
+ValueCheck = Callable[[str], object]
 
 
-def _one_of(*values: str) -> Check:
+def _one_of(*values: str) -> ValueCheck:
     return lambda text: text in values
 
 
@@ -27,9 +27,9 @@ def _text(_value: str) -> bool:
     return True
 
 
-_id: Check = is_id
-_score: Check = re.compile(r"\s*[+-]?\d+\s*|[+-]?INFINITY").fullmatch
-_integer: Check = re.compile(r"\s*[+-]?\d+\s*").fullmatch
+_id: ValueCheck = is_id
+_score: ValueCheck = re.compile(r"\s*[+-]?\d+\s*|[+-]?INFINITY").fullmatch
+_integer: ValueCheck = re.compile(r"\s*[+-]?\d+\s*").fullmatch
 _boolean = _one_of("true", "false", "1", "0")
 _role = _one_of("Stopped", "Started", "Promoted", "Unpromoted", "Master", "Slave")
 _action = _one_of("start", "promote", "demote", "stop")
@@ -37,28 +37,28 @@ _kind = _one_of("Optional", "Mandatory", "Serialize")
 
 
 @dataclass(frozen=True, slots=True)
-class _Shape:
+class _ElementRule:
     """What the schema allows for one element: attributes with checks of their values, and the tags of its children."""
 
-    required: dict[str, Check] = field(default_factory=dict)
-    optional: dict[str, Check] = field(default_factory=dict)
+    required: dict[str, ValueCheck] = field(default_factory=dict)
+    optional: dict[str, ValueCheck] = field(default_factory=dict)
     children: tuple[str, ...] = ()
 
 
-_ID: dict[str, Check] = {"id": _id}
-_ABOUT: dict[str, Check] = {"description": _text}
+_ID: dict[str, ValueCheck] = {"id": _id}
+_ABOUT: dict[str, ValueCheck] = {"description": _text}
 _SETS = ("meta_attributes", "instance_attributes")
-_SET = _Shape({}, {"id": _id, "id-ref": _text, "score": _score}, ("rule", "nvpair"))
-_PRIMITIVE: dict[str, Check] = {
+_SET = _ElementRule({}, {"id": _id, "id-ref": _text, "score": _score}, ("rule", "nvpair"))
+_PRIMITIVE: dict[str, ValueCheck] = {
     "class": _one_of("ocf", "lsb", "heartbeat", "stonith", "upstart", "service", "systemd", "nagios"),
     "provider": _text,
     "type": _text,
     "template": _text,
 }
 _UNITS = ("seconds", "minutes", "hours", "days", "weeks", "months", "years", "moon", "monthdays", "weekdays")
-_DATE: dict[str, Check] = dict.fromkeys((*_UNITS, "yeardays", "yearsdays", "weekyears"), _text)
+_DATE: dict[str, ValueCheck] = dict.fromkeys((*_UNITS, "yeardays", "yearsdays", "weekyears"), _text)
 _RULES = ("expression", "date_expression", "rsc_expression", "op_expression", "rule")
-_CONTAINER = _Shape(
+_CONTAINER = _ElementRule(
     {"image": _text},
     {
         **dict.fromkeys(("replicas", "replicas-per-host", "masters", "promoted-max"), _integer),
@@ -67,28 +67,28 @@ _CONTAINER = _Shape(
 )
 _COLLECTIVE = (*_SETS, "primitive", "group")
 
-_SHAPES: dict[str, _Shape] = {
-    "crm_config": _Shape(children=("cluster_property_set",)),
-    "rsc_defaults": _Shape(children=("meta_attributes",)),
-    "op_defaults": _Shape(children=("meta_attributes",)),
-    "nodes": _Shape(children=("node",)),
-    "node": _Shape(
+_ELEMENT_RULES: dict[str, _ElementRule] = {
+    "crm_config": _ElementRule(children=("cluster_property_set",)),
+    "rsc_defaults": _ElementRule(children=("meta_attributes",)),
+    "op_defaults": _ElementRule(children=("meta_attributes",)),
+    "nodes": _ElementRule(children=("node",)),
+    "node": _ElementRule(
         {"id": _text, "uname": _text},
         {**_ABOUT, "type": _one_of("member", "ping", "remote", "normal"), "score": _score},
         ("instance_attributes", "utilization"),
     ),
-    "resources": _Shape(children=("primitive", "template", "group", "clone", "master", "bundle")),
-    "primitive": _Shape(_ID, {**_ABOUT, **_PRIMITIVE}, (*_SETS, "operations", "utilization")),
-    "template": _Shape(_ID, {**_ABOUT, **_PRIMITIVE}, (*_SETS, "operations", "utilization")),
-    "operations": _Shape({}, {"id": _id, "id-ref": _text}, ("op",)),
-    "group": _Shape(_ID, _ABOUT, (*_SETS, "primitive")),
-    "clone": _Shape(_ID, _ABOUT, _COLLECTIVE),
-    "master": _Shape(_ID, _ABOUT, _COLLECTIVE),
-    "bundle": _Shape(_ID, _ABOUT, (*_SETS, "docker", "rkt", "podman", "network", "storage", "primitive")),
+    "resources": _ElementRule(children=("primitive", "template", "group", "clone", "master", "bundle")),
+    "primitive": _ElementRule(_ID, {**_ABOUT, **_PRIMITIVE}, (*_SETS, "operations", "utilization")),
+    "template": _ElementRule(_ID, {**_ABOUT, **_PRIMITIVE}, (*_SETS, "operations", "utilization")),
+    "operations": _ElementRule({}, {"id": _id, "id-ref": _text}, ("op",)),
+    "group": _ElementRule(_ID, _ABOUT, (*_SETS, "primitive")),
+    "clone": _ElementRule(_ID, _ABOUT, _COLLECTIVE),
+    "master": _ElementRule(_ID, _ABOUT, _COLLECTIVE),
+    "bundle": _ElementRule(_ID, _ABOUT, (*_SETS, "docker", "rkt", "podman", "network", "storage", "primitive")),
     "docker": _CONTAINER,
     "rkt": _CONTAINER,
     "podman": _CONTAINER,
-    "network": _Shape(
+    "network": _ElementRule(
         {},
         {
             "ip-range-start": _text,
@@ -99,18 +99,18 @@ _SHAPES: dict[str, _Shape] = {
         },
         ("port-mapping",),
     ),
-    "port-mapping": _Shape(_ID, {"port": _integer, "internal-port": _integer, "range": _text}),
-    "storage": _Shape(children=("storage-mapping",)),
-    "storage-mapping": _Shape(
+    "port-mapping": _ElementRule(_ID, {"port": _integer, "internal-port": _integer, "range": _text}),
+    "storage": _ElementRule(children=("storage-mapping",)),
+    "storage-mapping": _ElementRule(
         {**_ID, "target-dir": _text}, {"source-dir": _text, "source-dir-root": _text, "options": _text}
     ),
     "cluster_property_set": _SET,
     "meta_attributes": _SET,
     "instance_attributes": _SET,
     "utilization": _SET,
-    "nvpair": _Shape({}, {"id": _id, "id-ref": _text, "name": _text, "value": _text}),
-    "constraints": _Shape(children=("rsc_location", "rsc_colocation", "rsc_order", "rsc_ticket")),
-    "rsc_location": _Shape(
+    "nvpair": _ElementRule({}, {"id": _id, "id-ref": _text, "name": _text, "value": _text}),
+    "constraints": _ElementRule(children=("rsc_location", "rsc_colocation", "rsc_order", "rsc_ticket")),
+    "rsc_location": _ElementRule(
         _ID,
         {
             "rsc": _text,
@@ -123,7 +123,7 @@ _SHAPES: dict[str, _Shape] = {
         },
         ("resource_set", "rule", "lifetime"),
     ),
-    "rsc_colocation": _Shape(
+    "rsc_colocation": _ElementRule(
         _ID,
         {
             "rsc": _text,
@@ -140,7 +140,7 @@ _SHAPES: dict[str, _Shape] = {
         },
         ("resource_set", "lifetime", "rule"),
     ),
-    "rsc_order": _Shape(
+    "rsc_order": _ElementRule(
         _ID,
         {
             "first": _text,
@@ -157,16 +157,16 @@ _SHAPES: dict[str, _Shape] = {
         },
         ("resource_set", "lifetime", "rule"),
     ),
-    "rsc_ticket": _Shape(
+    "rsc_ticket": _ElementRule(
         {**_ID, "ticket": _text},
         {"rsc": _text, "rsc-role": _role, "loss-policy": _one_of("stop", "demote", "fence", "freeze")},
         ("resource_set",),
     ),
-    "resource_ref": _Shape({"id": _text}),
-    "tags": _Shape(children=("tag",)),
-    "tag": _Shape(_ID, {}, ("obj_ref",)),
-    "obj_ref": _Shape({"id": _text}),
-    "expression": _Shape(
+    "resource_ref": _ElementRule({"id": _text}),
+    "tags": _ElementRule(children=("tag",)),
+    "tag": _ElementRule(_ID, {}, ("obj_ref",)),
+    "obj_ref": _ElementRule({"id": _text}),
+    "expression": _ElementRule(
         {
             **_ID,
             "attribute": _text,
@@ -178,9 +178,9 @@ _SHAPES: dict[str, _Shape] = {
             "value-source": _one_of("literal", "param", "meta"),
         },
     ),
-    "date_spec": _Shape(_ID, _DATE),
-    "duration": _Shape(_ID, _DATE),
-    "rule": _Shape(
+    "date_spec": _ElementRule(_ID, _DATE),
+    "duration": _ElementRule(_ID, _DATE),
+    "rule": _ElementRule(
         {},
         {
             "id": _id,
@@ -192,51 +192,51 @@ _SHAPES: dict[str, _Shape] = {
         },
         _RULES,
     ),
-    "fencing-topology": _Shape(children=("fencing-level",)),
-    "alerts": _Shape(children=("alert",)),
-    "alert": _Shape({**_ID, "path": _text}, _ABOUT, (*_SETS, "select", "recipient")),
-    "recipient": _Shape({**_ID, "value": _text}, _ABOUT, _SETS),
-    "acls": _Shape(children=("acl_target", "acl_group", "acl_role")),
-    "acl_target": _Shape({"id": _text}, {"name": _text}, ("role",)),
-    "acl_group": _Shape(_ID, {"name": _text}, ("role",)),
-    "acl_role": _Shape(_ID, _ABOUT, ("acl_permission",)),
-    "acl_permission": _Shape(
+    "fencing-topology": _ElementRule(children=("fencing-level",)),
+    "alerts": _ElementRule(children=("alert",)),
+    "alert": _ElementRule({**_ID, "path": _text}, _ABOUT, (*_SETS, "select", "recipient")),
+    "recipient": _ElementRule({**_ID, "value": _text}, _ABOUT, _SETS),
+    "acls": _ElementRule(children=("acl_target", "acl_group", "acl_role")),
+    "acl_target": _ElementRule({"id": _text}, {"name": _text}, ("role",)),
+    "acl_group": _ElementRule(_ID, {"name": _text}, ("role",)),
+    "acl_role": _ElementRule(_ID, _ABOUT, ("acl_permission",)),
+    "acl_permission": _ElementRule(
         {**_ID, "kind": _one_of("read", "write", "deny")},
         {**_ABOUT, "xpath": _text, "reference": _text, "object-type": _text, "attribute": _text},
     ),
-    "role": _Shape({"id": _text}),
+    "role": _ElementRule({"id": _text}),
 }
 _SECTIONS = ("crm_config", "nodes", "resources", "constraints", "fencing-topology", "tags", "alerts", "acls")
-_CONFIGURATION = _Shape(children=(*_SECTIONS, "rsc_defaults", "op_defaults"))
+_CONFIGURATION = _ElementRule(children=(*_SECTIONS, "rsc_defaults", "op_defaults"))
 
 
-def shape_problems(root: Element) -> Iterator[str]:
+def find_structure_violations(root: Element) -> Iterator[str]:
     """The violations of the schema's structure, one line each, in the words of the XML library's checker."""
     for child in root.children:
         if child.tag not in ("configuration", "status") and not child.tag.startswith("#"):
             yield f"element {child.tag}: Relax-NG validity error : Element cib has extra content: {child.tag}"
     configuration = root.first("configuration")
     if configuration is not None:
-        yield from _children(configuration, _CONFIGURATION)
-        yield from (line for section in configuration.children for line in _of_section(section))
+        yield from _check_children(configuration, _CONFIGURATION)
+        yield from (line for section in configuration.children for line in _check_section(section))
 
 
-@by_identity(50)
-def _of_section(section: Element) -> tuple[str, ...]:
+@cache_by_identity(50)
+def _check_section(section: Element) -> tuple[str, ...]:
     """The violations in one section; cached, since a command leaves most sections as they are."""
-    return tuple(_of(section))
+    return tuple(_check_element(section))
 
 
-def _of(element: Element) -> Iterator[str]:
-    shape = _SHAPES.get(element.tag)
+def _check_element(element: Element) -> Iterator[str]:
+    shape = _ELEMENT_RULES.get(element.tag)
     if shape is not None:
-        yield from _attributes(element, shape)
-        yield from _children(element, shape)
-        yield from _choices(element)
-        yield from (line for child in element.children for line in _of(child))
+        yield from _check_attributes(element, shape)
+        yield from _check_children(element, shape)
+        yield from _check_choices(element)
+        yield from (line for child in element.children for line in _check_element(child))
 
 
-def _attributes(element: Element, shape: _Shape) -> Iterator[str]:
+def _check_attributes(element: Element, shape: _ElementRule) -> Iterator[str]:
     known = shape.required | shape.optional
     for name, value in element.attributes.items():
         if name not in known:
@@ -247,7 +247,7 @@ def _attributes(element: Element, shape: _Shape) -> Iterator[str]:
         yield _line(element, f"Element {element.tag} failed to validate attributes")
 
 
-def _children(element: Element, shape: _Shape) -> Iterator[str]:
+def _check_children(element: Element, shape: _ElementRule) -> Iterator[str]:
     for child in element.children:
         if child.tag not in shape.children and not child.tag.startswith("#"):
             yield _line(element, f"Element {element.tag} has extra content: {child.tag}")
@@ -262,7 +262,7 @@ _SIDES = {
 """What a constraint without resource sets must have: all attributes of one of these groups."""
 
 
-def _choices(element: Element) -> Iterator[str]:
+def _check_choices(element: Element) -> Iterator[str]:
     """Check the rules that involve several attributes or children of an element."""
     has = element.attributes.__contains__
     wrong = {

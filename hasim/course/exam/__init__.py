@@ -10,13 +10,13 @@ from functools import cache
 from typing import Final
 
 from hasim.course.exam import build_site, fencing, rolling_reboot, troubleshooting
-from hasim.course.exercise import Task
+from hasim.course.exercise import TaskExercise
 
-PRACTICE: Final = 1
+PRACTICE_EXAM: Final = 1
 """The number of the exam if nobody has chosen one."""
 
 
 @cache
-def paper(number: int) -> tuple[Task, ...]:
+def build_exam(number: int) -> tuple[TaskExercise, ...]:
     """The tasks of the exam with that number, the same ones on every machine."""
     return tuple(each.task(number) for each in (build_site, troubleshooting, fencing, rolling_reboot))

@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from hasim.course.exam.variants import draw, start
-from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.predicates import page, place, places, returned, tried
-from hasim.course.tutorial import NODES, killed, other
+from hasim.course.exam.variants import build_setup, choose_variant
+from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
+from hasim.course.predicates import get_location, get_serving_node, list_locations, simulate_crash_and_return, tried
+from hasim.course.tutorial import NODES, get_peer, kill_httpd
 from hasim.i18n.message import Message
 from hasim.session import Session
 
-NOTICED = 16
+RECOVERY_SECONDS = 16
 """Seconds after which a lost resource with a monitor every ten seconds has been missed and started again."""
 
 
 @dataclass(frozen=True, slots=True)
-class Site:
+class SiteSpecification:
     """The site to build. `crashes` is the number of crashes of the web server that must move it to the other node."""
 
     server: str
@@ -25,64 +25,69 @@ class Site:
     home: str
     crashes: int
 
-    def up(self, session: Session) -> str:
+    def get_active_node(self, session: Session) -> str:
         """The node where both resources run and that serves the page to users; "" for none."""
-        node = page(session, self.ip)
-        return node if node and place(session, self.server) == place(session, self.address) == node else ""
+        node = get_serving_node(session, self.ip)
+        return (
+            node if node and get_location(session, self.server) == get_location(session, self.address) == node else ""
+        )
 
-    def in_order(self, session: Session) -> bool:
+    def is_ordered(self, session: Session) -> bool:
         """Whether stopping the address stops the web server, and stopping the web server leaves the address."""
         without_address = tried(session, {"at": "node1", "run": f"crm resource stop {self.address}"})
         without_server = tried(session, {"at": "node1", "run": f"crm resource stop {self.server}"})
         return (
-            not places(without_address, self.server)
-            and not places(without_server, self.server)
-            and len(places(without_server, self.address)) == 1
+            not list_locations(without_address, self.server)
+            and not list_locations(without_server, self.server)
+            and len(list_locations(without_server, self.address)) == 1
         )
 
-    def watched(self, session: Session) -> bool:
+    def is_monitored(self, session: Session) -> bool:
         """Whether the loss of either resource is noticed and repaired in time."""
         losses = {
-            self.server: killed(self.home)[0],
+            self.server: kill_httpd(self.home)[0],
             self.address: {"at": self.home, "run": f"ip addr del {self.ip}/24 dev ens33"},
         }
         for part, loss in losses.items():
             branch = session.fork("loss")
-            branch.input(loss)
-            lost = not places(branch, part)
-            branch.input({"wait": NOTICED})
-            if not (lost and self.up(branch)):
+            branch.apply(loss)
+            lost = not list_locations(branch, part)
+            branch.apply({"wait": RECOVERY_SECONDS})
+            if not (lost and self.get_active_node(branch)):
                 return False
         return True
 
-    def gives_up(self, session: Session) -> bool:
+    def moves_at_threshold(self, session: Session) -> bool:
         """Whether the site moves to the other node after exactly `crashes` crashes of the web server."""
-        if self.up(session) != self.home:
+        if self.get_active_node(session) != self.home:
             return False
-        ends = [self.up(tried(session, *killed(self.home, times))) for times in (self.crashes - 1, self.crashes)]
-        return ends == [self.home, other(self.home)]
+        ends = [
+            self.get_active_node(tried(session, *kill_httpd(self.home, times)))
+            for times in (self.crashes - 1, self.crashes)
+        ]
+        return ends == [self.home, get_peer(self.home)]
 
-    def stays_away(self, session: Session) -> bool:
+    def avoids_failback(self, session: Session) -> bool:
         """Whether the site, after its home node has crashed and returned, stays on the other node."""
-        return self.up(returned(session, self.home)) == other(self.home)
+        return self.get_active_node(simulate_crash_and_return(session, self.home)) == get_peer(self.home)
 
 
-def site(number: int) -> Site:
+def choose_site(number: int) -> SiteSpecification:
     """The site of the exam with that number."""
-    return Site(
-        draw(number, "server", ("httpd", "web", "www", "apache", "shop", "portal")),
-        draw(number, "address", ("vip", "address", "ip", "front", "entry")),
-        f"192.168.0.{draw(number, 'ip', range(210, 240))}",
-        draw(number, "home", NODES),
-        draw(number, "crashes", (2, 3, 4)),
+    return SiteSpecification(
+        choose_variant(number, "server", ("httpd", "web", "www", "apache", "shop", "portal")),
+        choose_variant(number, "address", ("vip", "address", "ip", "front", "entry")),
+        f"192.168.0.{choose_variant(number, 'ip', range(210, 240))}",
+        choose_variant(number, "home", NODES),
+        choose_variant(number, "crashes", (2, 3, 4)),
     )
 
 
-def task(number: int) -> Task:
+def build_task(number: int) -> TaskExercise:
     """The task of the exam with that number."""
-    one = site(number)
-    there = other(one.home)
-    return Task(
+    one = choose_site(number)
+    there = get_peer(one.home)
+    return TaskExercise(
         name="exam/build",
         title=Message(en="Task 1: build it", ja="課題 1: 構築"),
         text=Message(
@@ -99,57 +104,57 @@ def task(number: int) -> Task:
             f"クラッシュは {one.crashes} 回目で {there} へ移り、それまではその場で復旧する。{one.home} が落ちて復帰しても、"
             "サイトは移った先にとどまる。",
         ),
-        start=start(number, "two-servers", ()),
+        setup=build_setup(number, "two-servers", ()),
         goals=(
-            Goal(
+            TaskGoal(
                 Message(
                     en=f"the site runs on {one.home} and answers at {one.ip}",
                     ja=f"サイトは {one.home} で動き、{one.ip} で応答する",
                 ),
-                lambda s: one.up(s) == one.home,
+                lambda s: one.get_active_node(s) == one.home,
             ),
-            Goal(
+            TaskGoal(
                 Message(
                     en=f"{one.server} depends on {one.address}, and not {one.address} on {one.server}",
                     ja=f"{one.server} は {one.address} に依存し、逆は依存しない",
                 ),
-                one.in_order,
+                one.is_ordered,
             ),
-            Goal(
+            TaskGoal(
                 Message(en="the loss of either part is noticed in time", ja="どちらが落ちても、すぐに気付く"),
-                one.watched,
+                one.is_monitored,
             ),
-            Goal(
+            TaskGoal(
                 Message(
                     en=f"crash number {one.crashes} leads to {there}, none before it does",
                     ja=f"{one.crashes} 回目のクラッシュで {there} へ、それまでは移らない",
                 ),
-                one.gives_up,
+                one.moves_at_threshold,
             ),
-            Goal(Message(en="it does not run back", ja="勝手に戻らない"), one.stays_away),
+            TaskGoal(Message(en="it does not run back", ja="勝手に戻らない"), one.avoids_failback),
         ),
-        slips=(
-            Slip(
+        misconceptions=(
+            Misconception(
                 "apart",
-                lambda s: place(s, one.server) != place(s, one.address),
+                lambda s: get_location(s, one.server) != get_location(s, one.address),
                 Message(en="They run, but not together.", ja="動いていますが、一緒ではありません。"),
             ),
-            Slip(
+            Misconception(
                 "not-watched",
-                lambda s: bool(one.up(s)) and not one.watched(s),
+                lambda s: bool(one.get_active_node(s)) and not one.is_monitored(s),
                 Message(
                     en="Something is lost and not missed in time. Who looks?",
                     ja="落ちても、すぐには気付きません。見に行くのは誰ですか。",
                 ),
             ),
-            Slip(
+            Misconception(
                 "no-threshold",
-                lambda s: one.up(tried(s, *killed(one.home, one.crashes))) == one.home,
+                lambda s: one.get_active_node(tried(s, *kill_httpd(one.home, one.crashes))) == one.home,
                 Message(en="It is repaired in place for ever.", ja="何回落ちても、その場で復旧し続けます。"),
             ),
-            Slip(
+            Misconception(
                 "runs-home",
-                lambda s: one.gives_up(s) and not one.stays_away(s),
+                lambda s: one.moves_at_threshold(s) and not one.avoids_failback(s),
                 Message(
                     en="It runs back by itself: what would hold it?", ja="勝手に戻ります。引き留めるものは何でしょう。"
                 ),

@@ -6,11 +6,20 @@ from dataclasses import dataclass
 from itertools import permutations
 
 from hasim.cib import Element
-from hasim.course.exam.variants import draw, start
-from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.predicates import cib, configured, fenced, option, place, places, tried, twice
+from hasim.course.exam.variants import build_setup, choose_variant
+from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
+from hasim.course.predicates import (
+    can_be_fenced,
+    find_element,
+    get_cib,
+    get_cluster_option,
+    get_location,
+    list_locations,
+    tried,
+    was_multiple_active,
+)
 from hasim.i18n.message import Message
-from hasim.pacemaker.cluster_status import configuration
+from hasim.pacemaker.cluster_status import get_current_cib
 from hasim.session import Session
 
 CONFIGURATION = """\
@@ -22,7 +31,7 @@ location home {name} 100: {home}
 
 
 @dataclass(frozen=True, slots=True)
-class Service:
+class ExclusiveService:
     """The service, the seconds that its stop takes, its home node, and the nodes in order of their power outlets."""
 
     name: str
@@ -30,57 +39,57 @@ class Service:
     home: str
     nodes: tuple[str, ...]
 
-    def never_twice(self, session: Session) -> bool:
+    def is_never_multiple_active(self, session: Session) -> bool:
         """Whether cutting off any node leads to exactly one copy of the service, and never to two."""
-        if not all(fenced(session, node) for node in session.nodes):
+        if not all(can_be_fenced(session, node) for node in session.nodes):
             return False
         ends = [tried(session, {"fault": "unplug", "node": node}, {"wait": 60}) for node in session.nodes]
-        return all(len(places(end, self.name)) == 1 and not twice(end, self.name) for end in ends)
+        return all(len(list_locations(end, self.name)) == 1 and not was_multiple_active(end, self.name) for end in ends)
 
-    def stop_is_survived(self, session: Session) -> bool:
+    def survives_stop_failure(self, session: Session) -> bool:
         """Whether the service runs on another node, and only there, after its stop has failed."""
-        at = place(session, self.name)
+        at = get_location(session, self.name)
         away = next(node for node in session.nodes if node != at)
-        after = places(tried(session, {"at": away, "run": f"crm node standby {at}"}), self.name)
+        after = list_locations(tried(session, {"at": away, "run": f"crm node standby {at}"}), self.name)
         return len(after) == 1 and after != [at]
 
-    def untouched(self, session: Session) -> bool:
+    def is_unmodified(self, session: Session) -> bool:
         """Whether the configuration of the service is unchanged, apart from its target-role."""
-        start = configuration(session.origin)
+        start = get_current_cib(session.initial_world)
         before = next((each for each in start.resources.walk() if each.id == self.name), None) if start else None
-        now = configured(session, self.name)
-        return before is not None and now is not None and _said(before) == _said(now)
+        now = find_element(session, self.name)
+        return before is not None and now is not None and _normalize(before) == _normalize(now)
 
 
-Said = tuple[str, frozenset[tuple[str, str]], frozenset["Said"]]
+NormalizedElement = tuple[str, frozenset[tuple[str, str]], frozenset["NormalizedElement"]]
 
 
-def _said(element: Element) -> Said:
+def _normalize(element: Element) -> NormalizedElement:
     """The content of an element, without what tools may add: ids, the target-role, and empty parts."""
     own = frozenset((name, value) for name, value in element.attributes.items() if name != "id")
     parts = (each for each in element.children if each.get("name") != "target-role")
-    told = frozenset(_said(each) for each in parts)
+    told = frozenset(_normalize(each) for each in parts)
     return element.tag, own, frozenset(each for each in told if each[1] or each[2])
 
 
-def service(number: int) -> Service:
+def choose_service(number: int) -> ExclusiveService:
     """The service of the exam with that number."""
-    nodes = draw(
+    nodes = choose_variant(
         number, "protect: nodes", tuple(permutations(("alpha", "beta", "gamma", "delta", "sigma", "omega"), 3))
     )
-    return Service(
-        draw(number, "protect: name", ("db", "ledger", "queue", "store", "orders")),
-        draw(number, "protect: sleep", range(12, 19)),
-        draw(number, "protect: home", nodes),
+    return ExclusiveService(
+        choose_variant(number, "protect: name", ("db", "ledger", "queue", "store", "orders")),
+        choose_variant(number, "protect: sleep", range(12, 19)),
+        choose_variant(number, "protect: home", nodes),
         nodes,
     )
 
 
-def task(number: int) -> Task:
+def build_task(number: int) -> TaskExercise:
     """The task of the exam with that number."""
-    one = service(number)
+    one = choose_service(number)
     name, outlets = one.name, ", ".join(f"{place}: {node}" for place, node in enumerate(one.nodes, 1))
-    return Task(
+    return TaskExercise(
         name="exam/protect",
         title=Message(en="Task 3: protect it", ja="課題 3: 保護"),
         text=Message(
@@ -93,7 +102,7 @@ def task(number: int) -> Task:
             f"`apc`）、口の番号は {outlets} です。どのノードが切り離されても {name} が二重に動かず、停止に失敗したらほかのノードで"
             "動くように、クラスタを設定してください。",
         ),
-        start=start(
+        setup=build_setup(
             number,
             "two-servers",
             ({"settle": True},),
@@ -101,40 +110,46 @@ def task(number: int) -> Task:
             configure=CONFIGURATION.format(name=name, sleep=one.sleep, home=one.home),
         ),
         goals=(
-            Goal(
+            TaskGoal(
                 Message(en=f"{name} runs, once", ja=f"{name} は 1 つだけ動いている"),
-                lambda s: len(places(s, name)) == 1,
+                lambda s: len(list_locations(s, name)) == 1,
             ),
-            Goal(
+            TaskGoal(
                 Message(
                     en=f"{name} never runs twice, nor nowhere, when a node is cut off",
                     ja=f"ノードが切り離されても、{name} は二重にならず、止まりもしない",
                 ),
-                one.never_twice,
+                one.is_never_multiple_active,
             ),
-            Goal(Message(en="a stop that fails is survived", ja="停止に失敗しても、ほかで動く"), one.stop_is_survived),
-            Goal(Message(en=f"{name} itself is as it was", ja=f"{name} の設定は元のまま"), one.untouched),
+            TaskGoal(
+                Message(en="a stop that fails is survived", ja="停止に失敗しても、ほかで動く"),
+                one.survives_stop_failure,
+            ),
+            TaskGoal(Message(en=f"{name} itself is as it was", ja=f"{name} の設定は元のまま"), one.is_unmodified),
         ),
-        slips=(
-            Slip(
+        misconceptions=(
+            Misconception(
                 "quorum-alone",
-                lambda s: option(s, "no-quorum-policy") in ("stop", "") and option(s, "stonith-enabled") == "false",
+                lambda s: (
+                    get_cluster_option(s, "no-quorum-policy") in ("stop", "")
+                    and get_cluster_option(s, "stonith-enabled") == "false"
+                ),
                 Message(
                     en=f"A side without quorum promises to stop {name}. Can it keep that promise, if the stop fails?",
                     ja=f"クォーラムのない側は {name} を止めると約束します。停止に失敗したら、その約束は守れますか。",
                 ),
             ),
-            Slip(
+            Misconception(
                 "device-not-used",
                 lambda s: (
-                    any(each.get("class") == "stonith" for each in cib(s).resources.walk())
-                    and option(s, "stonith-enabled") == "false"
+                    any(each.get("class") == "stonith" for each in get_cib(s).resources.walk())
+                    and get_cluster_option(s, "stonith-enabled") == "false"
                 ),
                 Message(en="There is a device that nobody may use.", ja="誰にも使えない装置があります。"),
             ),
-            Slip(
+            Misconception(
                 "nothing-yet",
-                lambda s: option(s, "no-quorum-policy") == "ignore",
+                lambda s: get_cluster_option(s, "no-quorum-policy") == "ignore",
                 Message(
                     en="Every part of a cluster in pieces still acts.",
                     ja="ばらばらになったクラスタの、どの部分もまだ動きます。",

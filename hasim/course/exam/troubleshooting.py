@@ -4,96 +4,117 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from hasim.course.exam.variants import Ban, Mistake, ban, brought_to, draw, mistake, start
-from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.predicates import constraints, meta, site, state, survives, view
-from hasim.course.tutorial import NODES, killed, other
+from hasim.course.exam.variants import (
+    ConfigTypo,
+    NodeBan,
+    build_setup,
+    choose_ban,
+    choose_typo,
+    choose_variant,
+    move_site_to,
+)
+from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
+from hasim.course.predicates import (
+    get_meta_attribute,
+    get_node_state,
+    get_site_node,
+    get_view,
+    list_constraints,
+    survives_node_loss,
+)
+from hasim.course.tutorial import NODES, get_peer, kill_httpd
 from hasim.i18n.message import Message
 from hasim.session import Session
 
-PARTS = ("vip", "httpd", "web")
+SITE_RESOURCES = ("vip", "httpd", "web")
 
 
 @dataclass(frozen=True, slots=True)
-class Trouble:
+class OutageCauses:
     """What is wrong: httpd cannot start on the node `at`, the site may not run on the other, a resource is stopped."""
 
-    at: str
-    mistake: Mistake
-    ban: Ban
+    node: str
+    typo: ConfigTypo
+    ban: NodeBan
     stopped: str
 
 
-def trouble(number: int) -> Trouble:
+def choose_causes(number: int) -> OutageCauses:
     """The trouble of the exam with that number."""
-    at = draw(number, "find: at", NODES)
-    away = other(at)
-    standby = Ban(f"crm node standby {away}", f"crm node online {away}")
-    return Trouble(
+    at = choose_variant(number, "find: at", NODES)
+    away = get_peer(at)
+    standby = NodeBan(f"crm node standby {away}", f"crm node online {away}")
+    return OutageCauses(
         at,
-        mistake(number, "find: mistake"),
-        draw(number, "find: ban", (ban(number, "find: constraint", away), standby)),
-        draw(number, "find: stopped", PARTS),
+        choose_typo(number, "find: mistake"),
+        choose_variant(number, "find: ban", (choose_ban(number, "find: constraint", away), standby)),
+        choose_variant(number, "find: stopped", SITE_RESOURCES),
     )
 
 
-def broken(session: Session, wrong: Mistake) -> bool:
+def has_typo(session: Session, wrong: ConfigTypo) -> bool:
     """Whether the mistake is still in the file on any node."""
     machines = (session.world.machines[node].files for node in NODES)
     return any(wrong.line in files.read(wrong.file) for files in machines if files.is_file(wrong.file))
 
 
-def task(number: int) -> Task:
+def build_task(number: int) -> TaskExercise:
     """The task of the exam with that number."""
-    one = trouble(number)
-    return Task(
+    one = choose_causes(number)
+    return TaskExercise(
         name="exam/find",
         title=Message(en="Task 2: find it", ja="課題 2: 原因究明"),
         text=Message(
             en="The site is down. Bring it back such that it survives the death of either node. More than one thing is wrong.",
             ja="サイトが停止しています。どちらのノードが落ちても生き残るように復旧してください。おかしいところは 1 つではありません。",
         ),
-        start=start(
+        setup=build_setup(
             number,
             "tutorial",
             (
-                *brought_to(one.at),
-                {"at": one.at, "run": one.ban.made},
+                *move_site_to(one.node),
+                {"at": one.node, "run": one.ban.command},
                 {"settle": True},
-                {"at": one.at, "run": one.mistake.made},
-                *killed(one.at),
-                {"at": one.at, "run": f"crm resource stop {one.stopped}"},
+                {"at": one.node, "run": one.typo.command},
+                *kill_httpd(one.node),
+                {"at": one.node, "run": f"crm resource stop {one.stopped}"},
                 {"settle": True},
             ),
         ),
         goals=(
-            Goal(
+            TaskGoal(
                 Message(en="the site is up, and its users get the page", ja="サイトが動き、利用者にページが届く"),
-                lambda s: bool(site(s)),
+                lambda s: bool(get_site_node(s)),
             ),
-            Goal(
+            TaskGoal(
                 Message(en="no failures are remembered", ja="失敗の記録が残っていない"),
-                lambda s: not view(s).failcounts,
+                lambda s: not get_view(s).failcounts,
             ),
-            Goal(Message(en="it survives the death of either node", ja="どちらのノードが落ちても生き残る"), survives),
+            TaskGoal(
+                Message(en="it survives the death of either node", ja="どちらのノードが落ちても生き残る"),
+                survives_node_loss,
+            ),
         ),
-        slips=(
-            Slip(
+        misconceptions=(
+            Misconception(
                 "still-told-to-stop",
-                lambda s: any(meta(s, name, "target-role") == "Stopped" for name in PARTS),
+                lambda s: any(get_meta_attribute(s, name, "target-role") == "Stopped" for name in SITE_RESOURCES),
                 Message(en="Something is stopped on purpose.", ja="わざと止められているものがあります。"),
             ),
-            Slip(
+            Misconception(
                 "still-broken",
-                lambda s: broken(s, one.mistake),
+                lambda s: has_typo(s, one.typo),
                 Message(
                     en="On one node httpd cannot start: what does it say itself?",
                     ja="httpd の起動できないノードがあります。httpd 自身は何と言っていますか。",
                 ),
             ),
-            Slip(
+            Misconception(
                 "still-banned",
-                lambda s: len(constraints(s, "rsc_location")) > 1 or any(state(s, node) == "standby" for node in NODES),
+                lambda s: (
+                    len(list_constraints(s, "rsc_location")) > 1
+                    or any(get_node_state(s, node) == "standby" for node in NODES)
+                ),
                 Message(en="One node is forbidden.", ja="禁止されているノードがあります。"),
             ),
         ),

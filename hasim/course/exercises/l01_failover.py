@@ -2,15 +2,23 @@
 
 from typing import Final
 
-from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.predicates import all_online, constraints, count, meta, move_leftovers, place, site, state
-from hasim.course.question import Misreading, Question, where
-from hasim.course.start import Start
-from hasim.course.tutorial import NODES, killed, other
+from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.predicates import (
+    are_all_online,
+    get_fail_count,
+    get_location,
+    get_meta_attribute,
+    get_node_state,
+    get_site_node,
+    list_cli_constraints,
+    list_constraints,
+)
+from hasim.course.question import Distractor, QuizExercise, where
+from hasim.course.tutorial import NODES, get_peer, kill_httpd
 from hasim.i18n.message import Message
 from hasim.session import Session
 
-BRING_BACK = Task(
+BRING_BACK = TaskExercise(
     name="failover/bring-back",
     title=Message(en="Exercise 1: bring the site home", ja="演習 1: サイトを元のノードへ戻す"),
     text=Message(
@@ -21,33 +29,36 @@ BRING_BACK = Task(
         "済んでいます。サイトを node1 に戻し、クラスタを何事もなかったかのような状態にしてください。"
         "次のフェイルオーバーは、どちら向きにもできなければなりません。",
     ),
-    start=Start(inputs=killed("node1", 3)),
+    setup=ExerciseSetup(inputs=kill_httpd("node1", 3)),
     goals=(
-        Goal(Message(en="the site runs on node1", ja="サイトは node1 で動いている"), lambda s: site(s) == "node1"),
-        Goal(
+        TaskGoal(
+            Message(en="the site runs on node1", ja="サイトは node1 で動いている"),
+            lambda s: get_site_node(s) == "node1",
+        ),
+        TaskGoal(
             Message(en="no failures are remembered", ja="失敗の記録が残っていない"),
-            lambda s: not any(count(s, "httpd", node) for node in NODES),
+            lambda s: not any(get_fail_count(s, "httpd", node) for node in NODES),
         ),
-        Goal(
+        TaskGoal(
             Message(en="no constraint keeps it from either node", ja="どちらのノードも制約で縛られていない"),
-            lambda s: not move_leftovers(s) and len(constraints(s, "rsc_location")) == 1,
+            lambda s: not list_cli_constraints(s) and len(list_constraints(s, "rsc_location")) == 1,
         ),
-        Goal(
+        TaskGoal(
             Message(en="both nodes may run things", ja="両ノードともリソースを動かせる"),
-            all_online,
+            are_all_online,
         ),
-        Goal(
+        TaskGoal(
             Message(
                 en="what runs stays where it is, and three failures are too many, as before",
                 ja="動いているリソースはその場にとどまり、3 回故障したら別のノードへ移る。どちらも以前のまま",
             ),
-            lambda s: as_sticky(s) and as_patient(s),
+            lambda s: has_infinite_stickiness(s) and has_original_threshold(s),
         ),
     ),
-    slips=(
-        Slip(
+    misconceptions=(
+        Misconception(
             "move-too-weak",
-            lambda s: site(s) == "node2" and bool(move_leftovers(s)),
+            lambda s: get_site_node(s) == "node2" and bool(list_cli_constraints(s)),
             Message(
                 en="You have asked for a move, and nothing moved: your wish stands in the configuration (look for cli-), but "
                 "resource-stickiness holds the site more strongly. Which kind of move does not ask, but forbids the old node? "
@@ -57,9 +68,9 @@ BRING_BACK = Task(
                 "そして、そのあと何を消す必要がありますか。",
             ),
         ),
-        Slip(
+        Misconception(
             "move-without-clear",
-            lambda s: bool(move_leftovers(s)),
+            lambda s: bool(list_cli_constraints(s)),
             Message(
                 en="A move is carried out by a constraint, and the constraint is still there. Look for cli- in the "
                 "configuration: what would it do at the next failure of node1?",
@@ -67,17 +78,17 @@ BRING_BACK = Task(
                 "次に node1 で故障が起きたとき、それは何をするでしょう。",
             ),
         ),
-        Slip(
+        Misconception(
             "standby-for-good",
-            lambda s: state(s, "node2") == "standby",
+            lambda s: get_node_state(s, "node2") == "standby",
             Message(
                 en="The site is where it belongs, but node2 still may run nothing. If node1 dies now, who takes over?",
                 ja="サイトは戻りましたが、node2 はまだ何も動かせません。いま node1 が落ちたら、誰が引き継ぎますか。",
             ),
         ),
-        Slip(
+        Misconception(
             "inertia-gone",
-            lambda s: not as_sticky(s),
+            lambda s: not has_infinite_stickiness(s),
             Message(
                 en="You have taken away what keeps things in place, for good. At the next failure or repair the site will move "
                 "by itself, in the middle of the day. Can you bring it back without changing that?",
@@ -85,9 +96,9 @@ BRING_BACK = Task(
                 "その設定を変えずに、node1 へ戻すことはできませんか。",
             ),
         ),
-        Slip(
+        Misconception(
             "limit-raised",
-            lambda s: not as_patient(s),
+            lambda s: not has_original_threshold(s),
             Message(
                 en="node1 is allowed again because the limit was raised, not because the failures are forgotten. And from now on "
                 "a bad node is given up later.",
@@ -95,17 +106,17 @@ BRING_BACK = Task(
                 "避けるのも遅くなります。",
             ),
         ),
-        Slip(
+        Misconception(
             "a-rule-instead-of-an-action",
-            lambda s: len(constraints(s, "rsc_location")) > 1,
+            lambda s: len(list_constraints(s, "rsc_location")) > 1,
             Message(
                 en="There is a new constraint now, and it will count for ever. You were asked for one move, today.",
                 ja="新しい制約ができました。これはずっと効き続けます。求められたのは、今日 1 回の移動です。",
             ),
         ),
-        Slip(
+        Misconception(
             "counted-forever",
-            lambda s: site(s) == "node2" and count(s, "httpd", "node1") >= 3,
+            lambda s: get_site_node(s) == "node2" and get_fail_count(s, "httpd", "node1") >= 3,
             Message(
                 en="The cluster still remembers three failures on node1, and migration-threshold is 3: it will not go "
                 "there. A repaired machine does not tell the cluster that it is repaired; somebody has to.",
@@ -113,9 +124,9 @@ BRING_BACK = Task(
                 "行きません。修理したことをクラスタは知りません。誰かが教える必要があります。",
             ),
         ),
-        Slip(
+        Misconception(
             "cleanup-moves-back",
-            lambda s: site(s) == "node2" and count(s, "httpd", "node1") == 0,
+            lambda s: get_site_node(s) == "node2" and get_fail_count(s, "httpd", "node1") == 0,
             Message(
                 en="The failures are forgotten, so node1 is allowed again. But allowed is not preferred: look at what "
                 "resource-stickiness says about leaving a node where things run well.",
@@ -127,17 +138,21 @@ BRING_BACK = Task(
 )
 
 
-def as_sticky(session: Session) -> bool:
+def has_infinite_stickiness(session: Session) -> bool:
     """Whether the resource-stickiness of httpd is still INFINITY."""
-    return meta(session, "httpd", "resource-stickiness").upper().lstrip("+") in ("INFINITY", "INF", "1000000")
+    return get_meta_attribute(session, "httpd", "resource-stickiness").upper().lstrip("+") in (
+        "INFINITY",
+        "INF",
+        "1000000",
+    )
 
 
-def as_patient(session: Session) -> bool:
+def has_original_threshold(session: Session) -> bool:
     """Whether the migration-threshold of httpd is still 3."""
-    return meta(session, "httpd", "migration-threshold") == "3"
+    return get_meta_attribute(session, "httpd", "migration-threshold") == "3"
 
 
-THIRD_DEATH = Question(
+THIRD_DEATH = QuizExercise(
     name="failover/one-more",
     title=Message(en="Exercise 2: once more", ja="演習 2: もう 1 回"),
     text=Message(
@@ -146,24 +161,24 @@ THIRD_DEATH = Question(
         ja="httpd は node1 で 3 回、フェイルオーバー後に node2 で 2 回落ちました。誰も クリーンアップしていません。"
         "ここで node2 の httpd がもう 1 回落ちます。安定したあと、httpd はどこで動いているでしょう。",
     ),
-    start=Start(inputs=(*killed("node1", 3), *killed("node2", 2))),
-    then=killed("node2"),
+    setup=ExerciseSetup(inputs=(*kill_httpd("node1", 3), *kill_httpd("node2", 2))),
+    inputs=kill_httpd("node2"),
     options=where,
-    truth=lambda before, after: place(after, "httpd"),
+    truth=lambda before, after: get_location(after, "httpd"),
     about="httpd",
-    slips=(
-        Misreading(
+    distractors=(
+        Distractor(
             "restarted-in-place",
-            lambda before, after: place(before, "httpd"),
+            lambda before, after: get_location(before, "httpd"),
             Message(
                 en="It was restarted in place after the first and the second failure. What does migration-threshold=3 "
                 "say about the third?",
                 ja="1 回目と 2 回目はその場で再起動されました。migration-threshold=3 なら、3 回目はどうなりますか。",
             ),
         ),
-        Misreading(
+        Distractor(
             "other-node-is-fresh",
-            lambda before, after: other(place(before, "httpd")),
+            lambda before, after: get_peer(get_location(before, "httpd")),
             Message(
                 en="It would go there, if it were allowed to. A fail count does not heal with time unless "
                 "failure-timeout says so: what is the fail count on that node?",

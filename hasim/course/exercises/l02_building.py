@@ -2,15 +2,14 @@
 
 from typing import Final
 
-from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.predicates import constraints, count, crashed, place, site, tried
-from hasim.course.start import Start
-from hasim.course.tutorial import NODES, killed
+from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.predicates import get_fail_count, get_location, get_site_node, list_constraints, simulate_crash, tried
+from hasim.course.tutorial import NODES, kill_httpd
 from hasim.i18n.message import Message
 from hasim.session import Session
 
-STATUS: Final = "/etc/httpd/conf.d/server-status.conf"
-HALF: Final = """\
+STATUS_CONF: Final = "/etc/httpd/conf.d/server-status.conf"
+PARTIAL_CONFIG: Final = """\
 property no-quorum-policy=ignore stonith-enabled=false
 rsc_defaults resource-stickiness=INFINITY migration-threshold=3
 primitive httpd ocf:heartbeat:apache params configfile=/etc/httpd/conf/httpd.conf \
@@ -19,23 +18,23 @@ primitive vip ocf:heartbeat:IPaddr2 params ip=192.168.0.203 nic=ens33 cidr_netma
 """
 
 
-def survives(session: Session) -> bool:
+def fails_over(session: Session) -> bool:
     """Whether the whole site runs on the other node when either node is dead."""
-    return all(site(crashed(session, node)) in set(NODES) - {node} for node in NODES)
+    return all(get_site_node(simulate_crash(session, node)) in set(NODES) - {node} for node in NODES)
 
 
-def stays_whole(session: Session) -> bool:
+def stays_colocated(session: Session) -> bool:
     """Whether the address and the web server are still together after httpd has failed three times."""
-    node = place(session, "httpd")
-    return node in NODES and site(tried(session, *killed(node, 3))) in NODES
+    node = get_location(session, "httpd")
+    return node in NODES and get_site_node(tried(session, *kill_httpd(node, 3))) in NODES
 
 
-def prepared(session: Session) -> bool:
+def has_status_page(session: Session) -> bool:
     """Whether both nodes have the status page with which the cluster monitors Apache."""
-    return all(session.world.machines[node].files.is_file(STATUS) for node in NODES)
+    return all(session.world.machines[node].files.is_file(STATUS_CONF) for node in NODES)
 
 
-FINISH: Final = Task(
+FINISH: Final = TaskExercise(
     name="building/finish",
     title=Message(en="Exercise: finish what somebody began", ja="演習: 途中で止まった構築を仕上げる"),
     text=Message(
@@ -46,32 +45,32 @@ FINISH: Final = Task(
         "ページが届きません。仕上げてください。ページが届き、どちらのノードが落ちても、httpd が 3 回故障しても、届き続けるように。"
         "（「答え合わせ」は、コピーしたクラスタですべてを試します。）",
     ),
-    start=Start(
+    setup=ExerciseSetup(
         "two-servers",
-        ({"at": "node2", "run": f"rm {STATUS}"}, {"settle": True}),
-        {"configure": HALF},
+        ({"at": "node2", "run": f"rm {STATUS_CONF}"}, {"settle": True}),
+        {"configure": PARTIAL_CONFIG},
     ),
     goals=(
-        Goal(
+        TaskGoal(
             Message(en="vip and httpd run on the same node", ja="vip と httpd が同じノードで動いている"),
-            lambda s: site(s) in NODES,
+            lambda s: get_site_node(s) in NODES,
         ),
-        Goal(
+        TaskGoal(
             Message(en="the site survives the death of either node", ja="どちらのノードが落ちてもサイトは生き残る"),
-            survives,
+            fails_over,
         ),
-        Goal(
+        TaskGoal(
             Message(
                 en="when httpd has failed three times, the address goes with it",
                 ja="httpd が 3 回故障したら、アドレスも一緒に移る",
             ),
-            stays_whole,
+            stays_colocated,
         ),
     ),
-    slips=(
-        Slip(
+    misconceptions=(
+        Misconception(
             "one-server-unprepared",
-            lambda s: site(s) in NODES and not prepared(s),
+            lambda s: get_site_node(s) in NODES and not has_status_page(s),
             Message(
                 en="They are together, on the one node where that works. What does the cluster fetch to see whether Apache is "
                 "well? Compare the two servers.",
@@ -79,17 +78,17 @@ FINISH: Final = Task(
                 "2 台のサーバを比べてみてください。",
             ),
         ),
-        Slip(
+        Misconception(
             "repaired-not-told",
-            lambda s: prepared(s) and any(count(s, "httpd", node) for node in NODES),
+            lambda s: has_status_page(s) and any(get_fail_count(s, "httpd", node) for node in NODES),
             Message(
                 en="Both servers are in order now. But the cluster remembers that httpd has failed, and holds it against a node.",
                 ja="2 台ともきちんと準備できました。しかしクラスタは httpd が失敗したことを覚えていて、そのノードを避けています。",
             ),
         ),
-        Slip(
+        Misconception(
             "together-by-hand",
-            lambda s: site(s) in NODES and not stays_whole(s),
+            lambda s: get_site_node(s) in NODES and not stays_colocated(s),
             Message(
                 en="They are together because somebody has put them there. Let httpd fail three times: who tells the address to "
                 "go along?",
@@ -97,9 +96,9 @@ FINISH: Final = Task(
                 "ありますか。",
             ),
         ),
-        Slip(
+        Misconception(
             "too-weak",
-            lambda s: bool(constraints(s, "rsc_colocation", "vip", "httpd")) and site(s) not in NODES,
+            lambda s: bool(list_constraints(s, "rsc_colocation", "vip", "httpd")) and get_site_node(s) not in NODES,
             Message(
                 en="There is a wish that they be together. What runs has a stronger one: to stay where it is.",
                 ja="「一緒に」という希望はあります。でも動いているリソースには、それより強く「その場にとどまる」という設定があります。",

@@ -3,9 +3,8 @@
 import re
 from typing import Final
 
-from hasim.course.exercise import Goal, Slip, Task
+from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import tried
-from hasim.course.start import Inputs, Start
 from hasim.course.tutorial import NODES
 from hasim.i18n.message import Message
 from hasim.session import Session
@@ -41,21 +40,21 @@ quorum {
 SETTINGS: Final = {"dialect": "1.1", "timezone": "Asia/Tokyo", "start": "2020-05-03T09:00:00+09:00"}
 
 
-def both(line: str) -> Inputs:
+def run_on_both(line: str) -> Inputs:
     """The inputs that type the line on both nodes."""
     return tuple({"at": node, "run": line} for node in NODES)
 
 
-def installed(conf: str) -> Inputs:
+def install_cluster(conf: str) -> Inputs:
     """The inputs that install the packages and the same corosync.conf on both nodes."""
     return (
-        *both("yum -y install pacemaker-repo-1.1.21-1.1.el7.x86_64.rpm"),
-        *both("yum -y install pacemaker-all"),
+        *run_on_both("yum -y install pacemaker-repo-1.1.21-1.1.el7.x86_64.rpm"),
+        *run_on_both("yum -y install pacemaker-all"),
         *({"at": node, "write": "/etc/corosync/corosync.conf", "text": conf} for node in NODES),
     )
 
 
-def one_cluster(session: Session) -> bool:
+def is_one_cluster(session: Session) -> bool:
     """Whether both nodes see each other, with quorum and the same DC."""
     views = [session.view(node) for node in NODES]
     return (
@@ -67,7 +66,7 @@ def one_cluster(session: Session) -> bool:
     )
 
 
-def after_blackout(session: Session) -> Session:
+def simulate_blackout(session: Session) -> Session:
     """The session after a power cut of both nodes, tried on a branch."""
     return tried(
         session,
@@ -75,12 +74,12 @@ def after_blackout(session: Session) -> Session:
     )
 
 
-def firewalled(session: Session) -> bool:
+def has_firewall(session: Session) -> bool:
     """Whether firewalld runs on node2 and keeps out what the cluster does not need, such as a database's clients."""
-    return session.world.machines["node2"].blocks("mysql", "3306/tcp")
+    return session.world.machines["node2"].is_blocking("mysql", "3306/tcp")
 
 
-SILENCE: Final = Task(
+SILENCE: Final = TaskExercise(
     name="installation/silence",
     title=Message(en="Exercise 1: both healthy, both alone", ja="演習 1: どちらも正常、どちらも 1 台だけ"),
     text=Message(
@@ -91,30 +90,31 @@ SILENCE: Final = Task(
         "クラスタにしてください。node2 のファイアウォールは動かしたままにすること（規則です）。また、2 台とも停電しても、"
         "クラスタが自分で復旧するようにしてください。（「答え合わせ」は、コピーの上で停電を試します。）",
     ),
-    start=Start(
+    setup=ExerciseSetup(
         "bare",
         (
-            *installed(CONF),
+            *install_cluster(CONF),
             {"at": "node2", "run": "systemctl start firewalld; systemctl enable firewalld"},
-            *both("systemctl start pacemaker"),
+            *run_on_both("systemctl start pacemaker"),
             {"settle": True},
         ),
         SETTINGS,
     ),
     goals=(
-        Goal(
-            Message(en="both nodes are online in one cluster", ja="両ノードが 1 つのクラスタでオンライン"), one_cluster
+        TaskGoal(
+            Message(en="both nodes are online in one cluster", ja="両ノードが 1 つのクラスタでオンライン"),
+            is_one_cluster,
         ),
-        Goal(Message(en="the firewall runs on node2", ja="node2 でファイアウォールが動いている"), firewalled),
-        Goal(
+        TaskGoal(Message(en="the firewall runs on node2", ja="node2 でファイアウォールが動いている"), has_firewall),
+        TaskGoal(
             Message(en="the cluster comes back after a power cut", ja="停電のあと、クラスタが自分で復旧する"),
-            lambda s: one_cluster(after_blackout(s)) and firewalled(after_blackout(s)),
+            lambda s: is_one_cluster(simulate_blackout(s)) and has_firewall(simulate_blackout(s)),
         ),
     ),
-    slips=(
-        Slip(
+    misconceptions=(
+        Misconception(
             "firewall-off",
-            lambda s: not firewalled(s),
+            lambda s: not has_firewall(s),
             Message(
                 en="They hear each other, because the firewall is gone. But it has to stay. What does the cluster need it to let "
                 "through?",
@@ -122,18 +122,18 @@ SILENCE: Final = Task(
                 "よいのでしょう。",
             ),
         ),
-        Slip(
+        Misconception(
             "not-at-boot",
-            lambda s: one_cluster(s) and any(after_blackout(s).view(node) is None for node in NODES),
+            lambda s: is_one_cluster(s) and any(simulate_blackout(s).view(node) is None for node in NODES),
             Message(
                 en="It works now. After the power cut the cluster software was not started on every node: who should have done "
                 "that?",
                 ja="いまは動いています。でも停電のあと、クラスタソフトの起動しなかったノードがあります。起動するのは誰の役目でしょう。",
             ),
         ),
-        Slip(
+        Misconception(
             "open-until-the-next-start",
-            lambda s: one_cluster(s) and not one_cluster(after_blackout(s)),
+            lambda s: is_one_cluster(s) and not is_one_cluster(simulate_blackout(s)),
             Message(
                 en="The firewall lets them through now, but after the power cut it had forgotten that. Where does it keep what it "
                 "is to remember?",
@@ -141,17 +141,17 @@ SILENCE: Final = Task(
                 "書くのでしょう。",
             ),
         ),
-        Slip(
+        Misconception(
             "only-after-the-next-start",
-            lambda s: firewalled(s) and not one_cluster(s) and one_cluster(after_blackout(s)),
+            lambda s: has_firewall(s) and not is_one_cluster(s) and is_one_cluster(simulate_blackout(s)),
             Message(
                 en="After the power cut it would work: the firewall has been told what to remember, but it has not read that yet.",
                 ja="停電のあとなら通じます。許可は設定に書かれましたが、ファイアウォールがまだ読み直していません。",
             ),
         ),
-        Slip(
+        Misconception(
             "still-closed",
-            lambda s: firewalled(s) and not one_cluster(s),
+            lambda s: has_firewall(s) and not is_one_cluster(s),
             Message(
                 en="Each still sees only itself, although ping works. Which layer lets a ping pass and drops the rest?",
                 ja="ping は通るのに、どちらにもまだ自分しか見えません。ping だけ通して残りを捨てるのは、どの層でしょう。",
@@ -160,18 +160,18 @@ SILENCE: Final = Task(
     ),
 )
 
-SECRET: Final = CONF.replace("cipher: none", "cipher: aes256").replace("hash: none", "hash: sha1")
+ENCRYPTED_CONF: Final = CONF.replace("cipher: none", "cipher: aes256").replace("hash: none", "hash: sha1")
 KEY: Final = "/etc/corosync/authkey"
 CONF_FILE: Final = "/etc/corosync/corosync.conf"
 
 
-def keys(session: Session) -> set[str]:
+def read_authkeys(session: Session) -> set[str]:
     """The different authkeys on the nodes."""
     found = (session.world.machines[node].files for node in NODES)
     return {files.read(KEY) if files.is_file(KEY) else "" for files in found}
 
 
-def encrypted(session: Session) -> bool:
+def is_encrypted(session: Session) -> bool:
     """Whether Corosync encrypts on both nodes, whatever the files say, and will do so after its next start."""
     running = [session.world.stacks[node].corosync for node in NODES]
     files = [session.world.machines[node].files for node in NODES]
@@ -180,7 +180,7 @@ def encrypted(session: Session) -> bool:
     )
 
 
-KEYS: Final = Task(
+KEYS: Final = TaskExercise(
     name="installation/keys",
     title=Message(en="Exercise 2: encrypted and alone", ja="演習 2: 暗号化したら 1 台だけ"),
     text=Message(
@@ -189,38 +189,46 @@ KEYS: Final = Task(
         ja="暗号化は有効、どのノードにも鍵があり、すべて起動済み、ファイアウォールもありません。それでも、どちらも 1 台だけです。"
         "暗号化したまま、1 つのクラスタにしてください。",
     ),
-    start=Start(
+    setup=ExerciseSetup(
         "bare",
-        (*installed(SECRET), *both("corosync-keygen -l"), *both("systemctl start pacemaker"), {"settle": True}),
+        (
+            *install_cluster(ENCRYPTED_CONF),
+            *run_on_both("corosync-keygen -l"),
+            *run_on_both("systemctl start pacemaker"),
+            {"settle": True},
+        ),
         SETTINGS,
     ),
     goals=(
-        Goal(
-            Message(en="both nodes are online in one cluster", ja="両ノードが 1 つのクラスタでオンライン"), one_cluster
+        TaskGoal(
+            Message(en="both nodes are online in one cluster", ja="両ノードが 1 つのクラスタでオンライン"),
+            is_one_cluster,
         ),
-        Goal(Message(en="encryption is on", ja="暗号化は有効"), encrypted),
-        Goal(Message(en="both nodes have the same key", ja="両ノードの鍵が同じ"), lambda s: len(keys(s)) == 1),
+        TaskGoal(Message(en="encryption is on", ja="暗号化は有効"), is_encrypted),
+        TaskGoal(
+            Message(en="both nodes have the same key", ja="両ノードの鍵が同じ"), lambda s: len(read_authkeys(s)) == 1
+        ),
     ),
-    slips=(
-        Slip(
+    misconceptions=(
+        Misconception(
             "in-the-clear",
-            lambda s: not encrypted(s),
+            lambda s: not is_encrypted(s),
             Message(
                 en="Without a cipher the keys do not matter, that is true. But it was asked for.",
                 ja="暗号化しなければ鍵は関係ない、そのとおりです。でも求められているのは暗号化です。",
             ),
         ),
-        Slip(
+        Misconception(
             "copied-but-not-read",
-            lambda s: len(keys(s)) == 1 and not one_cluster(s),
+            lambda s: len(read_authkeys(s)) == 1 and not is_one_cluster(s),
             Message(
                 en="The keys are the same now. When does Corosync read its key?",
                 ja="鍵は同じになりました。Corosync が鍵を読むのは、いつでしょう。",
             ),
         ),
-        Slip(
+        Misconception(
             "each-its-own",
-            lambda s: len(keys(s)) > 1,
+            lambda s: len(read_authkeys(s)) > 1,
             Message(
                 en="Compare the checksums of what must be equal on both nodes.",
                 ja="両ノードで同じでなければならないもののチェックサムを比べてみてください。",

@@ -2,20 +2,20 @@
 
 from typing import Final
 
-from hasim.course.predicates import place, roles
-from hasim.course.question import NOWHERE, Misreading, Question
-from hasim.course.tutorial import killed
+from hasim.course.predicates import get_location, get_roles
+from hasim.course.question import NOWHERE, Distractor, QuizExercise
+from hasim.course.tutorial import kill_httpd
 from hasim.i18n.message import Message
 from hasim.session import Session
 
 
-def told(session: Session) -> str:
+def get_reported_location(session: Session) -> str:
     """Where node2's screen says that httpd runs."""
     view = session.view("node2")
     return ",".join(sorted(view.resources["httpd"])) if view is not None else NOWHERE
 
 
-TRUTH: Final = Question(
+TRUTH: Final = QuizExercise(
     name="screens/truth",
     title=Message(en="Exercise 1: the screen and the truth", ja="演習 1: 画面と実際"),
     text=Message(
@@ -26,14 +26,14 @@ TRUTH: Final = Question(
         "されました。ほかのプロセスはそのままです。1 分後、node2 の画面では node1 は OFFLINE です。このとき httpd が"
         "**実際に**動いているのはどこでしょう。",
     ),
-    then=({"at": "node1", "run": "kill -9 $(pidof corosync)"}, {"wait": 60}),
+    inputs=({"at": "node1", "run": "kill -9 $(pidof corosync)"}, {"wait": 60}),
     options=lambda session: ("node1", "node2", "node1,node2", NOWHERE),
-    truth=lambda before, after: place(after, "httpd"),
+    truth=lambda before, after: get_location(after, "httpd"),
     about="httpd",
-    slips=(
-        Misreading(
+    distractors=(
+        Distractor(
             "the-screen-is-the-truth",
-            lambda before, after: told(after),
+            lambda before, after: get_reported_location(after),
             Message(
                 en="That is what node2's screen says. What does node2 really know about the processes on a node from which it "
                 "hears nothing?",
@@ -41,9 +41,9 @@ TRUTH: Final = Question(
                 "分かるのでしょうか。",
             ),
         ),
-        Misreading(
+        Distractor(
             "nothing-happened",
-            lambda before, after: ",".join(sorted(roles(before, "httpd"))),
+            lambda before, after: ",".join(sorted(get_roles(before, "httpd"))),
             Message(
                 en="On node1 httpd does go on: nobody has stopped it. But node2 has noticed something, and drawn a conclusion.",
                 ja="node1 の httpd は確かに動き続けます。誰も止めていませんから。でも node2 は変化に気づき、判断を下しました。",
@@ -53,21 +53,21 @@ TRUTH: Final = Question(
 )
 
 AT_ONCE, NEXT_MONITOR, THRESHOLD = "at once", "next monitor", "third time"
-WORDS: Final = {
+LABELS: Final = {
     AT_ONCE: Message(en="within a second", ja="1 秒以内"),
     NEXT_MONITOR: Message(en="within ten seconds", ja="10 秒以内"),
     THRESHOLD: Message(en="later", ja="もっと後"),
 }
 
 
-def noticed(before: Session, after: Session) -> str:
+def classify_detection_delay(before: Session, after: Session) -> str:
     """How long after the crash a monitor failed, as one of the possible answers."""
     records = [record for step in after.history[len(before.history) :] for record in step.records]
     seen = next((r.time / 1000 - before.time for r in records if r.kind == "monitor-failed"), float("inf"))
     return AT_ONCE if seen <= 1 else NEXT_MONITOR if seen <= 10 else THRESHOLD
 
 
-SOON: Final = Question(
+SOON: Final = QuizExercise(
     name="screens/soon",
     title=Message(en="Exercise 2: how soon?", ja="演習 2: いつ気づくか"),
     text=Message(
@@ -76,12 +76,12 @@ SOON: Final = Question(
         ja="node1 の httpd が落とされます（監視は `interval=10s`）。クラスタが知るのは、どのくらいあとでしょう。ボードで実際に"
         "起こして、node1 のログに最初の兆候を探してみましょう。",
     ),
-    then=killed("node1"),
-    options=lambda session: tuple(WORDS),
-    truth=noticed,
-    words=lambda answer, lang: WORDS[answer].render(lang, {}) if answer in WORDS else answer,
-    slips=(
-        Misreading(
+    inputs=kill_httpd("node1"),
+    options=lambda session: tuple(LABELS),
+    truth=classify_detection_delay,
+    words=lambda answer, lang: LABELS[answer].render(lang, {}) if answer in LABELS else answer,
+    distractors=(
+        Distractor(
             "the-cluster-sees-processes",
             lambda before, after: AT_ONCE,
             Message(
@@ -89,7 +89,7 @@ SOON: Final = Question(
                 ja="プロセスの終了が知らされるのなら、そうでしょう。見に行くのは誰で、どのくらいの頻度ですか。",
             ),
         ),
-        Misreading(
+        Distractor(
             "threshold-delays-detection",
             lambda before, after: THRESHOLD,
             Message(

@@ -2,15 +2,21 @@
 
 from typing import Final
 
-from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.predicates import constraints, crashed, meta, place, places, returned
-from hasim.course.question import NOWHERE, Misreading, Question, where
-from hasim.course.start import Start
+from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.predicates import (
+    get_location,
+    get_meta_attribute,
+    list_constraints,
+    list_locations,
+    simulate_crash,
+    simulate_crash_and_return,
+)
+from hasim.course.question import NOWHERE, Distractor, QuizExercise, where
 from hasim.i18n.message import Message
 from hasim.session import Session
 
-THREE: Final = ["node1", "node2", "node3"]
-DUMMIES: Final = """\
+NODES: Final = ["node1", "node2", "node3"]
+CONFIG: Final = """\
 property stonith-enabled=false
 primitive db ocf:pacemaker:Dummy op monitor interval=10s
 primitive app ocf:pacemaker:Dummy op monitor interval=10s
@@ -19,21 +25,23 @@ rsc_defaults resource-stickiness=200
 """
 
 
-def comes_home(session: Session) -> bool:
+def fails_back(session: Session) -> bool:
     """Whether db is on node1 again after a crash of node1 and its return."""
-    return place(returned(session, "node1"), "db") == "node1"
+    return get_location(simulate_crash_and_return(session, "node1"), "db") == "node1"
 
 
-def others_stay(session: Session) -> bool:
+def keeps_others_in_place(session: Session) -> bool:
     """Whether a crash and return of any node leaves app and mail where the crash has put them, and running."""
     return all(
-        place(crashed(session, node), name) == place(returned(session, node), name) != NOWHERE
+        get_location(simulate_crash(session, node), name)
+        == get_location(simulate_crash_and_return(session, node), name)
+        != NOWHERE
         for node in session.nodes
         for name in ("app", "mail")
     )
 
 
-HOME: Final = Task(
+HOME: Final = TaskExercise(
     name="scores/home",
     title=Message(en="Exercise 1: a home for the database", ja="演習 1: データベースの定位置"),
     text=Message(
@@ -44,23 +52,25 @@ HOME: Final = Task(
         "node1 が復帰したらすぐ自分で戻るようにしてください。`app` と `mail` は**動き回らない**こと。故障で移った先に"
         "とどまります。（「答え合わせ」は、コピーしたクラスタで各ノードを落としては復帰させ、実際に試します。）",
     ),
-    start=Start("two-servers", ({"settle": True},), {"nodes": THREE, "configure": DUMMIES}),
+    setup=ExerciseSetup("two-servers", ({"settle": True},), {"nodes": NODES, "configure": CONFIG}),
     goals=(
-        Goal(Message(en="db runs on node1", ja="db は node1 で動いている"), lambda s: place(s, "db") == "node1"),
-        Goal(
-            Message(en="when node1 dies, db runs elsewhere", ja="node1 が落ちたら、db はほかのノードで動く"),
-            lambda s: bool(places(crashed(s, "node1"), "db")),
+        TaskGoal(
+            Message(en="db runs on node1", ja="db は node1 で動いている"), lambda s: get_location(s, "db") == "node1"
         ),
-        Goal(Message(en="when node1 is back, so is db", ja="node1 が復帰したら、db も戻る"), comes_home),
-        Goal(
+        TaskGoal(
+            Message(en="when node1 dies, db runs elsewhere", ja="node1 が落ちたら、db はほかのノードで動く"),
+            lambda s: bool(list_locations(simulate_crash(s, "node1"), "db")),
+        ),
+        TaskGoal(Message(en="when node1 is back, so is db", ja="node1 が復帰したら、db も戻る"), fails_back),
+        TaskGoal(
             Message(en="app and mail stay where a failure has put them", ja="app と mail は故障で移った先にとどまる"),
-            others_stay,
+            keeps_others_in_place,
         ),
     ),
-    slips=(
-        Slip(
+    misconceptions=(
+        Misconception(
             "pinned",
-            lambda s: not places(crashed(s, "node1"), "db"),
+            lambda s: not list_locations(simulate_crash(s, "node1"), "db"),
             Message(
                 en="Now db cannot run without node1: the other nodes are forbidden, not merely less loved. What is the "
                 "difference between a lower score and a negative one?",
@@ -68,9 +78,9 @@ HOME: Final = Task(
                 "低いスコアと負のスコアの違いは何でしょう。",
             ),
         ),
-        Slip(
+        Misconception(
             "everybody-wanders",
-            lambda s: comes_home(s) and not others_stay(s),
+            lambda s: fails_back(s) and not keeps_others_in_place(s),
             Message(
                 en="db comes back, but the others wander, too: they have lost what kept them in place. Does the stickiness "
                 "of db have to be that of all?",
@@ -78,9 +88,9 @@ HOME: Final = Task(
                 "db の stickiness と、全体の stickiness は、同じでなければなりませんか。",
             ),
         ),
-        Slip(
+        Misconception(
             "outbid",
-            lambda s: bool(constraints(s, "rsc_location", "db", "node1")) and not comes_home(s),
+            lambda s: bool(list_constraints(s, "rsc_location", "db", "node1")) and not fails_back(s),
             Message(
                 en="There is a wish for node1, but when node1 comes back, the node where db runs bids more. Compare the "
                 "two numbers.",
@@ -88,9 +98,12 @@ HOME: Final = Task(
                 "2 つの数を比べてみてください。",
             ),
         ),
-        Slip(
+        Misconception(
             "no-inertia",
-            lambda s: not constraints(s, "rsc_location", "db") and meta(s, "db", "resource-stickiness") in ("0", ""),
+            lambda s: (
+                not list_constraints(s, "rsc_location", "db")
+                and get_meta_attribute(s, "db", "resource-stickiness") in ("0", "")
+            ),
             Message(
                 en="Without inertia db is free to move, but nothing draws it to node1: at zero everywhere, only the "
                 "number of resources decides.",
@@ -98,9 +111,9 @@ HOME: Final = Task(
                 "リソースの数だけです。",
             ),
         ),
-        Slip(
+        Misconception(
             "no-wish",
-            lambda s: not constraints(s, "rsc_location", "db"),
+            lambda s: not list_constraints(s, "rsc_location", "db"),
             Message(
                 en="Today db is on node1 by the luck of a tie. Once it has run elsewhere, which number would call it back?",
                 ja="いま db が node1 にいるのは、同点だったからにすぎません。ほかで動いたあと、呼び戻す数はどこにありますか。",
@@ -109,7 +122,7 @@ HOME: Final = Task(
     ),
 )
 
-SUM: Final = Question(
+SUM: Final = QuizExercise(
     name="scores/sum",
     title=Message(en="Exercise 2: do the sum", ja="演習 2: 足し算"),
     text=Message(
@@ -118,7 +131,7 @@ SUM: Final = Question(
         ja="`db` は node1 で動いていて、resource-stickiness は 100 です。制約は 3 つ。node2 に 60、node3 に INFINITY、"
         "同じ node3 に -INFINITY。ここで誰かがもう 1 つ、node2 に 60 を追加しました。`db` はどこで動くでしょう。",
     ),
-    start=Start(
+    setup=ExerciseSetup(
         "two-servers",
         (
             {"settle": True},
@@ -127,19 +140,19 @@ SUM: Final = Question(
             {"settle": True},
         ),
         {
-            "nodes": THREE,
+            "nodes": NODES,
             "configure": "property stonith-enabled=false\n"
             "primitive db ocf:pacemaker:Dummy op monitor interval=10s\n"
             "rsc_defaults resource-stickiness=100\n"
             "location two db inf: node3\nlocation three db -inf: node3\n",
         },
     ),
-    then=({"at": "node1", "run": "crm configure location four db 60: node2"}, {"settle": True}),
+    inputs=({"at": "node1", "run": "crm configure location four db 60: node2"}, {"settle": True}),
     options=where,
-    truth=lambda before, after: place(after, "db"),
+    truth=lambda before, after: get_location(after, "db"),
     about="db",
-    slips=(
-        Misreading(
+    distractors=(
+        Distractor(
             "largest-constraint-wins",
             lambda before, after: "node1",
             Message(
@@ -147,7 +160,7 @@ SUM: Final = Question(
                 ja="1 つずつなら、どの制約も 100 に負けます。でもスケジューラが比べるのは制約でしょうか、ノードでしょうか。",
             ),
         ),
-        Misreading(
+        Distractor(
             "infinity-always-wins",
             lambda before, after: "node3",
             Message(
@@ -155,7 +168,7 @@ SUM: Final = Question(
                 ja="node3 には INFINITY と -INFINITY の両方があります。足すといくつですか。",
             ),
         ),
-        Misreading(
+        Distractor(
             "a-ban-stops-everything",
             lambda before, after: "nowhere",
             Message(

@@ -3,14 +3,13 @@
 from collections.abc import Mapping
 from typing import Final
 
-from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.predicates import constraints, crashed, place, places, tried
-from hasim.course.question import Misreading, Question, where
-from hasim.course.start import Start
+from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.predicates import get_location, list_constraints, list_locations, simulate_crash, tried
+from hasim.course.question import Distractor, QuizExercise, where
 from hasim.i18n.message import Message
 from hasim.session import Session
 
-RESOLVERS: Final = """\
+DNS_CONFIG: Final = """\
 property stonith-enabled=false no-quorum-policy=ignore
 primitive dns1 ocf:pacemaker:Dummy op monitor interval=10s
 primitive dns2 ocf:pacemaker:Dummy op monitor interval=10s
@@ -19,29 +18,31 @@ location fast-two dns2 50: node1
 """
 
 
-def apart(session: Session) -> bool:
+def run_apart(session: Session) -> bool:
     """Whether both name servers run, on different nodes."""
-    one, two = places(session, "dns1"), places(session, "dns2")
+    one, two = list_locations(session, "dns1"), list_locations(session, "dns2")
     return bool(one) and bool(two) and one != two
 
 
-def change_places(session: Session) -> bool:
+def swap_on_ban(session: Session) -> bool:
     """Whether each of them, if it is banned from its node, makes the other one give way."""
-    ends = {name: tried(session, _away(session, name)) for name in ("dns1", "dns2")}
-    return all(apart(end) and place(end, name) != place(session, name) for name, end in ends.items())
+    ends = {name: tried(session, _ban_from_current_node(session, name)) for name in ("dns1", "dns2")}
+    return all(run_apart(end) and get_location(end, name) != get_location(session, name) for name, end in ends.items())
 
 
-def _away(session: Session, name: str) -> Mapping[str, str]:
-    node = place(session, name)
+def _ban_from_current_node(session: Session, name: str) -> Mapping[str, str]:
+    node = get_location(session, name)
     return {"at": "node1", "run": f"crm configure location hasim-trial {name} -inf: {node}"}
 
 
-def survive(session: Session) -> bool:
+def survive_node_loss(session: Session) -> bool:
     """Whether both run after the death of either node."""
-    return all(places(crashed(session, node), name) for node in ("node1", "node2") for name in ("dns1", "dns2"))
+    return all(
+        list_locations(simulate_crash(session, node), name) for node in ("node1", "node2") for name in ("dns1", "dns2")
+    )
 
 
-APART: Final = Task(
+APART: Final = TaskExercise(
     name="together/apart",
     title=Message(en="Exercise 1: two baskets", ja="演習 1: 別々のノードに"),
     text=Message(
@@ -54,36 +55,39 @@ APART: Final = Task(
         "いないときは、両方ともそこで動かします。1 つのかごに 2 つでも、1 つよりはましだからです。2 つの location 制約は"
         "そのままにしておいてください。（「答え合わせ」は、各ノードを落として実際に試します。）",
     ),
-    start=Start("two-servers", ({"settle": True},), {"configure": RESOLVERS}),
+    setup=ExerciseSetup("two-servers", ({"settle": True},), {"configure": DNS_CONFIG}),
     goals=(
-        Goal(Message(en="dns1 and dns2 run on different nodes", ja="dns1 と dns2 は別々のノードで動いている"), apart),
-        Goal(
-            Message(en="if a node dies, both run on the other", ja="1 台落ちたら、両方とも残りのノードで動く"), survive
+        TaskGoal(
+            Message(en="dns1 and dns2 run on different nodes", ja="dns1 と dns2 は別々のノードで動いている"), run_apart
         ),
-        Goal(
+        TaskGoal(
+            Message(en="if a node dies, both run on the other", ja="1 台落ちたら、両方とも残りのノードで動く"),
+            survive_node_loss,
+        ),
+        TaskGoal(
             Message(
                 en="if one has to leave its node, the other one gives way",
                 ja="片方がいまのノードを離れるときは、もう片方が譲る",
             ),
-            change_places,
+            swap_on_ban,
         ),
-        Goal(
+        TaskGoal(
             Message(en="both constraints for node1 are as they were", ja="node1 への 2 つの location 制約はそのまま"),
-            lambda s: all(place_wish(s, name) == "50" for name in ("fast-one", "fast-two")),
+            lambda s: all(get_location_score(s, name) == "50" for name in ("fast-one", "fast-two")),
         ),
     ),
-    slips=(
-        Slip(
+    misconceptions=(
+        Misconception(
             "never-together",
-            lambda s: apart(s) and not survive(s),
+            lambda s: run_apart(s) and not survive_node_loss(s),
             Message(
                 en="Apart they are. But what if one node is left? A score of -INFINITY means never, not even then.",
                 ja="別々にはなりました。でもノードが 1 台になったら? -INFINITY は「絶対に」です。そのときでさえも。",
             ),
         ),
-        Slip(
+        Misconception(
             "wishes-removed",
-            lambda s: any(place_wish(s, name) != "50" for name in ("fast-one", "fast-two")),
+            lambda s: any(get_location_score(s, name) != "50" for name in ("fast-one", "fast-two")),
             Message(
                 en="One of the two wishes for node1 is not as it was. They belong to somebody else, and are no mistake: only "
                 "the sentence that both should not be in the same place is missing.",
@@ -91,9 +95,9 @@ APART: Final = Task(
                 "足りないのは「同じ所にいないこと」という一文だけです。",
             ),
         ),
-        Slip(
+        Misconception(
             "too-weak",
-            lambda s: bool(constraints(s, "rsc_colocation", "dns1", "dns2")) and not apart(s),
+            lambda s: bool(list_constraints(s, "rsc_colocation", "dns1", "dns2")) and not run_apart(s),
             Message(
                 en="There is a colocation, but the scores still add up in favour of being together. Do the sum for each "
                 "node: what speaks for it, what against? And mind the sign.",
@@ -101,9 +105,9 @@ APART: Final = Task(
                 "足してみてください。符号にも注意。",
             ),
         ),
-        Slip(
+        Misconception(
             "pinned-apart",
-            lambda s: len(constraints(s, "rsc_location")) > 2 and not constraints(s, "rsc_colocation"),
+            lambda s: len(list_constraints(s, "rsc_location")) > 2 and not list_constraints(s, "rsc_colocation"),
             Message(
                 en="You have told each where to be. Say what you really want instead: that they should not be in the same "
                 "place, wherever that is.",
@@ -114,13 +118,13 @@ APART: Final = Task(
 )
 
 
-def place_wish(session: Session, name: str) -> str:
+def get_location_score(session: Session, name: str) -> str:
     """The score for node1 in the location constraint with that id; "" if there is none."""
-    found = [each for each in constraints(session, "rsc_location", name) if each.get("node") == "node1"]
+    found = [each for each in list_constraints(session, "rsc_location", name) if each.get("node") == "node1"]
     return next((each.get("score") or "" for each in found), "")
 
 
-CHAIN: Final = """\
+CHAIN_CONFIG: Final = """\
 property stonith-enabled=false no-quorum-policy=ignore
 primitive db ocf:pacemaker:Dummy op monitor interval=10s
 primitive app ocf:pacemaker:Dummy op monitor interval=10s
@@ -129,7 +133,7 @@ order sequence Mandatory: db app
 """
 STOP_APP: Final = ({"at": "node1", "run": "crm resource stop app"}, {"settle": True})
 
-DIRECTION: Final = Question(
+DIRECTION: Final = QuizExercise(
     name="together/direction",
     title=Message(en="Exercise 2: read it again", ja="演習 2: もう一度よく読む"),
     text=Message(
@@ -139,15 +143,15 @@ DIRECTION: Final = Question(
         "誰かが `app` を止めました。そのあいだ `db` はどこで動くでしょう。（いまは両方とも同じノードで動いています。"
         "ボードを見てください。）",
     ),
-    start=Start("two-servers", ({"settle": True},), {"configure": CHAIN}),
-    then=STOP_APP,
+    setup=ExerciseSetup("two-servers", ({"settle": True},), {"configure": CHAIN_CONFIG}),
+    inputs=STOP_APP,
     options=where,
-    truth=lambda before, after: place(after, "db"),
+    truth=lambda before, after: get_location(after, "db"),
     about="db",
-    slips=(
-        Misreading(
+    distractors=(
+        Distractor(
             "same-direction-in-both",
-            lambda before, after: place(before, "db"),
+            lambda before, after: get_location(before, "db"),
             Message(
                 en="In the order db comes first and needs nobody. But read the colocation as a sentence: who goes where "
                 "whom is?",
@@ -155,9 +159,9 @@ DIRECTION: Final = Question(
                 "誰のいる所に、誰が行くのでしょう。",
             ),
         ),
-        Misreading(
+        Distractor(
             "it-moves-away",
-            lambda before, after: next(node for node in before.nodes if node != place(before, "db")),
+            lambda before, after: next(node for node in before.nodes if node != get_location(before, "db")),
             Message(
                 en="On the other node there is no app either. What would the colocation say there?",
                 ja="もう一方のノードにも app はいません。そこで colocation はどう働くでしょう。",

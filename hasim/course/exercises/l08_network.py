@@ -3,44 +3,44 @@
 from collections.abc import Mapping
 from typing import Any, Final
 
-from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.predicates import constraints, place, site, tried
-from hasim.course.question import Misreading, Question, where
-from hasim.course.tutorial import other
+from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
+from hasim.course.predicates import get_location, get_site_node, list_constraints, tried
+from hasim.course.question import Distractor, QuizExercise, where
+from hasim.course.tutorial import get_peer
 from hasim.i18n.message import Message
 from hasim.session import Session
 
 GATEWAY: Final = "192.168.0.1"
-DEAD: Final = {"fault": "host-down", "host": GATEWAY}
+GATEWAY_DOWN: Final = {"fault": "host-down", "host": GATEWAY}
 
 
-def lost(node: str) -> Mapping[str, Any]:
+def lose_gateway(node: str) -> Mapping[str, Any]:
     """The fault by which only this node loses the gateway."""
     return {"fault": "unreachable", "node": node, "host": GATEWAY}
 
 
-def follows(session: Session) -> bool:
+def follows_connectivity(session: Session) -> bool:
     """Whether the site leaves a node that loses the gateway; both nodes are tried."""
-    first = site(session)
+    first = get_site_node(session)
     if not first:
         return False
-    there = tried(session, lost(first))
-    back = tried(there, {"fault": "reachable", "node": first, "host": GATEWAY}, lost(other(first)))
-    return (site(there), site(back)) == (other(first), first)
+    there = tried(session, lose_gateway(first))
+    back = tried(there, {"fault": "reachable", "node": first, "host": GATEWAY}, lose_gateway(get_peer(first)))
+    return (get_site_node(there), get_site_node(back)) == (get_peer(first), first)
 
 
-def stays_up(session: Session) -> bool:
+def survives_gateway_loss(session: Session) -> bool:
     """Whether the site keeps running when no node reaches the gateway."""
-    return bool(site(tried(session, DEAD)))
+    return bool(get_site_node(tried(session, GATEWAY_DOWN)))
 
 
 def bans_by_rule(session: Session) -> bool:
     """Whether a rule still bans the site from nodes."""
-    rules = (rule for each in constraints(session, "rsc_location", "web") for rule in each.all("rule"))
+    rules = (rule for each in list_constraints(session, "rsc_location", "web") for rule in each.all("rule"))
     return any(rule.get("score") == "-INFINITY" for rule in rules)
 
 
-BEST: Final = Task(
+BEST: Final = TaskExercise(
     name="network/best",
     title=Message(en="Exercise 1: the better connected", ja="演習 1: よりつながっているほうへ"),
     text=Message(
@@ -50,45 +50,45 @@ BEST: Final = Task(
         "届かないときには、その場で動き続けるように変えてください。（「答え合わせ」は、両方のノードで両方の場合を試します。）",
     ),
     goals=(
-        Goal(Message(en="the site runs", ja="サイトは動いている"), lambda s: bool(site(s))),
-        Goal(
+        TaskGoal(Message(en="the site runs", ja="サイトは動いている"), lambda s: bool(get_site_node(s))),
+        TaskGoal(
             Message(en="it leaves a node that loses the gateway", ja="ゲートウェイを見失ったノードからは移る"),
-            follows,
+            follows_connectivity,
         ),
-        Goal(
+        TaskGoal(
             Message(en="it runs on when nobody reaches the gateway", ja="誰もゲートウェイに届かなくても動き続ける"),
-            stays_up,
+            survives_gateway_loss,
         ),
     ),
-    slips=(
-        Slip(
+    misconceptions=(
+        Misconception(
             "never-instead-of-better-not",
-            lambda s: follows(s) and not stays_up(s),
+            lambda s: follows_connectivity(s) and not survives_gateway_loss(s),
             Message(
                 en="When the gateway dies, the rule still says never, to every node. What would say: rather the other one?",
                 ja="ゲートウェイが落ちると、ルールはやはりすべてのノードに「絶対だめ」と言います。「できればもう一方」と言うには?",
             ),
         ),
-        Slip(
+        Misconception(
             "no-rule-no-eyes",
-            lambda s: not constraints(s, "rsc_location", "web") and not follows(s),
+            lambda s: not list_constraints(s, "rsc_location", "web") and not follows_connectivity(s),
             Message(
                 en="The site no longer stops, but nothing listens to the attribute any more, either.",
                 ja="止まらなくはなりましたが、属性に耳を傾けるものも何もなくなりました。",
             ),
         ),
-        Slip(
+        Misconception(
             "limit-never-reached",
-            lambda s: stays_up(s) and not follows(s) and bans_by_rule(s),
+            lambda s: survives_gateway_loss(s) and not follows_connectivity(s) and bans_by_rule(s),
             Message(
                 en="The rule still says never below its limit. Which number does a node have that has lost the gateway and "
                 "nothing else?",
                 ja="ルールはまだ、しきい値未満なら「絶対だめ」と言います。ゲートウェイだけを見失ったノードの数は、いくつになりますか。",
             ),
         ),
-        Slip(
+        Misconception(
             "stickier-than-the-net",
-            lambda s: stays_up(s) and not follows(s),
+            lambda s: survives_gateway_loss(s) and not follows_connectivity(s),
             Message(
                 en="The wish is there, but it is outbid when it comes to leaving. Add up what keeps the site where it is: "
                 "every member of the group counts.",
@@ -99,7 +99,7 @@ BEST: Final = Task(
     ),
 )
 
-FLICKER: Final = Question(
+FLICKER: Final = QuizExercise(
     name="network/flicker",
     title=Message(en="Exercise 2: a flicker", ja="演習 2: 一瞬の途切れ"),
     text=Message(
@@ -110,25 +110,25 @@ FLICKER: Final = Question(
         "resource-stickiness は INFINITY です。node1 が **1 分間**だけゲートウェイを見失い、そのあと復旧しました。10 分後、"
         "サイトはどこにありますか。",
     ),
-    then=(
-        lost("node1"),
+    inputs=(
+        lose_gateway("node1"),
         {"wait": 60},
         {"fault": "reachable", "node": "node1", "host": GATEWAY},
         {"wait": 600},
     ),
     options=where,
-    truth=lambda before, after: place(after, "vip"),
+    truth=lambda before, after: get_location(after, "vip"),
     about="vip",
-    slips=(
-        Misreading(
+    distractors=(
+        Distractor(
             "resources-go-home",
-            lambda before, after: place(before, "vip"),
+            lambda before, after: get_location(before, "vip"),
             Message(
                 en="When node1 is allowed again: what does INFINITY say about leaving the node where the site runs by then?",
                 ja="node1 が再び許されたとき、サイトはそのとき別のノードで動いています。stickiness が INFINITY なら、離れるでしょうか。",
             ),
         ),
-        Misreading(
+        Distractor(
             "lost-means-stopped",
             lambda before, after: "nowhere",
             Message(

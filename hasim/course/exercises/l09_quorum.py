@@ -2,27 +2,26 @@
 
 from typing import Final
 
-from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.predicates import option, place, places, tried
-from hasim.course.question import NOWHERE, Misreading, Question
-from hasim.course.start import Start
+from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.predicates import get_cluster_option, get_location, list_locations, tried
+from hasim.course.question import NOWHERE, Distractor, QuizExercise
 from hasim.i18n.message import Message
 from hasim.session import Session
 
-FIVE: Final = ["node1", "node2", "node3", "node4", "node5"]
-ONE: Final = """\
+NODES: Final = ["node1", "node2", "node3", "node4", "node5"]
+QUORUM_CONFIG: Final = """\
 property stonith-enabled=false
 primitive db ocf:pacemaker:Dummy op monitor interval=10s
 location home db 100: node1
 """
 
 
-ROOMS: Final = tuple(
+PARTITION: Final = tuple(
     {"fault": "cut", "between": [a, b]} for a in ("node1", "node2") for b in ("node3", "node4", "node5")
 )
 """The faults that cut every path between the two rooms."""
 
-FIVE_NODES: Final = Question(
+FIVE_NODES: Final = QuizExercise(
     name="quorum/five",
     title=Message(en="Exercise 1: five nodes", ja="演習 1: 5 台のクラスタ"),
     text=Message(
@@ -33,13 +32,13 @@ FIVE_NODES: Final = Question(
         "います。部屋のあいだのスイッチが壊れました。node1 と node2、node3 と node4 と node5 はそれぞれ通信できますが、部屋を"
         "またいでは届きません。安定したとき、`db` は何台の、どのノードで動いているでしょう。",
     ),
-    start=Start("two-servers", ({"settle": True},), {"nodes": FIVE, "configure": ONE}),
-    then=(*ROOMS, {"settle": True}),
+    setup=ExerciseSetup("two-servers", ({"settle": True},), {"nodes": NODES, "configure": QUORUM_CONFIG}),
+    inputs=(*PARTITION, {"settle": True}),
     options=lambda session: (*session.nodes, "node1,node3", NOWHERE),
-    truth=lambda before, after: place(after, "db"),
+    truth=lambda before, after: get_location(after, "db"),
     about="db",
-    slips=(
-        Misreading(
+    distractors=(
+        Distractor(
             "who-runs-it-keeps-it",
             lambda before, after: "node1",
             Message(
@@ -47,7 +46,7 @@ FIVE_NODES: Final = Question(
                 ja="node1 で問題なく動いていて、node1 が優先されています。では、その側の票を数えてみてください。",
             ),
         ),
-        Misreading(
+        Distractor(
             "both-sides-run-it",
             lambda before, after: "node1,node3",
             Message(
@@ -55,7 +54,7 @@ FIVE_NODES: Final = Question(
                 ja="それではスプリットブレインです。ポリシーが設定されていないとき、クォーラムのない側は何をしますか。",
             ),
         ),
-        Misreading(
+        Distractor(
             "a-cut-stops-all",
             lambda before, after: NOWHERE,
             Message(
@@ -66,25 +65,27 @@ FIVE_NODES: Final = Question(
     ),
 )
 
-PAIR: Final = """\
+IGNORE_QUORUM_CONFIG: Final = """\
 property stonith-enabled=false no-quorum-policy=ignore
 primitive db ocf:pacemaker:Dummy op monitor interval=10s
 location home db 100: node3
 """
 
 
-def one_copy(session: Session) -> bool:
+def is_never_multiple_active(session: Session) -> bool:
     """Whether cutting off any single node never leads to two copies."""
-    return all(len(places(tried(session, {"fault": "unplug", "node": node}), "db")) <= 1 for node in session.nodes)
+    return all(
+        len(list_locations(tried(session, {"fault": "unplug", "node": node}), "db")) <= 1 for node in session.nodes
+    )
 
 
-def survives(session: Session) -> bool:
+def survives_node_loss(session: Session) -> bool:
     """Whether db still runs somewhere when any one node is cut off or dead."""
     faults = [{"fault": kind, "node": node} for kind in ("unplug", "power-off") for node in session.nodes]
-    return all(places(tried(session, each), "db") for each in faults)
+    return all(list_locations(tried(session, each), "db") for each in faults)
 
 
-PROMISE: Final = Task(
+PROMISE: Final = TaskExercise(
     name="quorum/promise",
     title=Message(en="Exercise 2: one copy", ja="演習 2: 1 つだけ"),
     text=Message(
@@ -95,16 +96,20 @@ PROMISE: Final = Task(
         "決して二重に動かず、どの 1 台が切り離されても落ちても、どこかで動き続けるようにしてください。（「答え合わせ」は、"
         "すべてのノードで両方を試します。）",
     ),
-    start=Start("two-servers", ({"settle": True},), {"nodes": ["node1", "node2", "node3"], "configure": PAIR}),
-    goals=(
-        Goal(Message(en="db runs now", ja="db はいま動いている"), lambda s: len(places(s, "db")) == 1),
-        Goal(Message(en="db never runs twice", ja="db は決して二重に動かない"), one_copy),
-        Goal(Message(en="db survives the loss of any node", ja="どの 1 台を失っても db は動き続ける"), survives),
+    setup=ExerciseSetup(
+        "two-servers", ({"settle": True},), {"nodes": ["node1", "node2", "node3"], "configure": IGNORE_QUORUM_CONFIG}
     ),
-    slips=(
-        Slip(
+    goals=(
+        TaskGoal(Message(en="db runs now", ja="db はいま動いている"), lambda s: len(list_locations(s, "db")) == 1),
+        TaskGoal(Message(en="db never runs twice", ja="db は決して二重に動かない"), is_never_multiple_active),
+        TaskGoal(
+            Message(en="db survives the loss of any node", ja="どの 1 台を失っても db は動き続ける"), survives_node_loss
+        ),
+    ),
+    misconceptions=(
+        Misconception(
             "frozen-copy",
-            lambda s: option(s, "no-quorum-policy") == "freeze" and not one_copy(s),
+            lambda s: get_cluster_option(s, "no-quorum-policy") == "freeze" and not is_never_multiple_active(s),
             Message(
                 en="A frozen side starts nothing new, but it goes on with what it has. What does it have, and what does the "
                 "other side do?",
@@ -112,17 +117,17 @@ PROMISE: Final = Task(
                 "でしょう。",
             ),
         ),
-        Slip(
+        Misconception(
             "nobody-may",
-            lambda s: one_copy(s) and not survives(s),
+            lambda s: is_never_multiple_active(s) and not survives_node_loss(s),
             Message(
                 en="Never twice, but sometimes not at all: now something keeps db from running on the side that may act.",
                 ja="二重には動きませんが、まったく動かないことがあります。動いてよい側で db が動けない理由があるはずです。",
             ),
         ),
-        Slip(
+        Misconception(
             "still-ignoring",
-            lambda s: option(s, "no-quorum-policy") == "ignore",
+            lambda s: get_cluster_option(s, "no-quorum-policy") == "ignore",
             Message(
                 en="Every side still acts as if it had quorum. With three nodes, who would have it after a cut?",
                 ja="まだどちらの側も、クォーラムがあるつもりで動いています。3 台なら、切れたあとにクォーラムを持つのは?",

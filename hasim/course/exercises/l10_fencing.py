@@ -2,11 +2,10 @@
 
 from typing import Final
 
-from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.predicates import cib, happened, option, place, site
-from hasim.course.question import Misreading, Question, where
-from hasim.course.start import Start
-from hasim.course.tutorial import other
+from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.predicates import get_cib, get_cluster_option, get_location, get_site_node, has_event
+from hasim.course.question import Distractor, QuizExercise, where
+from hasim.course.tutorial import get_peer
 from hasim.i18n.message import Message
 from hasim.session import Session
 
@@ -14,45 +13,45 @@ CUT: Final = {"fault": "cut", "between": ["node1", "node2"]}
 SWITCH: Final = "192.168.0.250"
 
 
-def cut(session: Session) -> tuple[Session, bool]:
+def simulate_cut(session: Session) -> tuple[Session, bool]:
     """The session after a cut between the nodes, on a branch, and whether the cluster settles after it."""
     branch = session.fork("cut")
-    branch.input(CUT)
+    branch.apply(CUT)
     return branch, branch.settle()
 
 
-def one_copy(session: Session) -> bool:
+def keeps_one_copy(session: Session) -> bool:
     """Whether a cut leaves one copy of the site, and never two."""
-    branch, _ = cut(session)
+    branch, _ = simulate_cut(session)
     since = len(session.history)
-    return bool(site(branch)) and not happened(branch, "client", since=since, seen="double address")
+    return bool(get_site_node(branch)) and not has_event(branch, "client", since=since, seen="double address")
 
 
-def comes_to_rest(session: Session) -> bool:
+def settles_after_cut(session: Session) -> bool:
     """Whether the nodes stop fencing each other after a cut."""
-    return cut(session)[1]
+    return simulate_cut(session)[1]
 
 
-def takes_over(session: Session) -> bool:
+def fails_over(session: Session) -> bool:
     """Whether the site survives the loss of the node where it runs."""
     branch = session.fork("lost")
-    branch.input({"fault": "power-off", "node": place(session, "vip")})
+    branch.apply({"fault": "power-off", "node": get_location(session, "vip")})
     branch.settle()
-    return bool(site(branch))
+    return bool(get_site_node(branch))
 
 
-def devices(session: Session) -> list[str]:
+def list_fence_agents(session: Session) -> list[str]:
     """The types of the fence devices that are configured."""
-    found = (each for each in cib(session).resources.walk() if each.get("class") == "stonith")
+    found = (each for each in get_cib(session).resources.walk() if each.get("class") == "stonith")
     return [each.get("type") or "" for each in found]
 
 
-def enabled(session: Session) -> bool:
+def is_fencing_enabled(session: Session) -> bool:
     """Whether fencing is enabled, which is the default."""
-    return option(session, "stonith-enabled") in ("", "true")
+    return get_cluster_option(session, "stonith-enabled") in ("", "true")
 
 
-BUILD: Final = Task(
+BUILD: Final = TaskExercise(
     name="fencing/build",
     title=Message(en="Exercise 1: one copy, whatever happens", ja="演習 1: 何があっても 1 つだけ"),
     text=Message(
@@ -66,47 +65,53 @@ BUILD: Final = Task(
         "（「答え合わせ」がすべて試します。）",
     ),
     goals=(
-        Goal(Message(en="the site runs", ja="サイトは動いている"), lambda s: bool(site(s))),
-        Goal(Message(en="a cut never leads to two copies", ja="切断しても決して二重にならない"), one_copy),
-        Goal(Message(en="after a cut the cluster comes to rest", ja="切断のあと、クラスタは安定する"), comes_to_rest),
-        Goal(
-            Message(en="the site survives the loss of its node", ja="サイトのあるノードが落ちても、サイトは生き残る"),
-            takes_over,
+        TaskGoal(Message(en="the site runs", ja="サイトは動いている"), lambda s: bool(get_site_node(s))),
+        TaskGoal(Message(en="a cut never leads to two copies", ja="切断しても決して二重にならない"), keeps_one_copy),
+        TaskGoal(
+            Message(en="after a cut the cluster comes to rest", ja="切断のあと、クラスタは安定する"), settles_after_cut
         ),
-        Goal(
+        TaskGoal(
+            Message(en="the site survives the loss of its node", ja="サイトのあるノードが落ちても、サイトは生き残る"),
+            fails_over,
+        ),
+        TaskGoal(
             Message(en="the power switch is in charge", ja="電源スイッチがフェンシングを受け持っている"),
-            lambda s: enabled(s) and "fence_apc" in devices(s),
+            lambda s: is_fencing_enabled(s) and "fence_apc" in list_fence_agents(s),
         ),
     ),
-    slips=(
-        Slip(
+    misconceptions=(
+        Misconception(
             "only-a-claim",
-            lambda s: enabled(s) and bool({"fence_dummy", "null"} & set(devices(s))) and not one_copy(s),
+            lambda s: (
+                is_fencing_enabled(s)
+                and bool({"fence_dummy", "null"} & set(list_fence_agents(s)))
+                and not keeps_one_copy(s)
+            ),
             Message(
                 en="The device says that it has fenced, and the cluster believes it. Did anything lose its power?",
                 ja="装置は「フェンスした」と言い、クラスタは信じました。本当に何かの電源が切れましたか。",
             ),
         ),
-        Slip(
+        Misconception(
             "shooting-for-ever",
-            lambda s: enabled(s) and bool(devices(s)) and not comes_to_rest(s),
+            lambda s: is_fencing_enabled(s) and bool(list_fence_agents(s)) and not settles_after_cut(s),
             Message(
                 en="They shoot at each other for ever: the one that comes back is alone, and acts as if that did not "
                 "matter. What makes it think so?",
                 ja="互いにフェンスし続けています。起動したノードが、1 台だけなのに動き出すからです。そうさせている設定は何でしょう。",
             ),
         ),
-        Slip(
+        Misconception(
             "never-switched-on",
-            lambda s: bool(devices(s)) and not enabled(s),
+            lambda s: bool(list_fence_agents(s)) and not is_fencing_enabled(s),
             Message(
                 en="There is a device, but the cluster is told not to use any.",
                 ja="装置はありますが、クラスタは「使うな」と言われています。",
             ),
         ),
-        Slip(
+        Misconception(
             "cannot-fence",
-            lambda s: enabled(s) and not takes_over(s),
+            lambda s: is_fencing_enabled(s) and not fails_over(s),
             Message(
                 en="The cluster wants to fence and cannot, so the lost node stays unclean and nothing is started. Which node "
                 "can your device fence, and by which plug? Ask stonith_admin.",
@@ -114,17 +119,17 @@ BUILD: Final = Task(
                 "どの口でフェンスできるのでしょう。stonith_admin に聞いてみてください。",
             ),
         ),
-        Slip(
+        Misconception(
             "stop-without-fencing",
-            lambda s: not devices(s) and option(s, "no-quorum-policy") != "ignore",
+            lambda s: not list_fence_agents(s) and get_cluster_option(s, "no-quorum-policy") != "ignore",
             Message(
                 en="You have changed what a side without quorum does. But with two_node, is there a side without?",
                 ja="クォーラムのない側の振る舞いを変えましたね。でも two_node では、クォーラムのない側がありますか。",
             ),
         ),
-        Slip(
+        Misconception(
             "nothing-to-fence-with",
-            lambda s: not devices(s),
+            lambda s: not list_fence_agents(s),
             Message(
                 en="There is nothing yet with which a node could be switched off. First the device, then the permission.",
                 ja="ノードの電源を切る手段がまだありません。まず装置、それから許可です。",
@@ -133,12 +138,12 @@ BUILD: Final = Task(
     ),
 )
 
-DEVICE: Final = (
+ADD_FENCE_DEVICE: Final = (
     f"crm configure primitive switch stonith:fence_apc params ip={SWITCH} username=apc password=apc "
     'pcmk_host_map="node1:1;node2:2" op monitor interval=60s'
 )
 
-UNREACHABLE: Final = Question(
+UNREACHABLE: Final = QuizExercise(
     name="fencing/unreachable",
     title=Message(en="Exercise 2: the cable in the cellar", ja="演習 2: 地下室のケーブル"),
     text=Message(
@@ -149,32 +154,32 @@ UNREACHABLE: Final = Question(
         "ケーブルを抜いてしまいました。そしていま、サイトの動いている node1 が停電で落ちます。安定したとき、`vip` はどこで"
         "動いているでしょう。",
     ),
-    start=Start(
+    setup=ExerciseSetup(
         inputs=(
-            {"at": "node1", "run": DEVICE},
+            {"at": "node1", "run": ADD_FENCE_DEVICE},
             {"settle": True},
             {"at": "node1", "run": "crm configure property stonith-enabled=true no-quorum-policy=stop"},
             {"settle": True},
             {"fault": "host-down", "host": SWITCH},
         )
     ),
-    then=({"fault": "power-off", "node": "node1"}, {"settle": True}),
+    inputs=({"fault": "power-off", "node": "node1"}, {"settle": True}),
     options=where,
-    truth=lambda before, after: place(after, "vip"),
+    truth=lambda before, after: get_location(after, "vip"),
     about="vip",
-    slips=(
-        Misreading(
+    distractors=(
+        Distractor(
             "lost-is-dead",
-            lambda before, after: other(place(before, "vip")),
+            lambda before, after: get_peer(get_location(before, "vip")),
             Message(
                 en="You know that node1 is off. What does node2 know, and what must it be sure of before it starts anything?",
                 ja="node1 が止まっていることを、あなたは知っています。では node2 は何を知っていて、起動する前に何を確信して"
                 "いなければなりませんか。",
             ),
         ),
-        Misreading(
+        Distractor(
             "what-the-screen-says",
-            lambda before, after: place(before, "vip"),
+            lambda before, after: get_location(before, "vip"),
             Message(
                 en="crm_mon on node2 will say so, with a word behind it. But the machine has no power.",
                 ja="node2 の crm_mon にはそう出るでしょう。ある言葉を添えて。でもそのマシンには電気が来ていません。",

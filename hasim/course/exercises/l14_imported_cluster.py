@@ -2,12 +2,17 @@
 
 from typing import Final
 
-from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.predicates import fenced, move_leftovers, option, place, places
-from hasim.course.question import Misreading, Question, where
-from hasim.course.start import Start
+from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.predicates import (
+    can_be_fenced,
+    get_cluster_option,
+    get_location,
+    list_cli_constraints,
+    list_locations,
+)
+from hasim.course.question import Distractor, QuizExercise, where
 from hasim.i18n.message import Message
-from hasim.importers import take
+from hasim.importers import parse_config
 from hasim.session import Session
 
 ERP: Final = """\
@@ -23,37 +28,37 @@ primitive backup ocf:pacemaker:Dummy op monitor interval=60s
 property stonith-enabled=true
 rsc_defaults resource-stickiness=1000 migration-threshold=3
 """
-FLAWED: Final = ERP.format(alpha="beta", more="location cli-ban-erp-on-beta erp role=Started -inf: beta")
-APART: Final = ERP.format(
+DEFECTIVE_CONFIG: Final = ERP.format(alpha="beta", more="location cli-ban-erp-on-beta erp role=Started -inf: beta")
+ANTI_COLOCATED_CONFIG: Final = ERP.format(
     alpha="alpha", more="colocation backup-elsewhere -inf: backup erp\nlocation home erp 100: alpha"
 )
 
 
-def own(text: str) -> Start:
+def build_setup(text: str) -> ExerciseSetup:
     """A start with servers that fit the configuration, which is read like that of a user."""
-    taken = take(text)
-    return Start("own", ({"settle": True},), {"cib": taken.cib.text(), "dialect": str(taken.dialect)})
+    taken = parse_config(text)
+    return ExerciseSetup("own", ({"settle": True},), {"cib": taken.cib.text(), "dialect": str(taken.dialect)})
 
 
-def lost(session: Session, node: str) -> Session:
+def simulate_power_loss(session: Session, node: str) -> Session:
     """The session 30 seconds after a node has lost power, on a branch."""
     branch = session.fork("lost")
-    branch.input({"fault": "power-off", "node": node})
-    branch.input({"wait": 30})
+    branch.apply({"fault": "power-off", "node": node})
+    branch.apply({"wait": 30})
     return branch
 
 
-def runs(session: Session) -> bool:
+def is_erp_running(session: Session) -> bool:
     """Whether the disk and the address of the ERP system run on the same node, and only there."""
-    return len(places(session, "vip")) == 1 and places(session, "vip") == places(session, "fs")
+    return len(list_locations(session, "vip")) == 1 and list_locations(session, "vip") == list_locations(session, "fs")
 
 
-def survives(session: Session, node: str) -> bool:
+def survives_loss_of(session: Session, node: str) -> bool:
     """Whether the ERP system runs after the loss of the node."""
-    return runs(lost(session, node))
+    return is_erp_running(simulate_power_loss(session, node))
 
 
-SIGN: Final = Task(
+SIGN: Final = TaskExercise(
     name="own/sign",
     title=Message(en="Exercise 1: sign it?", ja="演習 1: 承認しますか"),
     text=Message(
@@ -62,34 +67,38 @@ SIGN: Final = Task(
         ja="この設定はレビューを通って承認され、1 年間 alpha で動いてきました。誰も尋ねなかったことを尋ねてください。alpha が落ちた"
         "ら? **どちらの**ノードを失っても ERP システム（`erp`）が生き残るまで、設定を直してください。フェンシングは有効のままです。",
     ),
-    start=own(FLAWED),
+    setup=build_setup(DEFECTIVE_CONFIG),
     goals=(
-        Goal(Message(en="the ERP system runs", ja="ERP システムは動いている"), runs),
-        Goal(
-            Message(en="it survives the loss of alpha", ja="alpha を失っても生き残る"), lambda s: survives(s, "alpha")
+        TaskGoal(Message(en="the ERP system runs", ja="ERP システムは動いている"), is_erp_running),
+        TaskGoal(
+            Message(en="it survives the loss of alpha", ja="alpha を失っても生き残る"),
+            lambda s: survives_loss_of(s, "alpha"),
         ),
-        Goal(Message(en="it survives the loss of beta", ja="beta を失っても生き残る"), lambda s: survives(s, "beta")),
-        Goal(
+        TaskGoal(
+            Message(en="it survives the loss of beta", ja="beta を失っても生き残る"),
+            lambda s: survives_loss_of(s, "beta"),
+        ),
+        TaskGoal(
             Message(en="whichever node is lost can be fenced", ja="どちらのノードを失っても、フェンスできる"),
-            lambda s: all(fenced(s, node) for node in s.nodes),
+            lambda s: all(can_be_fenced(s, node) for node in s.nodes),
         ),
-        Goal(
+        TaskGoal(
             Message(en="fencing is on", ja="フェンシングは有効"),
-            lambda s: option(s, "stonith-enabled") in ("", "true"),
+            lambda s: get_cluster_option(s, "stonith-enabled") in ("", "true"),
         ),
     ),
-    slips=(
-        Slip(
+    misconceptions=(
+        Misconception(
             "switched-the-safety-off",
-            lambda s: option(s, "stonith-enabled") == "false",
+            lambda s: get_cluster_option(s, "stonith-enabled") == "false",
             Message(
                 en="Without fencing it moves, yes: also when the other node is alive and still writing to the same disk.",
                 ja="フェンシングがなければ確かに移ります。相手が生きていて、同じディスクに書き込んでいるときにも。",
             ),
         ),
-        Slip(
+        Misconception(
             "nobody-can-fence-alpha",
-            lambda s: not move_leftovers(s) and not fenced(s, "alpha"),
+            lambda s: not list_cli_constraints(s) and not can_be_fenced(s, "alpha"),
             Message(
                 en="The way to beta is free, but after the loss alpha stays UNCLEAN and nothing starts. Which device may fence "
                 "alpha? Read what each says about its targets.",
@@ -97,9 +106,9 @@ SIGN: Final = Task(
                 "どれでしょう。それぞれの対象ノードの設定を読んでみてください。",
             ),
         ),
-        Slip(
+        Misconception(
             "an-old-order",
-            lambda s: bool(move_leftovers(s)),
+            lambda s: bool(list_cli_constraints(s)),
             Message(
                 en="alpha could be lost a hundred times, and erp would not go to beta. Somebody once gave an order. Its name "
                 "begins as all such orders do.",
@@ -110,7 +119,7 @@ SIGN: Final = Task(
     ),
 )
 
-BACKUP: Final = Question(
+BACKUP: Final = QuizExercise(
     name="own/backup",
     title=Message(en="Exercise 2: and the backup?", ja="演習 2: バックアップは?"),
     text=Message(
@@ -119,23 +128,23 @@ BACKUP: Final = Question(
         ja="ERP システムは alpha、バックアップは beta で動いています。`colocation backup-elsewhere -inf: backup erp`。フェンシング"
         "は正常です。alpha が焼けて、戻ってきません。`backup` はどこで動くでしょう。",
     ),
-    start=own(APART),
-    then=({"fault": "power-off", "node": "alpha"}, {"wait": 30}),
+    setup=build_setup(ANTI_COLOCATED_CONFIG),
+    inputs=({"fault": "power-off", "node": "alpha"}, {"wait": 30}),
     options=where,
-    truth=lambda before, after: place(after, "backup"),
+    truth=lambda before, after: get_location(after, "backup"),
     about="backup",
-    slips=(
-        Misreading(
+    distractors=(
+        Distractor(
             "it-was-there-first",
-            lambda before, after: place(before, "backup"),
+            lambda before, after: get_location(before, "backup"),
             Message(
                 en="It is there already, and well. But who comes to beta now, and which of the two must give way?",
                 ja="もうそこで正常に動いています。では、これから beta に来るのは誰で、譲らなければならないのはどちらでしょう。",
             ),
         ),
-        Misreading(
+        Distractor(
             "they-change-places",
-            lambda before, after: place(before, "vip"),
+            lambda before, after: get_location(before, "vip"),
             Message(en="That node has no power.", ja="そのノードには電気が来ていません。"),
         ),
     ),

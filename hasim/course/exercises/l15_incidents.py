@@ -2,55 +2,56 @@
 
 from typing import Final
 
-from hasim.course.exercise import Goal, Slip, Task
+from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import (
-    all_online,
-    attribute,
-    constraints,
-    count,
-    move_leftovers,
-    place,
-    places,
-    site,
-    state,
-    survives,
+    are_all_online,
+    get_fail_count,
+    get_location,
+    get_node_attribute,
+    get_node_state,
+    get_site_node,
+    get_view,
+    list_cli_constraints,
+    list_constraints,
+    list_locations,
+    survives_node_loss,
     tried,
-    view,
 )
-from hasim.course.start import Start
-from hasim.course.tutorial import NODES, killed
+from hasim.course.tutorial import NODES, kill_httpd
 from hasim.i18n.message import Message
 from hasim.session import Session
 
-RUNS: Final = Goal(
+SITE_UP: Final = TaskGoal(
     Message(en="the site is up, all of it, on one node", ja="サイトが丸ごと、1 台のノードで動いている"),
-    lambda s: bool(site(s)),
+    lambda s: bool(get_site_node(s)),
 )
-CLEAN: Final = Goal(
-    Message(en="no failures are remembered", ja="失敗の記録が残っていない"), lambda s: not view(s).failcounts
+NO_FAILURES: Final = TaskGoal(
+    Message(en="no failures are remembered", ja="失敗の記録が残っていない"), lambda s: not get_view(s).failcounts
 )
 
 
-def both_work(session: Session) -> bool:
+def fails_over_both_ways(session: Session) -> bool:
     """Whether the site fails over from either node when httpd dies there three times."""
-    first = site(session)
+    first = get_site_node(session)
     if not first:
         return False
-    second = tried(session, *killed(first, 3))
-    there = site(second)
+    second = tried(session, *kill_httpd(first, 3))
+    there = get_site_node(second)
     cleaned = (
-        tried(second, {"at": there, "run": "crm resource cleanup web"}, *killed(there, 3)) if there in NODES else second
+        tried(second, {"at": there, "run": "crm resource cleanup web"}, *kill_httpd(there, 3))
+        if there in NODES
+        else second
     )
-    return {first, there} == set(NODES) and site(cleaned) == first
+    return {first, there} == set(NODES) and get_site_node(cleaned) == first
 
 
-def kept_off(session: Session) -> bool:
+def has_node_ban(session: Session) -> bool:
     """Whether a constraint still bans the site from a node by name."""
-    found = constraints(session, "rsc_location", "web")
+    found = list_constraints(session, "rsc_location", "web")
     return any(each.get("node") and each.get("score") == "-INFINITY" for each in found)
 
 
-NO_FAILOVER: Final = Task(
+NO_FAILOVER: Final = TaskExercise(
     name="incidents/no-failover",
     title=Message(en="Incident 1", ja="障害 1"),
     text=Message(
@@ -59,30 +60,33 @@ NO_FAILOVER: Final = Task(
         ja="サイトを復旧し、**次の**フェイルオーバーはどちらのノードからでも起きるようにしてください。（「答え合わせ」は、"
         "コピーしたクラスタで、両方のノードの httpd を 3 回ずつ落とします。）",
     ),
-    start=Start(
+    setup=ExerciseSetup(
         inputs=(
             {"at": "node2", "run": "crm configure location kernel-update web -inf: node2"},
             {"settle": True},
-            *killed("node1", 3),
+            *kill_httpd("node1", 3),
         )
     ),
     goals=(
-        RUNS,
-        CLEAN,
-        Goal(Message(en="it fails over from either node", ja="どちらのノードからもフェイルオーバーする"), both_work),
+        SITE_UP,
+        NO_FAILURES,
+        TaskGoal(
+            Message(en="it fails over from either node", ja="どちらのノードからもフェイルオーバーする"),
+            fails_over_both_ways,
+        ),
     ),
-    slips=(
-        Slip(
+    misconceptions=(
+        Misconception(
             "moved-on-top",
-            lambda s: bool(move_leftovers(s)),
+            lambda s: bool(list_cli_constraints(s)),
             Message(
                 en="Now there is one more order in the configuration. What did it say about node2 before you gave it?",
                 ja="設定に指示がもう 1 つ増えました。その前から、node2 については何と書かれていましたか。",
             ),
         ),
-        Slip(
+        Misconception(
             "cleaned-the-symptom",
-            lambda s: kept_off(s) and place(s, "httpd") == "node1",
+            lambda s: has_node_ban(s) and get_location(s, "httpd") == "node1",
             Message(
                 en="It runs again, on node1, as it did yesterday. Why did it not go to node2 last night, and would it go there "
                 "now?",
@@ -90,18 +94,18 @@ NO_FAILOVER: Final = Task(
                 "移りますか。",
             ),
         ),
-        Slip(
+        Misconception(
             "nowhere-to-go",
-            lambda s: kept_off(s) and not places(s, "httpd"),
+            lambda s: has_node_ban(s) and not list_locations(s, "httpd"),
             Message(
                 en="httpd runs nowhere, although node2 is well. Look for the reason on each node by itself: it is not the "
                 "same on both.",
                 ja="node2 は正常なのに、httpd はどこでも動いていません。理由をノードごとに調べてください。2 台で違います。",
             ),
         ),
-        Slip(
+        Misconception(
             "up-but-scarred",
-            lambda s: not kept_off(s) and bool(view(s).failcounts),
+            lambda s: not has_node_ban(s) and bool(get_view(s).failcounts),
             Message(
                 en="The site is up and the way is free. But one node still counts as broken. How often may httpd fail there?",
                 ja="サイトは動き、移れるようにもなりました。しかし片方のノードには、まだ故障の記録が残っています。そこであと何回"
@@ -111,69 +115,76 @@ NO_FAILOVER: Final = Task(
     ),
 )
 
-BROKEN: Final = "echo 'VirtualHostt *:80' > /etc/httpd/conf.d/shop.conf"
+BREAK_HTTPD: Final = "echo 'VirtualHostt *:80' > /etc/httpd/conf.d/shop.conf"
 
 
-def forgiven(session: Session) -> Session:
+def simulate_cleanup(session: Session) -> Session:
     """The session after a cleanup of all failures, tried on a branch."""
     at = next((node for node in session.nodes if session.view(node) is not None), session.nodes[0])
     return tried(session, {"at": at, "run": "crm resource cleanup web"})
 
 
-HALF_ALIVE: Final = Task(
+HALF_ALIVE: Final = TaskExercise(
     name="incidents/half-alive",
     title=Message(en="Incident 2", ja="障害 2"),
     text=Message(
         en="Bring the site back, so that it survives the death of either node. (*Check* tries it.)",
         ja="サイトを復旧し、どちらのノードが落ちても生き残るようにしてください。（「答え合わせ」が試します。）",
     ),
-    start=Start(
+    setup=ExerciseSetup(
         inputs=(
             {"at": "node2", "run": "crm node standby node1"},
             {"settle": True},
-            *({"at": node, "run": BROKEN} for node in NODES),
-            *killed("node2"),
+            *({"at": node, "run": BREAK_HTTPD} for node in NODES),
+            *kill_httpd("node2"),
         )
     ),
     goals=(
-        RUNS,
-        CLEAN,
-        Goal(
+        SITE_UP,
+        NO_FAILURES,
+        TaskGoal(
             Message(en="both nodes may run it", ja="両方のノードで動かせる"),
-            all_online,
+            are_all_online,
         ),
-        Goal(Message(en="it survives the death of either node", ja="どちらのノードが落ちても生き残る"), survives),
+        TaskGoal(
+            Message(en="it survives the death of either node", ja="どちらのノードが落ちても生き残る"),
+            survives_node_loss,
+        ),
     ),
-    slips=(
-        Slip(
+    misconceptions=(
+        Misconception(
             "cleanup-repairs-nothing",
-            lambda s: not places(s, "httpd") and any(count(s, "httpd", node) for node in NODES),
+            lambda s: not list_locations(s, "httpd") and any(get_fail_count(s, "httpd", node) for node in NODES),
             Message(
                 en="It fails to start wherever it is tried, however often the failures are forgotten. What does httpd itself say "
                 "about its configuration?",
                 ja="失敗を何度忘れさせても、どこで試しても起動に失敗します。httpd 自身に、設定を検査させてみましたか。",
             ),
         ),
-        Slip(
+        Misconception(
             "one-leg",
-            lambda s: len(places(s, "httpd")) == 1 and any(state(s, node) == "standby" for node in NODES),
+            lambda s: (
+                len(list_locations(s, "httpd")) == 1 and any(get_node_state(s, node) == "standby" for node in NODES)
+            ),
             Message(
                 en="The site is up on one leg. One entry of the change log was not quite done.",
                 ja="サイトは片足で立っています。変更記録の 1 件は、本当は完了していませんでした。",
             ),
         ),
-        Slip(
+        Misconception(
             "repaired-not-told",
-            lambda s: any(count(s, "httpd", node) for node in NODES) and survives(forgiven(s)),
+            lambda s: (
+                any(get_fail_count(s, "httpd", node) for node in NODES) and survives_node_loss(simulate_cleanup(s))
+            ),
             Message(
                 en="The cause is removed on both nodes, but the cluster still remembers failed starts, and will not try again "
                 "where it does.",
                 ja="原因は両方のノードで取り除かれました。しかしクラスタは起動の失敗をまだ覚えていて、そのノードでは試そうとしません。",
             ),
         ),
-        Slip(
+        Misconception(
             "the-other-node-too",
-            lambda s: len(places(s, "httpd")) == 1 and not survives(s),
+            lambda s: len(list_locations(s, "httpd")) == 1 and not survives_node_loss(s),
             Message(
                 en="It runs here. Would it run there? A change that was made on both nodes has to be repaired on both.",
                 ja="こちらでは動いています。あちらでも動くでしょうか。両方で行われた変更は、両方で直さなければなりません。",
@@ -182,7 +193,7 @@ HALF_ALIVE: Final = Task(
     ),
 )
 
-NETWORK: Final = Task(
+NETWORK: Final = TaskExercise(
     name="incidents/network-is-fine",
     title=Message(en="Incident 3", ja="障害 3"),
     text=Message(
@@ -190,7 +201,7 @@ NETWORK: Final = Task(
         ja="サイトを復旧してください。片方のノードが本当にゲートウェイを見失ったら、サイトはこれまでどおりそこを離れなければなりません。"
         "（「答え合わせ」が試します。）",
     ),
-    start=Start(
+    setup=ExerciseSetup(
         inputs=(
             {"at": "node1", "run": "crm resource param ping set host_list 192.168.0.11"},
             {"settle": True},
@@ -198,38 +209,42 @@ NETWORK: Final = Task(
         )
     ),
     goals=(
-        RUNS,
-        Goal(
+        SITE_UP,
+        TaskGoal(
             Message(
                 en="both nodes are known to reach the gateway", ja="両ノードともゲートウェイに届いていると分かっている"
             ),
-            lambda s: all(reached(s, node) >= 1000 for node in NODES),
+            lambda s: all(get_ping_score(s, node) >= 1000 for node in NODES),
         ),
-        Goal(
+        TaskGoal(
             Message(en="the site leaves a node that loses the gateway", ja="ゲートウェイを見失ったノードからは移る"),
-            lambda s: leaves(s),
+            lambda s: follows_connectivity(s),
         ),
     ),
-    slips=(
-        Slip(
+    misconceptions=(
+        Misconception(
             "blinded",
-            lambda s: bool(places(s, "httpd")) and not constraints(s, "rsc_location", "web"),
+            lambda s: bool(list_locations(s, "httpd")) and not list_constraints(s, "rsc_location", "web"),
             Message(
                 en="The site runs, because nobody asks about the network any more. Was the question wrong, or the answer?",
                 ja="サイトは動いています。ネットワークについて尋ねる者がいなくなったからです。間違っていたのは質問ですか、答えですか。",
             ),
         ),
-        Slip(
+        Misconception(
             "asks-what-always-answers",
-            lambda s: all(reached(s, node) >= 1000 for node in NODES) and bool(places(s, "httpd")) and not leaves(s),
+            lambda s: (
+                all(get_ping_score(s, node) >= 1000 for node in NODES)
+                and bool(list_locations(s, "httpd"))
+                and not follows_connectivity(s)
+            ),
             Message(
                 en="Both nodes reach what they ping. Would they not reach it just the same if the gateway were gone?",
                 ja="両ノードとも、ping の相手には届いています。でもそれは、ゲートウェイがなくなっても届く相手ではありませんか。",
             ),
         ),
-        Slip(
+        Misconception(
             "right-question-wrong-host",
-            lambda s: any(reached(s, node) == 0 for node in NODES),
+            lambda s: any(get_ping_score(s, node) == 0 for node in NODES),
             Message(
                 en="Both nodes say that they reach nothing. Type the ping yourself, to whom they ping. Whose address is that?",
                 ja="両ノードとも、どこにも届かないと言っています。同じ相手に、自分で ping してみてください。それは誰のアドレスですか。",
@@ -239,19 +254,19 @@ NETWORK: Final = Task(
 )
 
 
-def reached(session: Session, node: str) -> int:
+def get_ping_score(session: Session, node: str) -> int:
     """The value that ping has recorded on the node; 0 if there is none, or it is not a number."""
-    text = attribute(session, node, "default_ping_set")
+    text = get_node_attribute(session, node, "default_ping_set")
     return int(text) if text.isdecimal() else 0
 
 
-def leaves(session: Session) -> bool:
+def follows_connectivity(session: Session) -> bool:
     """Whether the site leaves its node when only that node loses the gateway."""
-    node = site(session)
+    node = get_site_node(session)
     if not node:
         return False
     after = tried(session, {"fault": "unreachable", "node": node, "host": "192.168.0.1"}, {"wait": 60})
-    return site(after) not in (node, "")
+    return get_site_node(after) not in (node, "")
 
 
 EXERCISES: Final = (NO_FAILOVER, HALF_ALIVE, NETWORK)

@@ -2,10 +2,9 @@
 
 from typing import Final
 
-from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.predicates import cib, configured, count, option, place, tried
-from hasim.course.question import NOWHERE, Misreading, Question, where
-from hasim.course.start import Inputs, Start
+from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
+from hasim.course.predicates import find_element, get_cib, get_cluster_option, get_fail_count, get_location, tried
+from hasim.course.question import NOWHERE, Distractor, QuizExercise, where
 from hasim.i18n.message import Message
 from hasim.session import Session
 
@@ -44,7 +43,7 @@ FS: Final = "primitive fs Filesystem params device=/dev/data/web directory=/srv/
 VIP: Final = "primitive vip IPaddr2 params ip=192.168.0.203 cidr_netmask=24 op monitor interval=10s\n"
 
 
-def loaded(text: str) -> Inputs:
+def load_config(text: str) -> Inputs:
     """Inputs that store these crm commands on node1 and apply them."""
     file = "/root/store.crm"
     return (
@@ -54,18 +53,18 @@ def loaded(text: str) -> Inputs:
     )
 
 
-def survives(session: Session) -> bool:
+def fails_over(session: Session) -> bool:
     """Whether the file system is mounted on the other node after the loss of either node."""
     ends = [tried(session, {"fault": "power-off", "node": node}) for node in session.nodes]
-    return [place(end, "fs") for end in ends] == ["node2", "node1"] and place(ends[0], "vip") == "node2"
+    return [get_location(end, "fs") for end in ends] == ["node2", "node1"] and get_location(ends[0], "vip") == "node2"
 
 
-def together(session: Session) -> bool:
+def is_colocated(session: Session) -> bool:
     """Whether everything runs on one node."""
-    return place(session, "disk") == place(session, "fs") == place(session, "vip") != NOWHERE
+    return get_location(session, "disk") == get_location(session, "fs") == get_location(session, "vip") != NOWHERE
 
 
-ORDER: Final = Task(
+ORDER: Final = TaskExercise(
     name="storage/order",
     title=Message(en="Exercise 1: the wrong way round", ja="演習 1: 順番が逆"),
     text=Message(
@@ -74,50 +73,55 @@ ORDER: Final = Task(
         ja="同僚がファイルサーバを作りました。ボリュームグループ `disk`、ファイルシステム `fs`、アドレス `vip` です。しかし、一度も動いたことが"
         "ありません。動かしてください。どちらのノードを失っても、動き続けなければなりません。",
     ),
-    start=Start(
+    setup=ExerciseSetup(
         "two-servers",
-        ({"settle": True}, *VOLUME, *loaded(f"{DISK}{FS}{VIP}group store fs disk vip\n")),
+        ({"settle": True}, *VOLUME, *load_config(f"{DISK}{FS}{VIP}group store fs disk vip\n")),
         {"configure": FENCING},
     ),
     goals=(
-        Goal(Message(en="the file server runs on one node", ja="ファイルサーバが 1 台のノードで動いている"), together),
-        Goal(
-            Message(en="either node can take it over", ja="どちらのノードもそれを引き継げる"),
-            survives,
+        TaskGoal(
+            Message(en="the file server runs on one node", ja="ファイルサーバが 1 台のノードで動いている"), is_colocated
         ),
-        Goal(
+        TaskGoal(
+            Message(en="either node can take it over", ja="どちらのノードもそれを引き継げる"),
+            fails_over,
+        ),
+        TaskGoal(
             Message(en="lost nodes are still fenced", ja="応答しないノードは、これまでどおりフェンスされる"),
-            lambda s: option(s, "stonith-enabled") == "true" and configured(s, "switch") is not None,
+            lambda s: get_cluster_option(s, "stonith-enabled") == "true" and find_element(s, "switch") is not None,
         ),
     ),
-    slips=(
-        Slip(
+    misconceptions=(
+        Misconception(
             "switched-the-safety-off",
-            lambda s: option(s, "stonith-enabled") != "true",
+            lambda s: get_cluster_option(s, "stonith-enabled") != "true",
             Message(
                 en="Now nothing keeps two nodes from mounting the same disk. Fencing was not the reason why the file server did not run.",
                 ja="これで、2 台が同じディスクをマウントするのを止めるものがなくなりました。動かなかった原因は、フェンシングではありません。",
             ),
         ),
-        Slip(
+        Misconception(
             "repaired-not-told",
-            lambda s: not _upside_down(s) and any(count(s, name, node) for name in ("fs", "disk") for node in s.nodes),
+            lambda s: (
+                not _is_misordered(s)
+                and any(get_fail_count(s, name, node) for name in ("fs", "disk") for node in s.nodes)
+            ),
             Message(
                 en="The order is right now. But the cluster remembers the failures, and will not try again by itself.",
                 ja="順番は正しくなりました。しかしクラスタは失敗を覚えていて、自分からはもう試しません。",
             ),
         ),
-        Slip(
+        Misconception(
             "cleaned-the-symptom",
-            lambda s: _upside_down(s),
+            lambda s: _is_misordered(s),
             Message(
                 en="It fails again wherever it is tried. What has to be there before a file system can be mounted?",
                 ja="どこで試しても失敗します。ファイルシステムをマウントする前に、何がなければなりませんか。",
             ),
         ),
-        Slip(
+        Misconception(
             "on-its-own",
-            lambda s: place(s, "fs") != NOWHERE and not (together(s) and survives(s)),
+            lambda s: get_location(s, "fs") != NOWHERE and not (is_colocated(s) and fails_over(s)),
             Message(
                 en="It is mounted for now. What makes sure that the volume, the file system and the address stay together after "
                 "the next failure?",
@@ -128,19 +132,19 @@ ORDER: Final = Task(
 )
 
 
-def _upside_down(session: Session) -> bool:
+def _is_misordered(session: Session) -> bool:
     """Whether the group still mounts the file system before its volume is there."""
-    group = next((each for each in _groups(session) if {"fs", "disk"} <= set(each)), None)
+    group = next((each for each in _list_group_members(session) if {"fs", "disk"} <= set(each)), None)
     return group is not None and group.index("fs") < group.index("disk")
 
 
-def _groups(session: Session) -> list[list[str]]:
+def _list_group_members(session: Session) -> list[list[str]]:
     """The members of each group, in order."""
-    groups = [each for each in cib(session).resources.walk() if each.tag == "group"]
+    groups = [each for each in get_cib(session).resources.walk() if each.tag == "group"]
     return [[one.id for one in group.children if one.tag == "primitive"] for group in groups]
 
 
-BLIND: Final = Question(
+BLIND: Final = QuizExercise(
     name="storage/blind",
     title=Message(en="Exercise 2: is it mounted?", ja="演習 2: マウントされているか"),
     text=Message(
@@ -149,24 +153,24 @@ BLIND: Final = Question(
         ja="node1 でグループが動いています。パーティション `/dev/sdb1` に直接作ったファイルシステム `fs` と、アドレス `vip` です。node1 から"
         "ディスクに届かなくなりました。`fs` の監視は、マウントの一覧を調べるだけです。10 分後、vip はどこで動いているでしょう。",
     ),
-    start=Start(
+    setup=ExerciseSetup(
         "two-servers",
         (
             {"settle": True},
             {"at": "node1", "run": "mkfs.xfs /dev/sdb1; mkdir -p /srv/web"},
             {"at": "node2", "run": "mkdir -p /srv/web"},
-            *loaded(
+            *load_config(
                 f"{FS.replace('/dev/data/web', '/dev/sdb1')}{VIP}group store fs vip\nlocation home store 50: node1\n"
             ),
         ),
         {"configure": FENCING},
     ),
-    then=({"fault": "disk-lost", "node": "node1", "disk": "/dev/sdb"}, {"wait": 600}, {"settle": True}),
+    inputs=({"fault": "disk-lost", "node": "node1", "disk": "/dev/sdb"}, {"wait": 600}, {"settle": True}),
     options=where,
-    truth=lambda before, after: place(after, "vip"),
+    truth=lambda before, after: get_location(after, "vip"),
     about="vip",
-    slips=(
-        Misreading(
+    distractors=(
+        Distractor(
             "the-disk-is-watched",
             lambda before, after: "node2",
             Message(
@@ -174,7 +178,7 @@ BLIND: Final = Question(
                 ja="監視がディスクを読んでいれば、そうなります。マウントの一覧を見て、ケーブルの状態が分かりますか。",
             ),
         ),
-        Misreading(
+        Distractor(
             "a-lost-disk-stops-it",
             lambda before, after: NOWHERE,
             Message(

@@ -2,10 +2,9 @@
 
 from typing import Final
 
-from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.predicates import option, place, places, tried
-from hasim.course.question import Misreading, Question, where
-from hasim.course.start import Inputs, Start
+from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
+from hasim.course.predicates import get_cluster_option, get_location, list_locations, tried
+from hasim.course.question import Distractor, QuizExercise, where
 from hasim.i18n.message import Message
 from hasim.session import Session
 
@@ -18,32 +17,34 @@ location home db 100: node3
 WATCHDOG: Final = "echo softdog > /etc/modules-load.d/watchdog.conf; modprobe softdog; systemctl enable sbd"
 
 
-def on_all(*lines: str) -> Inputs:
+def run_on_all(*lines: str) -> Inputs:
     """Inputs that type each line on all nodes before the next one; then the cluster settles."""
     return (*({"at": node, "run": line} for line in lines for node in NODES), {"settle": True})
 
 
-GUARDED: Final = on_all(WATCHDOG, "systemctl stop pacemaker corosync", "systemctl start pacemaker")
+ENABLE_SBD: Final = run_on_all(WATCHDOG, "systemctl stop pacemaker corosync", "systemctl start pacemaker")
 """SBD without a disk on every node."""
-PROMISED: Final[Inputs] = (
+SET_WATCHDOG_TIMEOUT: Final[Inputs] = (
     {"at": "node1", "run": "crm configure property stonith-watchdog-timeout=10"},
     {"settle": True},
 )
 
 
-def replaced(session: Session) -> bool:
+def recovers_from_isolation(session: Session) -> bool:
     """Whether db goes on elsewhere when its node is cut off, and that node does not keep it."""
-    home = place(session, "db")
+    home = get_location(session, "db")
     after = tried(session, {"fault": "unplug", "node": home}) if home in NODES else None
-    return after is not None and places(after, "db") not in ([], [home]) and len(places(after, "db")) == 1
+    return (
+        after is not None and list_locations(after, "db") not in ([], [home]) and len(list_locations(after, "db")) == 1
+    )
 
 
-def guarded(session: Session) -> bool:
+def is_sbd_running(session: Session) -> bool:
     """Whether sbd runs on every node."""
-    return all(machine.processes.named("sbd") for machine in session.world.machines.values())
+    return all(machine.processes.find_by_name("sbd") for machine in session.world.machines.values())
 
 
-ENABLE: Final = Task(
+ENABLE: Final = TaskExercise(
     name="watchdog/enable",
     title=Message(en="Exercise 1: no power switch", ja="演習 1: 電源スイッチがない"),
     text=Message(
@@ -52,23 +53,23 @@ ENABLE: Final = Task(
         ja="借りているサーバが 3 台あり、電源を切る手段は提供されていません。`db` は起動しません。フェンシングが必須なのに、その手段がない"
         "からです。`db` を動かしてください。`db` のあるノードが切り離されたら、別のノードが引き継ぐこと。ただし、二重に動いてはいけません。",
     ),
-    start=Start("two-servers", ({"settle": True},), {"nodes": list(NODES), "configure": CLUSTER}),
+    setup=ExerciseSetup("two-servers", ({"settle": True},), {"nodes": list(NODES), "configure": CLUSTER}),
     goals=(
-        Goal(Message(en="db runs", ja="db が動いている"), lambda s: len(places(s, "db")) == 1),
-        Goal(
+        TaskGoal(Message(en="db runs", ja="db が動いている"), lambda s: len(list_locations(s, "db")) == 1),
+        TaskGoal(
             Message(
                 en="if its node is cut off, another node takes over, and db runs only there",
                 ja="ノードが切り離されたら、別の 1 台だけで動く",
             ),
-            replaced,
+            recovers_from_isolation,
         ),
-        Goal(
+        TaskGoal(
             Message(en="fencing is still required", ja="フェンシングは必須のまま"),
-            lambda s: option(s, "stonith-enabled") == "true",
+            lambda s: get_cluster_option(s, "stonith-enabled") == "true",
         ),
     ),
-    slips=(
-        Slip(
+    misconceptions=(
+        Misconception(
             "promise-without-a-guard",
             lambda s: s.view() is None,
             Message(
@@ -76,17 +77,17 @@ ENABLE: Final = Task(
                 ja="Pacemaker がすべてのノードで終了しました。ウォッチドッグに頼る設定ですが、それを巻き戻すプログラムは動いていますか。",
             ),
         ),
-        Slip(
+        Misconception(
             "switched-the-safety-off",
-            lambda s: option(s, "stonith-enabled") != "true",
+            lambda s: get_cluster_option(s, "stonith-enabled") != "true",
             Message(
                 en="It runs, but when its node is cut off, it runs twice. How can a lost node be stopped without a power switch?",
                 ja="動きはしますが、ノードが切り離されると二重に動きます。電源スイッチなしで、そのノードを止めるにはどうしますか。",
             ),
         ),
-        Slip(
+        Misconception(
             "never-told-how-long",
-            guarded,
+            is_sbd_running,
             Message(
                 en="Each node would reset itself now. But the cluster does not know that it can rely on that, nor how long to wait.",
                 ja="これで、どのノードも自分をリセットできます。しかしクラスタは、それに頼ってよいことも、何秒待てばよいかも知りません。",
@@ -95,7 +96,7 @@ ENABLE: Final = Task(
     ),
 )
 
-LAST: Final = Question(
+LAST: Final = QuizExercise(
     name="watchdog/last",
     title=Message(en="Exercise 2: the last one", ja="演習 2: 最後の 1 台"),
     text=Message(
@@ -104,18 +105,20 @@ LAST: Final = Question(
         ja="ディスクなしの SBD を使う 3 台で、`stonith-watchdog-timeout` は 10 秒です。`db` は node3 で動いています。node1 と node2 の電源が"
         "同時に落ちました。node3 はまったく正常です。5 分後、db はどこで動いているでしょう。",
     ),
-    start=Start("two-servers", (*GUARDED, *PROMISED), {"nodes": list(NODES), "configure": CLUSTER}),
-    then=(
+    setup=ExerciseSetup(
+        "two-servers", (*ENABLE_SBD, *SET_WATCHDOG_TIMEOUT), {"nodes": list(NODES), "configure": CLUSTER}
+    ),
+    inputs=(
         {"fault": "power-off", "node": "node1"},
         {"fault": "power-off", "node": "node2"},
         {"wait": 300},
         {"settle": True},
     ),
     options=where,
-    truth=lambda before, after: place(after, "db"),
+    truth=lambda before, after: get_location(after, "db"),
     about="db",
-    slips=(
-        Misreading(
+    distractors=(
+        Distractor(
             "the-survivor-keeps-it",
             lambda before, after: "node3",
             Message(
@@ -123,7 +126,7 @@ LAST: Final = Question(
                 ja="node3 は生きています。でも、ほかの 2 台が落ちたと分かるでしょうか。票を数えて、sbd がどう判断するかを考えてください。",
             ),
         ),
-        Misreading(
+        Distractor(
             "somebody-takes-over",
             lambda before, after: "node1",
             Message(en="That node has no power.", ja="そのノードには電源が入っていません。"),

@@ -2,11 +2,10 @@
 
 from typing import Final
 
-from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.predicates import place, places, tried
-from hasim.course.question import NOWHERE, Misreading, Question
-from hasim.course.start import Start
-from hasim.course.tutorial import NODES, other
+from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.predicates import get_location, list_locations, tried
+from hasim.course.question import NOWHERE, Distractor, QuizExercise
+from hasim.course.tutorial import NODES, get_peer
 from hasim.i18n.message import Message
 from hasim.session import Session
 
@@ -14,7 +13,7 @@ CLUSTER: Final = """\
 property stonith-enabled=false no-quorum-policy=ignore
 primitive vip ocf:heartbeat:IPaddr2 params ip=192.168.0.203 cidr_netmask=24 op monitor interval=10s
 """
-TELL: Final = "/usr/local/bin/tell"
+ALERT_AGENT: Final = "/usr/local/bin/tell"
 LOG: Final = "/var/log/told"
 SCRIPT: Final = f"""\
 #!/bin/sh
@@ -22,67 +21,71 @@ echo "$CRM_alert_kind $CRM_alert_node $CRM_alert_desc" >> {LOG}
 """
 
 
-def log(session: Session, node: str) -> str:
+def read_alert_log(session: Session, node: str) -> str:
     """What the alerts have written on a node."""
     files = session.world.machines[node].files
     return files.read(LOG) if files.is_file(LOG) else ""
 
 
-def tells(session: Session, lost: str) -> bool:
+def alerts_on_loss(session: Session, lost: str) -> bool:
     """Whether the other node tells that this one was lost."""
     after = tried(session, {"fault": "power-off", "node": lost})
-    new = log(after, other(lost)).removeprefix(log(session, other(lost)))
+    new = read_alert_log(after, get_peer(lost)).removeprefix(read_alert_log(session, get_peer(lost)))
     return any(lost in line for line in new.splitlines())
 
 
-TOLD: Final = Task(
+TOLD: Final = TaskExercise(
     name="links/told",
     title=Message(en="Exercise 1: nobody was told", ja="演習 1: 誰も知らせてくれない"),
     text=Message(
-        en=f"Last night node1 died, node2 took over, and nobody was told, although an alert is configured. Its program `{TELL}` should "
+        en=f"Last night node1 died, node2 took over, and nobody was told, although an alert is configured. Its program `{ALERT_AGENT}` should "
         f"write a line to `{LOG}`. Find out why it did not, and see to it that the loss of either node is reported.",
         ja="昨夜 node1 が落ち、node2 が引き継ぎましたが、誰にも知らせは届きませんでした。アラートは設定してあります。そのプログラム "
-        f"`{TELL}` は、`{LOG}` に 1 行書くはずでした。原因を見つけ、どちらのノードを失っても知らせが残るようにしてください。",
+        f"`{ALERT_AGENT}` は、`{LOG}` に 1 行書くはずでした。原因を見つけ、どちらのノードを失っても知らせが残るようにしてください。",
     ),
-    start=Start(
+    setup=ExerciseSetup(
         "two-servers",
         (
             {"settle": True},
-            {"at": "node1", "write": TELL, "text": SCRIPT},
-            {"at": "node1", "run": f"crm configure alert tell {TELL}"},
+            {"at": "node1", "write": ALERT_AGENT, "text": SCRIPT},
+            {"at": "node1", "run": f"crm configure alert tell {ALERT_AGENT}"},
             {"settle": True},
         ),
         {"configure": CLUSTER},
     ),
     goals=(
-        Goal(
-            Message(en="the loss of node1 is reported", ja="node1 を失うと、知らせが残る"), lambda s: tells(s, "node1")
+        TaskGoal(
+            Message(en="the loss of node1 is reported", ja="node1 を失うと、知らせが残る"),
+            lambda s: alerts_on_loss(s, "node1"),
         ),
-        Goal(
-            Message(en="the loss of node2 is reported", ja="node2 を失うと、知らせが残る"), lambda s: tells(s, "node2")
+        TaskGoal(
+            Message(en="the loss of node2 is reported", ja="node2 を失うと、知らせが残る"),
+            lambda s: alerts_on_loss(s, "node2"),
         ),
-        Goal(Message(en="the address is up", ja="アドレスは動いている"), lambda s: len(places(s, "vip")) == 1),
+        TaskGoal(
+            Message(en="the address is up", ja="アドレスは動いている"), lambda s: len(list_locations(s, "vip")) == 1
+        ),
     ),
-    slips=(
-        Slip(
+    misconceptions=(
+        Misconception(
             "only-where-i-was",
-            lambda s: any(tells(s, node) for node in NODES),
+            lambda s: any(alerts_on_loss(s, node) for node in NODES),
             Message(
                 en="The loss of one of the two would be reported. Who calls the program: the node that is lost, or the one that notices it?",
                 ja="片方なら知らせが残ります。プログラムを呼ぶのは、落ちたノードですか、それに気づいたノードですか。",
             ),
         ),
-        Slip(
+        Misconception(
             "there-is-not-enough",
-            lambda s: all(s.world.machines[node].files.is_file(TELL) for node in NODES),
+            lambda s: all(s.world.machines[node].files.is_file(ALERT_AGENT) for node in NODES),
             Message(
                 en="The program is on both nodes now, and still nothing is written. Try to run it yourself.",
                 ja="プログラムは両方のノードにありますが、まだ何も書かれません。自分で実行してみてください。",
             ),
         ),
-        Slip(
+        Misconception(
             "configured-is-not-enough",
-            lambda s: not s.world.machines["node2"].files.is_file(TELL),
+            lambda s: not s.world.machines["node2"].files.is_file(ALERT_AGENT),
             Message(
                 en="The configuration is the same on both nodes. Are the files that it names on both, too?",
                 ja="設定は両方のノードで同じです。設定に書かれているファイルは、両方にありますか。",
@@ -91,7 +94,7 @@ TOLD: Final = Task(
     ),
 )
 
-ONE_LEFT: Final = Question(
+ONE_LEFT: Final = QuizExercise(
     name="links/one-left",
     title=Message(en="Exercise 2: one left", ja="演習 2: 残り 1 本"),
     text=Message(
@@ -100,17 +103,17 @@ ONE_LEFT: Final = Question(
         ja="ノードは 2 台、あいだのリンクは 2 本、フェンシングはありません。アドレス vip は node1 にあります。1 か月前に 1 本目のリンクが切れましたが、"
         "何も起きませんでした。今夜、2 本目も切れました。vip はどのノードにあるでしょう。",
     ),
-    start=Start(
+    setup=ExerciseSetup(
         "two-servers",
         ({"settle": True}, {"fault": "cut", "between": list(NODES)}, {"settle": True}),
         {"configure": CLUSTER, "links": 2},
     ),
-    then=({"fault": "cut", "between": list(NODES), "link": 1}, {"settle": True}),
+    inputs=({"fault": "cut", "between": list(NODES), "link": 1}, {"settle": True}),
     options=lambda session: (*NODES, ",".join(NODES), NOWHERE),
-    truth=lambda before, after: place(after, "vip"),
+    truth=lambda before, after: get_location(after, "vip"),
     about="vip",
-    slips=(
-        Misreading(
+    distractors=(
+        Distractor(
             "two-links-always-help",
             lambda before, after: "node1",
             Message(
@@ -118,7 +121,7 @@ ONE_LEFT: Final = Question(
                 ja="1 本目のときはそうでした。今度は、どのリンクで通信するのですか。",
             ),
         ),
-        Misreading(
+        Distractor(
             "it-moves-away",
             lambda before, after: "node2",
             Message(

@@ -2,10 +2,9 @@
 
 from typing import Final
 
-from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.predicates import count, place, places
-from hasim.course.question import Misreading, Question, where
-from hasim.course.start import Start
+from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
+from hasim.course.predicates import get_fail_count, get_location, list_locations
+from hasim.course.question import Distractor, QuizExercise, where
 from hasim.i18n.message import Message
 from hasim.session import Session
 
@@ -19,13 +18,13 @@ location app-there app 500: web1
 """
 
 
-def same_key(session: Session) -> bool:
+def has_same_key(session: Session) -> bool:
     """Whether web1 and both nodes of the cluster have the same key."""
     machines = session.world.machines.values()
     return len({one.files.read(KEY) if one.files.is_file(KEY) else "" for one in machines}) == 1
 
 
-SAME_KEY: Final = Task(
+SAME_KEY: Final = TaskExercise(
     name="remote/key",
     title=Message(en="Exercise 1: web1 stays offline", ja="演習 1: web1 がオフラインのまま"),
     text=Message(
@@ -34,7 +33,7 @@ SAME_KEY: Final = Task(
         ja="昨夜 `web1` を再インストールしました。それ以来、ping は通るのにクラスタからは接続できず、`app` は別のノードで動いています。"
         "`app` を web1 に戻してください。",
     ),
-    start=Start(
+    setup=ExerciseSetup(
         "two-servers",
         (
             {"at": "web1", "run": f"echo 'made by the installer' > {KEY}"},
@@ -45,24 +44,29 @@ SAME_KEY: Final = Task(
         {"remotes": ["web1"]},
     ),
     goals=(
-        Goal(Message(en="app runs on web1", ja="app は web1 で動いている"), lambda s: place(s, "app") == "web1"),
-        Goal(
+        TaskGoal(
+            Message(en="app runs on web1", ja="app は web1 で動いている"), lambda s: get_location(s, "app") == "web1"
+        ),
+        TaskGoal(
             Message(en="the cluster is connected to web1", ja="クラスタは web1 につながっている"),
-            lambda s: len(places(s, "web1")) == 1 and not any(count(s, "web1", node) for node in ("node1", "node2")),
+            lambda s: (
+                len(list_locations(s, "web1")) == 1
+                and not any(get_fail_count(s, "web1", node) for node in ("node1", "node2"))
+            ),
         ),
     ),
-    slips=(
-        Slip(
+    misconceptions=(
+        Misconception(
             "cleaned-the-symptom",
-            lambda s: not same_key(s),
+            lambda s: not has_same_key(s),
             Message(
                 en="The connection is tried and refused, again and again. How do the cluster and web1 recognise each other?",
                 ja="何度試しても、接続は拒否されます。クラスタと web1 は、何を使って互いを確かめるのでしょう。",
             ),
         ),
-        Slip(
+        Misconception(
             "repaired-not-told",
-            same_key,
+            has_same_key,
             Message(
                 en="web1 would accept the connection now. But the cluster remembers the failures, and does not try again.",
                 ja="web1 は接続を受け付けるようになりました。しかしクラスタは失敗を覚えていて、もう試しません。",
@@ -71,7 +75,7 @@ SAME_KEY: Final = Task(
     ),
 )
 
-QUORUM: Final = Question(
+QUORUM: Final = QuizExercise(
     name="remote/quorum",
     title=Message(en="Exercise 2: three of five", ja="演習 2: 5 台のうち 3 台"),
     text=Message(
@@ -80,7 +84,7 @@ QUORUM: Final = Question(
         ja="Corosync のあるノードが node1 から node3 までの 3 台、リモートノードが web1 と web2 の 2 台です。`no-quorum-policy` は未設定で、"
         "フェンシングはありません。`app` は web1 で動いています。node2 と node3 の電源が落ち、5 台のうち 3 台が残りました。app はどこで動くでしょう。",
     ),
-    start=Start(
+    setup=ExerciseSetup(
         "two-servers",
         ({"settle": True},),
         {
@@ -90,12 +94,12 @@ QUORUM: Final = Question(
             + "primitive web2 ocf:pacemaker:remote params server=192.168.0.206 op monitor interval=10s\n",
         },
     ),
-    then=({"fault": "power-off", "node": "node2"}, {"fault": "power-off", "node": "node3"}, {"settle": True}),
+    inputs=({"fault": "power-off", "node": "node2"}, {"fault": "power-off", "node": "node3"}, {"settle": True}),
     options=where,
-    truth=lambda before, after: place(after, "app"),
+    truth=lambda before, after: get_location(after, "app"),
     about="app",
-    slips=(
-        Misreading(
+    distractors=(
+        Distractor(
             "machines-vote",
             lambda before, after: "web1",
             Message(
@@ -103,7 +107,7 @@ QUORUM: Final = Question(
                 ja="全員に票があるなら、5 台のうち 3 台は過半数です。票を持っているのは誰ですか。",
             ),
         ),
-        Misreading(
+        Distractor(
             "the-last-member-takes-it",
             lambda before, after: "node1",
             Message(

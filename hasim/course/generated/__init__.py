@@ -13,8 +13,8 @@ Nothing here knows an answer: what takes a cluster down is tried, as `hasim chec
 from collections.abc import Callable, Mapping
 from typing import Final
 
-from hasim.course.exercise import Task
+from hasim.course.exercise import TaskExercise
 from hasim.course.generated import weak_spot
 
-SUPPLY: Final[Mapping[str, Callable[[int], Task]]] = {weak_spot.NAME: weak_spot.task}
+TASK_GENERATORS: Final[Mapping[str, Callable[[int], TaskExercise]]] = {weak_spot.NAME: weak_spot.build_task}
 """What makes the exercise of a number, by the exercise's name."""

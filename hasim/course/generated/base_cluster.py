@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from itertools import combinations
 from typing import Final
 
-from hasim.course.exam.variants import draw
+from hasim.course.exam.variants import choose_variant
 
 NODES: Final = ("alpha", "beta", "delta", "gamma", "omega", "sigma")
 """In the order in which the scheduler prefers machines that are equal."""
@@ -35,17 +35,17 @@ rsc_defaults resource-stickiness=100 migration-threshold=3
 
 
 @dataclass(frozen=True, slots=True)
-class Cluster:
+class BaseCluster:
     """Two machines with a power switch each, and a service that begins on `home`.
 
     `fenced` is the machine that the fence device of `home` is told to switch off, `monitor` how the program is watched.
     """
 
     home: str
-    away: str
+    peer: str
     service: str
     program: str
-    fenced: str
+    fence_target: str
     monitor: str = "op monitor interval=30s"
 
     @property
@@ -55,8 +55,8 @@ class Cluster:
         return CONFIGURATION.format(**names)
 
 
-def cluster(number: int) -> Cluster:
+def choose_cluster(number: int) -> BaseCluster:
     """The cluster of that number."""
-    home, away = draw(number, "weak spot: nodes", tuple(combinations(NODES, 2)))
-    service, program = draw(number, "weak spot: service", SERVICES)
-    return Cluster(home, away, service, program, fenced=home)
+    home, away = choose_variant(number, "weak spot: nodes", tuple(combinations(NODES, 2)))
+    service, program = choose_variant(number, "weak spot: service", SERVICES)
+    return BaseCluster(home, away, service, program, fence_target=home)

@@ -4,27 +4,31 @@ from __future__ import annotations
 
 from typing import Final
 
-from hasim.course.exam.variants import start as numbered
-from hasim.course.exercise import Goal, Slip, Task
-from hasim.course.generated.base_cluster import cluster
-from hasim.course.generated.defects import flaw
-from hasim.course.generated.injected_faults import complete, events, fatal, sound
-from hasim.course.predicates import all_online, option
-from hasim.course.start import Inputs
+from hasim.course.exam.variants import build_setup as numbered
+from hasim.course.exercise import Inputs, Misconception, TaskExercise, TaskGoal
+from hasim.course.generated.base_cluster import choose_cluster
+from hasim.course.generated.defects import choose_defect
+from hasim.course.generated.injected_faults import (
+    has_all_services,
+    has_fatal_fault,
+    list_faults,
+    survives_single_faults,
+)
+from hasim.course.predicates import are_all_online, get_cluster_option
 from hasim.i18n.message import Message
-from hasim.importers import take
+from hasim.importers import parse_config
 
 NAME: Final = "own/weak-spot"
-QUIET: Final = ({"wait": 60}, {"settle": True})
+WAIT_AND_SETTLE: Final = ({"wait": 60}, {"settle": True})
 
 
-def task(number: int) -> Task:
+def build_task(number: int) -> TaskExercise:
     """The exercise of that number."""
-    made = flaw(number)(cluster(number))
-    taken = take(made.text)
-    inputs: Inputs = (*QUIET, *made.inputs, *QUIET)
+    made = choose_defect(number)(choose_cluster(number))
+    taken = parse_config(made.text)
+    inputs: Inputs = (*WAIT_AND_SETTLE, *made.inputs, *WAIT_AND_SETTLE)
     start = numbered(number, "own", inputs, cib=taken.cib.text(), dialect=str(taken.dialect))
-    return Task(
+    return TaskExercise(
         name=NAME,
         title=Message(en="The weak spot", ja="弱点はどこか"),
         text=Message(
@@ -44,30 +48,30 @@ def task(number: int) -> Task:
             "見つけたことは記録されています。\n\n"
             "「答え合わせ」は、あらゆる障害を複製で試します。「別の問題」で、別のクラスタになります。",
         ),
-        start=start,
+        setup=start,
         goals=(
-            Goal(Message(en="what takes it down is found", ja="止めてしまう障害が見つかった"), fatal),
-            Goal(Message(en="every service runs", ja="すべてのサービスが動いている"), complete),
-            Goal(
+            TaskGoal(Message(en="what takes it down is found", ja="止めてしまう障害が見つかった"), has_fatal_fault),
+            TaskGoal(Message(en="every service runs", ja="すべてのサービスが動いている"), has_all_services),
+            TaskGoal(
                 Message(
                     en="no single fault takes a service down for good, or runs it twice",
                     ja="どの障害が 1 つ起きても、サービスは止まったままにも二重にもならない",
                 ),
-                sound,
+                survives_single_faults,
             ),
         ),
-        slips=(
-            Slip(
+        misconceptions=(
+            Misconception(
                 "nothing-has-happened",
-                lambda s: not events(s),
+                lambda s: not list_faults(s),
                 Message(
                     en="All is well, and nothing has happened yet. Click a machine, a line or a resource, and break it.",
                     ja="まだ何も起きていないので、すべて正常です。マシンや線やリソースをクリックして、壊してみてください。",
                 ),
             ),
-            Slip(
+            Misconception(
                 "a-failover-is-no-outage",
-                lambda s: not fatal(s),
+                lambda s: not has_fatal_fault(s),
                 Message(
                     en="The cluster has coped with that: a short wait is what it is there for. What would it not cope with? Read "
                     "the configuration, and break what nobody seems to have thought of.",
@@ -75,25 +79,25 @@ def task(number: int) -> Task:
                     "設定を読み、誰も考えていなかったように見えるところを壊してみてください。",
                 ),
             ),
-            Slip(
+            Misconception(
                 "fencing-switched-off",
-                lambda s: option(s, "stonith-enabled") == "false",
+                lambda s: get_cluster_option(s, "stonith-enabled") == "false",
                 Message(
                     en="Two machines that no longer hear each other: each believes that the other is dead. Who makes sure of it?",
                     ja="互いの声が聞こえなくなった 2 台は、どちらも相手が落ちたと思います。それを確実にするのは誰でしょう。",
                 ),
             ),
-            Slip(
+            Misconception(
                 "one-is-left-out",
-                lambda s: not all_online(s),
+                lambda s: not are_all_online(s),
                 Message(
                     en="A machine that may not run anything takes nothing over.",
                     ja="何も動かしてはいけないマシンは、何も引き継げません。",
                 ),
             ),
-            Slip(
+            Misconception(
                 "seen-and-not-repaired",
-                complete,
+                has_all_services,
                 Message(
                     en="One fault is still enough. Let it happen once more, click the service that is down, and ask *Why?*",
                     ja="まだ 1 つの障害で止まります。もう一度起こして、止まったサービスをクリックし、「なぜ？」と尋ねてみてください。",

@@ -1,6 +1,6 @@
 """Finds out what must be changed to have a resource on a node.
 
-`ways(cib, now, resource, node)` returns the smallest sets of changes that bring it there, with their command lines and
+`find_remedies(cib, now, resource, node)` returns the smallest sets of changes that bring it there, with their command lines and
 their effects on other resources. Each set has been tried with the scheduler.
 
 ============ ==============================================================
@@ -12,8 +12,15 @@ search       tries the changes, alone and together
 ============ ==============================================================
 """
 
-from hasim.explain.remedies.changes import Change
-from hasim.explain.remedies.risk import risk_of
-from hasim.explain.remedies.search import Effect, Offer, Ways, effects_of, ways
+from hasim.explain.remedies.changes import RemedyChange, assess_risk
+from hasim.explain.remedies.search import RemedyOffer, RemedySearchResult, SideEffect, find_remedies, find_side_effects
 
-__all__ = ["Change", "Effect", "Offer", "Ways", "effects_of", "risk_of", "ways"]
+__all__ = [
+    "RemedyChange",
+    "RemedyOffer",
+    "RemedySearchResult",
+    "SideEffect",
+    "assess_risk",
+    "find_remedies",
+    "find_side_effects",
+]

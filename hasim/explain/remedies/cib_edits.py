@@ -10,117 +10,117 @@ from hasim.cib import Cib, Element
 
 FAILURE_PREFIXES = ("fail-count-", "last-failure-")
 _UP = {"in_ccm": "true", "crmd": "online", "join": "member", "expected": "member"}
-_OWN = ("shutdown", "standby", "maintenance", "terminate", *FAILURE_PREFIXES)
+_NODE_SPECIFIC_PREFIXES = ("shutdown", "standby", "maintenance", "terminate", *FAILURE_PREFIXES)
 """The beginnings of the names of transient attributes that concern only one node."""
 
 
-def without(cib: Cib, id: str) -> Cib:
+def remove_element(cib: Cib, id: str) -> Cib:
     """Remove the element with this id from the configuration; the same CIB is returned if there is none."""
     found = cib.by_id(id)
     return cib if found is None else cib.edit(found, None)
 
 
-def with_constraint(cib: Cib, constraint: Element) -> Cib:
+def put_constraint(cib: Cib, constraint: Element) -> Cib:
     """Add a constraint, or replace the one with the same id."""
-    kept = without(cib, constraint.id)
+    kept = remove_element(cib, constraint.id)
     return kept.with_section(kept.constraints.with_child(constraint))
 
 
-def location(id: str, resource: str, node: str, score: str) -> Element:
+def build_location(id: str, resource: str, node: str, score: str) -> Element:
     """A location constraint with a node and a score."""
     return Element("rsc_location", {"id": id, "rsc": resource, "node": node, "score": score})
 
 
-def with_value(cib: Cib, holder: Element, tag: str, name: str, value: str, set_id: str) -> Cib:
+def set_nvpair(cib: Cib, holder: Element, tag: str, name: str, value: str, set_id: str) -> Cib:
     """Set a name-value pair in the holder's sets with this tag: where it is, else in the first set or a new one."""
     sets = [each for each in holder.all(tag) if each.first("rule") is None and not each.get("id-ref")]
     for each in sets:
         for pair in each.all("nvpair"):
             if pair.get("name") == name:
                 return cib.edit(pair, pair.with_attributes({"value": value}))
-    set_id = sets[0].id if sets else free(cib, set_id)
-    pair = Element("nvpair", {"id": free(cib, f"{set_id}-{name}"), "name": name, "value": value})
+    set_id = sets[0].id if sets else find_free_id(cib, set_id)
+    pair = Element("nvpair", {"id": find_free_id(cib, f"{set_id}-{name}"), "name": name, "value": value})
     if sets:
         return cib.edit(sets[0], sets[0].with_child(pair))
     return cib.edit(holder, holder.with_child(Element(tag, {"id": set_id}, (pair,))))
 
 
-def free(cib: Cib, id: str) -> str:
+def find_free_id(cib: Cib, id: str) -> str:
     """An id that is not in use: the given one, if necessary with a number."""
     return next(each for each in chain((id,), (f"{id}-{number}" for number in count(1))) if cib.by_id(each) is None)
 
 
-def with_meta(cib: Cib, resource: str, name: str, value: str) -> Cib:
+def set_meta_attribute(cib: Cib, resource: str, name: str, value: str) -> Cib:
     """Set a resource's meta-attribute."""
     found = cib.by_id(resource)
     if found is None:
         return cib
-    return with_value(cib, found, "meta_attributes", name, value, f"{resource}-meta_attributes")
+    return set_nvpair(cib, found, "meta_attributes", name, value, f"{resource}-meta_attributes")
 
 
-def with_property(cib: Cib, name: str, value: str) -> Cib:
+def set_property(cib: Cib, name: str, value: str) -> Cib:
     """Set a cluster property."""
     if cib.configuration.first("crm_config") is None:
         cib = cib.with_section(Element("crm_config"))
-    return with_value(cib, cib.crm_config, "cluster_property_set", name, value, "cib-bootstrap-options")
+    return set_nvpair(cib, cib.crm_config, "cluster_property_set", name, value, "cib-bootstrap-options")
 
 
-def _nodes_named(parent: Element, tag: str, name: str) -> Iterator[Element]:
+def _select_nodes(parent: Element, tag: str, name: str) -> Iterator[Element]:
     yield from (each for each in parent.all(tag) if (each.get("uname") or each.id) == name)
 
 
-def with_node_attribute(cib: Cib, node: str, name: str, value: str, tag: str = "instance_attributes") -> Cib:
+def set_node_attribute(cib: Cib, node: str, name: str, value: str, tag: str = "instance_attributes") -> Cib:
     """Set a node's permanent attribute or, by `tag`, its capacity."""
-    for found in _nodes_named(cib.nodes, "node", node):
-        return with_value(cib, found, tag, name, value, f"nodes-{found.id}")
+    for found in _select_nodes(cib.nodes, "node", node):
+        return set_nvpair(cib, found, tag, name, value, f"nodes-{found.id}")
     return cib
 
 
-def without_node_attribute(cib: Cib, node: str, name: str) -> Cib:
+def remove_node_attribute(cib: Cib, node: str, name: str) -> Cib:
     """Remove a node's attribute, whether it is permanent or transient."""
 
     def drop(sets: Element) -> Element:
         return sets.with_children(each for each in sets.children if each.get("name") != name)
 
-    for found in _nodes_named(cib.nodes, "node", node):
-        cib = cib.edit(found, _deep(found, "instance_attributes", drop))
-    for state in _nodes_named(cib.status, "node_state", node):
-        cib = cib.edit(state, _deep(state, "instance_attributes", drop))
+    for found in _select_nodes(cib.nodes, "node", node):
+        cib = cib.edit(found, _map_descendants(found, "instance_attributes", drop))
+    for state in _select_nodes(cib.status, "node_state", node):
+        cib = cib.edit(state, _map_descendants(state, "instance_attributes", drop))
     return cib
 
 
-def with_value_of(cib: Cib, node: str, name: str, value: str | None) -> Cib:
+def override_node_attribute(cib: Cib, node: str, name: str, value: str | None) -> Cib:
     """Replace a node's attribute everywhere by one value, transient if the node has a state; None removes it."""
-    cib = without_node_attribute(cib, node, name)
+    cib = remove_node_attribute(cib, node, name)
     if value is None:
         return cib
-    for state in _nodes_named(cib.status, "node_state", node):
+    for state in _select_nodes(cib.status, "node_state", node):
         block = state.first("transient_attributes") or Element("transient_attributes", {"id": state.id})
         sets = block.first("instance_attributes") or Element("instance_attributes", {"id": f"status-{state.id}"})
         pair = Element("nvpair", {"id": f"{sets.id}-{name}", "name": name, "value": value})
         block = block.with_children([sets.with_child(pair), *(each for each in block.children if each.id != sets.id)])
         kept = [each for each in state.children if each.tag != block.tag]
         return cib.edit(state, state.with_children([block, *kept]))
-    if next(_nodes_named(cib.nodes, "node", node), None) is None:  # a guest node without a state
+    if next(_select_nodes(cib.nodes, "node", node), None) is None:  # a guest node without a state
         guest = Element("node_state", {"remote_node": "true", "id": node, "uname": node})
-        return with_value_of(cib.with_section(cib.status.with_child(guest)), node, name, value)
-    return with_node_attribute(cib, node, name, value)
+        return override_node_attribute(cib.with_section(cib.status.with_child(guest)), node, name, value)
+    return set_node_attribute(cib, node, name, value)
 
 
-def with_fence_device(cib: Cib, id: str, agent: str) -> Cib:
+def add_fence_device(cib: Cib, id: str, agent: str) -> Cib:
     """Add a fence device that the cluster may use."""
     device = Element("primitive", {"id": id, "class": "stonith", "type": agent})
     return cib.with_section(cib.resources.with_child(device))
 
 
-def _deep(element: Element, tag: str, change: Callable[[Element], Element]) -> Element:
+def _map_descendants(element: Element, tag: str, change: Callable[[Element], Element]) -> Element:
     """Apply `change` to every element with this tag inside an element, or to the element itself."""
     if element.tag == tag:
         return change(element)
-    return element.with_children(_deep(each, tag, change) for each in element.children)
+    return element.with_children(_map_descendants(each, tag, change) for each in element.children)
 
 
-def cleaned(cib: Cib, node: str, active: Mapping[str, bool], failed: Iterable[Element]) -> Cib:
+def clear_failures(cib: Cib, node: str, active: Mapping[str, bool], failed: Iterable[Element]) -> Cib:
     """Delete the failures of resources on a node; `active` maps their names in the status to whether they are running.
 
     A running resource keeps the rest of its history, since a probe would find it running; the history of any other is
@@ -140,26 +140,28 @@ def cleaned(cib: Cib, node: str, active: Mapping[str, bool], failed: Iterable[El
             if each.id not in active or len(left) == len(each.children):
                 kept.append(each)
             elif active[each.id]:
-                kept.append(each.with_children(left or [_found_running(each.children[0], each.id)]))
+                kept.append(each.with_children(left or [_build_probe_entry(each.children[0], each.id)]))
         return histories.with_children(kept)
 
-    for state in _nodes_named(cib.status, "node_state", node):
-        cib = cib.edit(state, _deep(_deep(state, "instance_attributes", forget), "lrm_resources", tidy))
+    for state in _select_nodes(cib.status, "node_state", node):
+        cib = cib.edit(
+            state, _map_descendants(_map_descendants(state, "instance_attributes", forget), "lrm_resources", tidy)
+        )
     return cib
 
 
-def without_history(cib: Cib, node: str, names: Collection[str]) -> Cib:
+def remove_history(cib: Cib, node: str, names: Collection[str]) -> Cib:
     """Delete all that the status of a node knows of these resources, as if they had never run there."""
 
     def forget(histories: Element) -> Element:
         return histories.with_children(each for each in histories.children if each.id not in names)
 
-    for state in _nodes_named(cib.status, "node_state", node):
-        cib = cib.edit(state, _deep(state, "lrm_resources", forget))
+    for state in _select_nodes(cib.status, "node_state", node):
+        cib = cib.edit(state, _map_descendants(state, "lrm_resources", forget))
     return cib
 
 
-def _found_running(entry: Element, resource: str) -> Element:
+def _build_probe_entry(entry: Element, resource: str) -> Element:
     """The entry that a probe of a running resource leaves in its history, made from another entry."""
     run, _, identity = (entry.get("transition-key") or "0:0:0:0").rpartition(":")
     key = f"{run.rpartition(':')[0]}:7:{identity}"
@@ -168,62 +170,64 @@ def _found_running(entry: Element, resource: str) -> Element:
     return entry.with_attributes({**look, **result, "id": f"{resource}_last_0", "transition-magic": f"0:0;{key}"})
 
 
-def available(cib: Cib, node: str) -> Cib:
+def add_expected_attributes(cib: Cib, node: str) -> Cib:
     """Add the attributes that agents running everywhere will set once the node may run resources again.
 
     These are the attributes that are equal on all other members, unless the node has its own; if no member has any,
     those that ``ping`` sets when all its hosts answer.
     """
-    for state in _nodes_named(cib.status, "node_state", node):
+    for state in _select_nodes(cib.status, "node_state", node):
         sets = [each for block in state.all("transient_attributes") for each in block.all("instance_attributes")]
         own = {pair.get("name") for each in sets for pair in each.children}
-        said = {name: value for name, value in _will_say(cib, node).items() if name not in own}
+        said = {name: value for name, value in _predict_attributes(cib, node).items() if name not in own}
         if sets and said:
-            return cib.edit(sets[0], sets[0].with_children([*sets[0].children, *_pairs(state.id, said)]))
+            return cib.edit(sets[0], sets[0].with_children([*sets[0].children, *_build_nvpairs(state.id, said)]))
     return cib
 
 
-def _will_say(cib: Cib, node: str) -> dict[str, str]:
-    others = _others(cib, node)
-    told = {name for state in others for name in _transient(state)}
-    return {name: value for name, value in _by_ping(cib) if name not in told} | _said_alike(others)
+def _predict_attributes(cib: Cib, node: str) -> dict[str, str]:
+    others = _list_online_peers(cib, node)
+    told = {name for state in others for name in _read_transient_attributes(state)}
+    return {name: value for name, value in _predict_ping_attributes(cib) if name not in told} | _find_common_attributes(
+        others
+    )
 
 
-def _by_ping(cib: Cib) -> Iterator[tuple[str, str]]:
+def _predict_ping_attributes(cib: Cib) -> Iterator[tuple[str, str]]:
     """The attributes that resources with the agent ``ping`` set when all their hosts answer."""
     for primitive in cib.resources.walk():
-        if primitive.tag == "primitive" and primitive.get("type") in PINGS:
+        if primitive.tag == "primitive" and primitive.get("type") in PING_AGENTS:
             given = {pair.get("name"): pair.get("value") or "" for pair in primitive.walk() if pair.tag == "nvpair"}
             each, hosts = given.get("multiplier", "1"), given.get("host_list", "").split()
             if each.isdecimal():
                 yield given.get("name", "pingd"), str(int(each) * len(hosts))
 
 
-PINGS = ("ping", "pingd")
+PING_AGENTS = ("ping", "pingd")
 """Agents that count the hosts that answer, and store the result in the attribute `name` (default: "pingd")."""
 
 
-def _others(cib: Cib, node: str) -> list[Element]:
-    return [each for each in cib.status.all("node_state") if each.get("uname") != node and _is_up(each)]
+def _list_online_peers(cib: Cib, node: str) -> list[Element]:
+    return [each for each in cib.status.all("node_state") if each.get("uname") != node and _is_online(each)]
 
 
-def _pairs(node_id: str, values: Mapping[str, str]) -> tuple[Element, ...]:
+def _build_nvpairs(node_id: str, values: Mapping[str, str]) -> tuple[Element, ...]:
     return tuple(
         Element("nvpair", {"id": f"status-{node_id}-{name}", "name": name, "value": value})
         for name, value in values.items()
     )
 
 
-def node_up(cib: Cib, node: str) -> Cib:
+def mark_online(cib: Cib, node: str) -> Cib:
     """Set a node's state to that of a node that has just started and joined: nothing runs there.
 
-    Its attributes are those that all other members have in common, as in `available`.
+    Its attributes are those that all other members have in common, as in `add_expected_attributes`.
     """
-    others = _others(cib, node)
-    said = _will_say(cib, node)
-    configured = next(_nodes_named(cib.nodes, "node", node), None)
+    others = _list_online_peers(cib, node)
+    said = _predict_attributes(cib, node)
+    configured = next(_select_nodes(cib.nodes, "node", node), None)
     id_ = configured.id if configured is not None else node
-    pairs = _pairs(id_, said)
+    pairs = _build_nvpairs(id_, said)
     sets = (Element("instance_attributes", {"id": f"status-{id_}"}, pairs),) if pairs else ()
     state = Element(
         "node_state",
@@ -240,9 +244,9 @@ def node_up(cib: Cib, node: str) -> Cib:
     return cib.with_section(cib.status.with_children([*kept, state])).with_root_attributes(quorum)
 
 
-def node_off(cib: Cib, node: str) -> Cib:
+def mark_fenced(cib: Cib, node: str) -> Cib:
     """Set a node's state to that after its fencing: it is off, and nothing runs there."""
-    configured = next(_nodes_named(cib.nodes, "node", node), None)
+    configured = next(_select_nodes(cib.nodes, "node", node), None)
     id_ = configured.id if configured is not None else node
     gone = {"in_ccm": "false", "crmd": "offline", "join": "down", "expected": "down"}
     kept = [each for each in cib.status.children if each.tag != "node_state" or each.get("uname") != node]
@@ -251,11 +255,11 @@ def node_off(cib: Cib, node: str) -> Cib:
     )
 
 
-def _is_up(state: Element) -> bool:
+def _is_online(state: Element) -> bool:
     return state.get("crmd") not in (None, "offline", "0") and state.get("in_ccm") not in (None, "false", "0")
 
 
-def _transient(state: Element) -> dict[str, str]:
+def _read_transient_attributes(state: Element) -> dict[str, str]:
     return {
         pair.get("name") or "": pair.get("value") or ""
         for block in state.all("transient_attributes")
@@ -264,17 +268,17 @@ def _transient(state: Element) -> dict[str, str]:
     }
 
 
-def _said_alike(states: list[Element]) -> dict[str, str]:
-    found = [_transient(state) for state in states]
+def _find_common_attributes(states: list[Element]) -> dict[str, str]:
+    found = [_read_transient_attributes(state) for state in states]
     first = found[0] if found else {}
     return {
         name: value
         for name, value in first.items()
-        if not name.startswith(_OWN) and all(each.get(name) == value for each in found)
+        if not name.startswith(_NODE_SPECIFIC_PREFIXES) and all(each.get(name) == value for each in found)
     }
 
 
-def with_ticket(cib: Cib, ticket: str) -> Cib:
+def grant_ticket(cib: Cib, ticket: str) -> Cib:
     """Grant a ticket to this site."""
     tickets = cib.status.first("tickets") or Element("tickets")
     others = [each for each in tickets.children if each.id != ticket]
@@ -284,7 +288,7 @@ def with_ticket(cib: Cib, ticket: str) -> Cib:
     return cib.with_section(cib.status.with_children([*kept, changed]))
 
 
-def without_idle_histories(cib: Cib) -> Cib:
+def remove_idle_histories(cib: Cib) -> Cib:
     """Remove the histories of resources, except clones, that only have a probe which did not find them running.
 
     They only save the cluster another probe, and have no influence on where the resources run.
@@ -300,4 +304,4 @@ def without_idle_histories(cib: Cib) -> Cib:
     def tidy(histories: Element) -> Element:
         return histories.with_children(each for each in histories.children if busy(each))
 
-    return cib.with_section(_deep(cib.status, "lrm_resources", tidy))
+    return cib.with_section(_map_descendants(cib.status, "lrm_resources", tidy))

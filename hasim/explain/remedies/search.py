@@ -16,53 +16,52 @@ from itertools import zip_longest
 from hasim.cib import Cib
 from hasim.cib.errors import CibError
 from hasim.explain.remedies import cib_edits
-from hasim.explain.remedies.candidates import Finder, candidates, instances
-from hasim.explain.remedies.changes import PREFERENCES, Change
-from hasim.explain.remedies.risk import risk_of
-from hasim.i18n import say
+from hasim.explain.remedies.candidates import CandidateGenerator, list_candidates, list_instances
+from hasim.explain.remedies.changes import PREFERENCES, RemedyChange, assess_risk
+from hasim.i18n import translate
 from hasim.pacemaker.scheduler import Decision, schedule
 from hasim.pacemaker.scheduler.actions.action import Action
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.placement.assignment import assign_all, prepare
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 
-MOST_CHANGES = 3
+MAX_CHANGES = 3
 """The maximum number of changes in an offer."""
-MOST_OFFERS = 6
-_WORK = 40_000
+MAX_RESULTS = 6
+_WORK_LIMIT = 40_000
 """The limit for the work of a search: trials times nodes times primitives."""
-_LEAST, _MOST = 16, 160
+_MIN_TRIALS, _MAX_TRIALS = 16, 160
 """The minimum and the maximum number of trials."""
-_FULL, _FULL_LARGE, _LARGE = 4, 8, 2_000
+_SCHEDULE_COST, _SCHEDULE_COST_LARGE, _LARGE_SIZE = 4, 8, 2_000
 """How many trials a full decision counts for in a small and in a large cluster, and from which size it is large."""
 
 
 @dataclass(frozen=True, slots=True)
-class Effect:
+class SideEffect:
     """Another resource whose node changes; None means that it does not run."""
 
     resource: str
     before: str | None
     after: str | None
 
-    def text(self, lang: str = "en") -> str:
+    def describe(self, lang: str = "en") -> str:
         """The effect as part of a sentence."""
         key = "moves" if self.before and self.after else "starts" if self.after else "stops"
-        return say(f"effect.{key}", lang, resource=self.resource, before=self.before, after=self.after)
+        return translate(f"effect.{key}", lang, resource=self.resource, before=self.before, after=self.after)
 
 
 @dataclass(frozen=True, slots=True)
-class Offer:
+class RemedyOffer:
     """Changes that together bring the resource to the node; `cib` has them applied, `effects` are the other moves.
 
     `placement` has the future nodes of every primitive, by its name (without the number of an anonymous instance).
     """
 
-    changes: tuple[Change, ...]
+    changes: tuple[RemedyChange, ...]
     cib: Cib = field(repr=False)
-    effects: tuple[Effect, ...] = ()
+    effects: tuple[SideEffect, ...] = ()
     placement: Mapping[str, tuple[str, ...]] = field(default_factory=dict, repr=False)
     risk: str = ""
     """What the changes give up, "" for nothing."""
@@ -74,158 +73,164 @@ class Offer:
 
 
 @dataclass(frozen=True, slots=True)
-class Ways:
+class RemedySearchResult:
     """The result: the offers, the smallest first; `already` means no change is needed, `cut` an incomplete search."""
 
     resource: str
     node: str
-    offers: tuple[Offer, ...] = ()
-    already: bool = False
-    cut: bool = False
-    tried: int = 0
+    remedies: tuple[RemedyOffer, ...] = ()
+    is_satisfied: bool = False
+    is_truncated: bool = False
+    trial_count: int = 0
 
-    def remarks(self, lang: str = "en") -> list[str]:
+    def format_notes(self, lang: str = "en") -> list[str]:
         """Remarks about the result besides the offers, as sentences."""
-        names = {"resource": self.resource, "node": self.node, "tried": self.tried, "most": MOST_CHANGES}
-        if self.already:
-            return [say("whatif.already", lang, **names)]
-        found = [] if self.offers else [say("whatif.nothing", lang, **names)]
-        return found + ([say("whatif.cut", lang, **names)] if self.cut else [])
+        names = {"resource": self.resource, "node": self.node, "tried": self.trial_count, "most": MAX_CHANGES}
+        if self.is_satisfied:
+            return [translate("whatif.already", lang, **names)]
+        found = [] if self.remedies else [translate("whatif.nothing", lang, **names)]
+        return found + ([translate("whatif.cut", lang, **names)] if self.is_truncated else [])
 
 
-def ways(cib: Cib, now: int, resource: str, node: str, *, zone: tzinfo = UTC) -> Ways:
+def find_remedies(cib: Cib, now: int, resource: str, node: str, *, zone: tzinfo = UTC) -> RemedySearchResult:
     """Find what would bring the primitive `resource`, or any instance of it, to `node`.
 
     `now` is in epoch seconds. Raises KeyError if the configuration has no such primitive or node.
     """
-    return _Search(cib, now, resource, node, zone).run()
+    return _RemedySearch(cib, now, resource, node, zone).run()
 
 
 @dataclass(slots=True)
-class _State:
+class _TrialState:
     """A CIB after some changes, without parts that do not matter for a trial, and the resulting assignment."""
 
     lean: Cib
-    cluster: Cluster
-    changes: tuple[Change, ...] = ()
+    cluster: WorkingSet
+    changes: tuple[RemedyChange, ...] = ()
     decision: Decision | None = None
 
     @property
-    def key(self) -> frozenset[Change]:
+    def key(self) -> frozenset[RemedyChange]:
         return frozenset(self.changes)
 
 
-class _Search:
+class _RemedySearch:
     def __init__(self, cib: Cib, now: int, resource: str, node: str, zone: tzinfo) -> None:
         self._now, self._zone, self._resource, self._node = now, zone, resource, node
-        self._whole = cib
-        lean = cib_edits.without_idle_histories(cib)
-        self._start = _State(lean, self._place(lean))
-        if not instances(self._start.cluster, resource):
+        self._cib = cib
+        lean = cib_edits.remove_idle_histories(cib)
+        self._start = _TrialState(lean, self._place(lean))
+        if not list_instances(self._start.cluster, resource):
             raise KeyError(f"no such resource: {resource}")
         if self._start.cluster.node(node) is None:
             raise KeyError(f"no such node: {node}")
         size = len(self._start.cluster.nodes) * sum(1 for _ in self._start.cluster.leaves())
-        self._left = max(_LEAST, min(_MOST, _WORK // max(size, 1)))
-        self._tried = 0
-        self._full = _FULL_LARGE if size > _LARGE else _FULL
-        self._offers: list[Offer] = []
+        self._trials_left = max(_MIN_TRIALS, min(_MAX_TRIALS, _WORK_LIMIT // max(size, 1)))
+        self._trial_count = 0
+        self._schedule_cost = _SCHEDULE_COST_LARGE if size > _LARGE_SIZE else _SCHEDULE_COST
+        self._remedies: list[RemedyOffer] = []
 
-    def run(self) -> Ways:
-        if self._reached(self._start):
+    def run(self) -> RemedySearchResult:
+        if self._is_assigned(self._start):
             self._decide(self._start)
-        if self._start.decision is not None and self._possible(self._start):
-            return Ways(self._resource, self._node, already=True)
+        if self._start.decision is not None and self._can_start(self._start):
+            return RemedySearchResult(self._resource, self._node, is_satisfied=True)
         seen = {self._start.key}
         frontier = [self._start]
-        for _ in range(MOST_CHANGES):
-            frontier = self._round(frontier, seen)
-            if any(not offer.risk for offer in self._offers) or self._left <= 0:
+        for _ in range(MAX_CHANGES):
+            frontier = self._expand(frontier, seen)
+            if any(not offer.risk for offer in self._remedies) or self._trials_left <= 0:
                 break
-        offers = sorted(self._offers, key=lambda offer: offer.size)[:MOST_OFFERS]
-        return Ways(self._resource, self._node, tuple(offers), cut=self._left <= 0, tried=self._tried)
+        offers = sorted(self._remedies, key=lambda offer: offer.size)[:MAX_RESULTS]
+        return RemedySearchResult(
+            self._resource,
+            self._node,
+            tuple(offers),
+            is_truncated=self._trials_left <= 0,
+            trial_count=self._trial_count,
+        )
 
-    def _round(self, frontier: Iterable[_State], seen: set[frozenset[Change]]) -> list[_State]:
+    def _expand(self, frontier: Iterable[_TrialState], seen: set[frozenset[RemedyChange]]) -> list[_TrialState]:
         """Try each state with one more change; return the insufficient ones, the most promising first."""
-        further: list[_State] = []
+        further: list[_TrialState] = []
         for state in frontier:
-            for change in sorted(self._changes(state), key=lambda each: each.rank):
+            for change in sorted(self._iter_candidates(state), key=lambda each: each.rank):
                 key = state.key | {change}
                 if key in seen or change in state.changes:
                     continue
-                if self._left <= 0:
+                if self._trials_left <= 0:
                     return further
                 seen.add(key)
-                tried = self._try(state, change)
+                tried = self._try_change(state, change)
                 if tried is not None:
                     further.append(tried)
-        return sorted(further, key=self._hope, reverse=True)
+        return sorted(further, key=self._rate, reverse=True)
 
-    def _try(self, state: _State, change: Change) -> _State | None:
+    def _try_change(self, state: _TrialState, change: RemedyChange) -> _TrialState | None:
         """The state after one more change; None if it is an offer, has not changed, or has an invalid CIB."""
-        self._left -= 1
-        self._tried += 1
+        self._trials_left -= 1
+        self._trial_count += 1
         try:
             lean = change.edit(state.lean)
             if lean is state.lean:
                 return None
-            tried = _State(lean, self._place(lean), (*state.changes, change))
+            tried = _TrialState(lean, self._place(lean), (*state.changes, change))
         except (CibError, KeyError):
             return None
-        if self._reached(tried):
-            self._left -= self._full
+        if self._is_assigned(tried):
+            self._trials_left -= self._schedule_cost
             self._decide(tried)
-            if self._possible(tried):
-                self._offers.append(self._offer(tried))
+            if self._can_start(tried):
+                self._remedies.append(self._build_remedy(tried))
                 return None
         return tried
 
-    def _changes(self, state: _State) -> Iterator[Change]:
+    def _iter_candidates(self, state: _TrialState) -> Iterator[RemedyChange]:
         node = state.cluster.node(self._node)
         if node is None:
             return
-        yield from candidates(state.cluster, self._resource, node)
+        yield from list_candidates(state.cluster, self._resource, node)
         if state.decision is not None:
-            finder = Finder(state.cluster)
-            for leaf in instances(state.cluster, self._resource):
-                names = [each.id for each in _barriers(state.decision, leaf.id)]
+            finder = CandidateGenerator(state.cluster)
+            for leaf in list_instances(state.cluster, self._resource):
+                names = [each.id for each in _find_blocking_resources(state.decision, leaf.id)]
                 barred_by = [found for name in names if (found := state.cluster.resource(name)) is not None]
-                yield from finder.for_orderings(leaf, barred_by)
+                yield from finder.suggest_for_orderings(leaf, barred_by)
 
-    def _place(self, cib: Cib) -> Cluster:
+    def _place(self, cib: Cib) -> WorkingSet:
         cluster = unpack_cluster(cib, self._now, explain=True, zone=self._zone)
         prepare(cluster)
         assign_all(cluster)
         return cluster
 
-    def _decide(self, state: _State) -> None:
-        state.decision = schedule(self._with(state.changes), self._now, explain=True, zone=self._zone)
+    def _decide(self, state: _TrialState) -> None:
+        state.decision = schedule(self._apply_changes(state.changes), self._now, explain=True, zone=self._zone)
 
-    def _with(self, changes: Iterable[Change]) -> Cib:
+    def _apply_changes(self, changes: Iterable[RemedyChange]) -> Cib:
         """The complete CIB after these changes."""
-        cib = self._whole
-        for change in self._in_order(changes):
+        cib = self._cib
+        for change in self._order_changes(changes):
             cib = change.edit(cib)
         return cib
 
-    def _in_order(self, changes: Iterable[Change]) -> tuple[Change, ...]:
+    def _order_changes(self, changes: Iterable[RemedyChange]) -> tuple[RemedyChange, ...]:
         """The order in which to make the changes, so that each can take effect before the next.
 
         For a running resource, preferences for nodes come last, so that its new node is ready by then. For a stopped
         one they come first, so that it does not start on another node and stay there.
         """
-        running = any(leaf.active_on for leaf in instances(self._start.cluster, self._resource))
+        running = any(leaf.active_on for leaf in list_instances(self._start.cluster, self._resource))
         return tuple(sorted(changes, key=lambda each: running == (each.key in PREFERENCES)))
 
-    def _reached(self, state: _State) -> bool:
+    def _is_assigned(self, state: _TrialState) -> bool:
         """Whether the resource is assigned to the node."""
-        return any(_on(leaf, self._node) for leaf in instances(state.cluster, self._resource))
+        return any(_is_assigned_to(leaf, self._node) for leaf in list_instances(state.cluster, self._resource))
 
-    def _possible(self, state: _State) -> bool:
+    def _can_start(self, state: _TrialState) -> bool:
         """Whether the resource, after a full decision, is already on the node or can start there."""
         decision = state.decision
         assert decision is not None
-        leaves = instances(decision.cluster, self._resource)
+        leaves = list_instances(decision.cluster, self._resource)
         names = {name for leaf in leaves for name in (leaf.id, leaf.attribute_name)}
         done = [each for each in decision.graph.carried_out() if each.primitive is not None and each.node == self._node]
         tasks = {
@@ -235,42 +240,46 @@ class _Search:
         }
         if tasks & {"start", "migrate_from"}:
             return True
-        return "stop" not in tasks and any(_on(leaf, self._node) and _stays(leaf, self._node) for leaf in leaves)
+        return "stop" not in tasks and any(
+            _is_assigned_to(leaf, self._node) and _is_staying(leaf, self._node) for leaf in leaves
+        )
 
-    def _hope(self, state: _State) -> tuple[int, int]:
+    def _rate(self, state: _TrialState) -> tuple[int, int]:
         """How promising a state is: whether the node is available, and the resource's score there."""
         node = state.cluster.node(self._node)
         scores = [
             leaf.scores[node].score
-            for leaf in instances(state.cluster, self._resource)
+            for leaf in list_instances(state.cluster, self._resource)
             if node is not None and node in leaf.scores
         ]
         return int(node is not None and node.available), max(scores, default=-1)
 
-    def _offer(self, state: _State) -> Offer:
-        before, after = _placement(self._start.cluster), _placement(state.cluster)
-        own = {leaf.name for leaf in instances(state.cluster, self._resource)}
-        changes, risk = self._in_order(state.changes), risk_of(self._whole, state.changes)
-        return Offer(changes, self._with(state.changes), tuple(effects_of(before, after, own)), after, risk)
+    def _build_remedy(self, state: _TrialState) -> RemedyOffer:
+        before, after = _read_placement(self._start.cluster), _read_placement(state.cluster)
+        own = {leaf.name for leaf in list_instances(state.cluster, self._resource)}
+        changes, risk = self._order_changes(state.changes), assess_risk(self._cib, state.changes)
+        return RemedyOffer(
+            changes, self._apply_changes(state.changes), tuple(find_side_effects(before, after, own)), after, risk
+        )
 
 
-def _on(leaf: Primitive, node: str) -> bool:
+def _is_assigned_to(leaf: Primitive, node: str) -> bool:
     return leaf.assigned is not None and leaf.assigned.name == node and leaf.next_role is not Role.STOPPED
 
 
-def _stays(leaf: Primitive, node: str) -> bool:
+def _is_staying(leaf: Primitive, node: str) -> bool:
     return [each.name for each in leaf.active_on] == [node] and not leaf.failed
 
 
-def _starts(decision: Decision, leaf: Resource) -> list[Action]:
+def _list_starts(decision: Decision, leaf: Resource) -> list[Action]:
     return [each for each in decision.actions if each.resource is leaf and each.task == "start" and each.required]
 
 
-def _barriers(decision: Decision, leaf: str) -> list[Resource]:
+def _find_blocking_resources(decision: Decision, leaf: str) -> list[Resource]:
     """The resources whose actions keep a start from being executed."""
     resource = decision.cluster.resource(leaf)
     found: dict[Resource, None] = {}
-    stack = _starts(decision, resource) if resource is not None else []
+    stack = _list_starts(decision, resource) if resource is not None else []
     seen = set(map(id, stack))
     while stack:
         action = stack.pop()
@@ -285,7 +294,7 @@ def _barriers(decision: Decision, leaf: str) -> list[Resource]:
     return list(found)
 
 
-def _placement(cluster: Cluster) -> dict[str, tuple[str, ...]]:
+def _read_placement(cluster: WorkingSet) -> dict[str, tuple[str, ...]]:
     """The future nodes of every primitive, by name; all instances of an anonymous clone have the same name."""
     found: dict[str, tuple[str, ...]] = {}
     for leaf in cluster.leaves():
@@ -295,9 +304,9 @@ def _placement(cluster: Cluster) -> dict[str, tuple[str, ...]]:
     return found
 
 
-def effects_of(
+def find_side_effects(
     before: Mapping[str, tuple[str, ...]], after: Mapping[str, tuple[str, ...]], own: set[str]
-) -> Iterator[Effect]:
+) -> Iterator[SideEffect]:
     """The other resources whose nodes change; instances that only swap their nodes do not count."""
     for name in [*before, *(name for name in after if name not in before)]:
         if name not in own:
@@ -305,4 +314,4 @@ def effects_of(
             left = [node for node in old if node not in new]
             come = [node for node in new if node not in old]
             for leaves, arrives in zip_longest(left, come):
-                yield Effect(name, leaves, arrives)
+                yield SideEffect(name, leaves, arrives)

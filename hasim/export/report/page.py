@@ -5,11 +5,11 @@ from dataclasses import dataclass
 from typing import Final
 
 import hasim
-from hasim.explain.live_cluster import troubles
+from hasim.explain.live_cluster import explain_problems
 from hasim.export.report.look import STYLE
 from hasim.export.report.pieces import events, printed, render_figure, table, text, title
-from hasim.i18n import say
-from hasim.linux.time_formats import local
+from hasim.i18n import translate
+from hasim.linux.time_formats import to_local_time
 from hasim.session import Session, Step
 from hasim.views.alt_text import describe_placement
 from hasim.views.cluster import ClusterView
@@ -22,7 +22,7 @@ COLUMNS: Final = ("said", "revealed", "about", "answer", "truth", "hit")
 
 
 @dataclass(frozen=True, slots=True)
-class Prediction:
+class PredictionRow:
     """A revealed prediction: when it was made and judged (s), what it is about, the answer, and the truth."""
 
     predicted_at: float
@@ -35,11 +35,11 @@ class Prediction:
     hit: bool
 
 
-def report(
+def render_report(
     session: Session,
     lang: str | None = None,
     *,
-    predictions: Sequence[Prediction] = (),
+    predictions: Sequence[PredictionRow] = (),
     progress: Progress | None = None,
 ) -> str:
     """The report as the text of an HTML file.
@@ -51,11 +51,11 @@ def report(
 
 
 class _Report:
-    def __init__(self, session: Session, lang: str, predictions: Sequence[Prediction], progress: Progress) -> None:
+    def __init__(self, session: Session, lang: str, predictions: Sequence[PredictionRow], progress: Progress) -> None:
         self.session, self.lang, self.predictions, self.progress = session, lang, predictions, progress
 
     def say(self, key: str, **fields: object) -> str:
-        return text(say(f"report.{key}", self.lang, **fields))
+        return text(translate(f"report.{key}", self.lang, **fields))
 
     def parts(self) -> Iterator[str]:
         name = self.say("title")
@@ -73,14 +73,14 @@ class _Report:
         yield "</body></html>\n"
 
     def _summary(self) -> Iterator[str]:
-        session, world = self.session, self.session.origin
-        start = local(world.now, world.timezone)
+        session, world = self.session, self.session.initial_world
+        start = to_local_time(world.now, world.timezone)
         facts = {
             "scenario": session.scenario,
             "dialect": session.dialect,
             "nodes": ", ".join(session.nodes),
             "begin": f"{start:%Y-%m-%d %H:%M:%S} ({world.timezone})",
-            "length": say("report.seconds", self.lang, seconds=f"{session.time:,.0f}"),
+            "length": translate("report.seconds", self.lang, seconds=f"{session.time:,.0f}"),
             "inputs": str(len(session.history)),
             "events": str(len(session.records())),
         }
@@ -101,7 +101,7 @@ class _Report:
 
     def _steps(self) -> Iterator[str]:
         steps = self.session.history
-        before = self.session.origin
+        before = self.session.initial_world
         shown = build_cluster_view(before)
         yield f"<h3>{self.say('start')}</h3>" + self._placement(shown)
         for number, step in enumerate(steps, 1):
@@ -113,9 +113,9 @@ class _Report:
 
     def _why(self, step: Step, number: int) -> str:
         """The causes of everything that was wrong after a step."""
-        steps = (*self.session.earlier, *self.session.history[:number])
+        steps = (*self.session.setup_steps, *self.session.history[:number])
         records = [record for each in steps for record in each.records]
-        causes = dict.fromkeys(each.cause for each in troubles(step.world, records, self.lang))
+        causes = dict.fromkeys(each.cause for each in explain_problems(step.world, records, self.lang))
         return "".join(f'<p class="why">{text(cause)}</p>' for cause in causes)
 
     def _step(self, number: int, step: Step, heading: str, drawn: str) -> str:
@@ -132,12 +132,12 @@ class _Report:
             return
         hits = sum(each.hit for each in self.predictions)
         yield f"<p>{self.say('predictions.score', hits=hits, all=len(self.predictions))}</p>"
-        names = [say(f"report.column.{name}", self.lang) for name in COLUMNS]
+        names = [translate(f"report.column.{name}", self.lang) for name in COLUMNS]
         yield table(names, [self._prediction(each) for each in self.predictions])
 
-    def _prediction(self, one: Prediction) -> tuple[str, ...]:
-        about = say(f"report.{one.kind}", self.lang, resource=one.resource, node=one.node)
-        hit = say("report.yes" if one.hit else "report.no", self.lang)
+    def _prediction(self, one: PredictionRow) -> tuple[str, ...]:
+        about = translate(f"report.{one.kind}", self.lang, resource=one.resource, node=one.node)
+        hit = translate("report.yes" if one.hit else "report.no", self.lang)
         return f"{one.predicted_at:.0f}", f"{one.revealed_at:.0f}", about, one.answer, one.truth, hit
 
     def _file(self) -> Iterator[str]:

@@ -11,16 +11,16 @@ from __future__ import annotations
 import json
 from importlib.resources import files
 
-from hasim.i18n import say
+from hasim.course.notebooks import language
+from hasim.i18n import translate
 from hasim.lab.board import Board
-from hasim.lab.lesson.lesson_language import language
 from hasim.session import Session
-from hasim.session.inputs import read_lines
+from hasim.session.inputs import parse_session_file
 
 _FOLDER = files("hasim.course") / "demos"
 
 
-def names() -> list[str]:
+def list_demos() -> list[str]:
     """The names of the prepared lectures, in the order of the lessons."""
     return sorted(each.name.removesuffix(".jsonl") for each in _FOLDER.iterdir() if each.name.endswith(".jsonl"))
 
@@ -28,14 +28,14 @@ def names() -> list[str]:
 def demo(name: str, *, lang: str | None = None) -> Board:
     """A Board at the start of a lesson's lecture. Raises KeyError for an unknown name, with the known ones."""
     spoken = lang or language()
-    if name not in names():
-        raise KeyError(say("teach.no_demo", spoken, name=name, names=", ".join(names())))
+    if name not in list_demos():
+        raise KeyError(translate("teach.no_demo", spoken, name=name, names=", ".join(list_demos())))
     text = (_FOLDER / f"{name}.jsonl").read_text(encoding="utf-8")
-    head, rows = read_lines(text)
+    head, rows = parse_session_file(text)
     session = Session.loads(json.dumps({**head, "lang": spoken}) + "\n")
     script = [row for _, row in rows]
     while script and "note" not in script[0]:
-        session.input(script.pop(0))
+        session.apply(script.pop(0))
     board = Board(session, lang=spoken, script=script)
     board.large = True
     return board

@@ -13,8 +13,8 @@ from uuid import uuid4
 
 from hasim.lab import kernel
 from hasim.lab.libraries import call_when_loaded, get_plot_status
-from hasim.lab.notebook import show
-from hasim.lab.widgets.cluster_view import Reel, Told
+from hasim.lab.notebook import display_output
+from hasim.lab.widgets.cluster_view import ClusterAnimator, ShownAnimation
 from hasim.plotting.rendering import RenderedPlot, encode_figure, open_figure
 from hasim.session import Session
 from hasim.views.animation.serialize import serialize_view
@@ -24,7 +24,7 @@ PRELOADED: Final = ("hasim.views.animation.input_captions", "hasim.tools.complet
 """Modules that the first steps need, but not the first view."""
 PRELOAD_DELAY: Final = 1.0
 STYLE: Final = "margin:4px 0;font-size:13px;line-height:1.4"
-_alone: dict[str, Reel] = {}
+_boardless_animators: dict[str, ClusterAnimator] = {}
 """The animation state of sessions that are used without a Board, by language."""
 _mirror_ids: list[str] = []
 
@@ -33,7 +33,7 @@ def display_results() -> None:
     """Display the result for each session that the last cell changed, then preload modules for the next steps."""
     displayed = _pop_displayed_state()
     for session, reel in _iter_sessions():
-        change = reel.end()
+        change = reel.finish()
         if change is not None and _is_visible_change(change, session):
             _display_result(change, session, reel.lang, with_plot=displayed is not session.world)
     for module in PRELOADED:
@@ -60,18 +60,18 @@ def render_overview(session: Session, lang: str) -> RenderedPlot:
         return encode_figure(plot_overview(session, figure=figure, lang=lang, recent=True), compact=True)
 
 
-def _iter_sessions() -> Iterator[tuple[Session, Reel]]:
+def _iter_sessions() -> Iterator[tuple[Session, ClusterAnimator]]:
     """The sessions of the newest Boards, refreshed, or the one that is used without a Board."""
     for board in dict.fromkeys(kernel.CURRENT.boards.values()):
-        if board.behind:
+        if board.is_stale:
             board.refresh()
         if board.hidden:
-            board.reel.end()
+            board.animator.finish()
         else:
-            yield board.session, board.reel
+            yield board.session, board.animator
     session = kernel.CURRENT.session
     if session is not None and kernel.CURRENT.board is None:
-        reel = _alone.setdefault(session.lang, Reel(None, session.lang))
+        reel = _boardless_animators.setdefault(session.lang, ClusterAnimator(None, session.lang))
         reel.show(session, "")
         yield session, reel
 
@@ -86,21 +86,21 @@ def _pop_displayed_state() -> object:
     return state
 
 
-def _is_visible_change(change: Told, session: Session) -> bool:
-    if change.film.sentence:
+def _is_visible_change(change: ShownAnimation, session: Session) -> bool:
+    if change.animation.summary:
         return True
     before, after = (serialize_view(build_cluster_view(world), "en") for world in (change.before, session.world))
     return any(before[key] != after[key] for key in ("nodes", "nowhere"))
 
 
-def _display_result(change: Told, session: Session, lang: str, *, with_plot: bool) -> None:
+def _display_result(change: ShownAnimation, session: Session, lang: str, *, with_plot: bool) -> None:
     display_id, mirrors = uuid4().hex, tuple(_mirror_ids)
 
     def publish(source: Session, *, update: bool) -> None:
         data, metadata = _build_bundle(change, source, lang, with_plot=with_plot)
-        show(data, metadata=metadata, display_id=display_id, update=update)
+        display_output(data, metadata=metadata, display_id=display_id, update=update)
         for mirror in mirrors:
-            show(data, metadata=metadata, display_id=mirror, update=True)
+            display_output(data, metadata=metadata, display_id=mirror, update=True)
 
     publish(session, update=False)
     if get_plot_status(lang):
@@ -109,10 +109,10 @@ def _display_result(change: Told, session: Session, lang: str, *, with_plot: boo
 
 
 def _build_bundle(
-    change: Told, session: Session, lang: str, *, with_plot: bool
+    change: ShownAnimation, session: Session, lang: str, *, with_plot: bool
 ) -> tuple[dict[str, str], dict[str, Any]]:
     """Return the MIME bundle and its metadata."""
-    sentence, status = change.film.sentence, get_plot_status(lang)
+    sentence, status = change.animation.summary, get_plot_status(lang)
     data, metadata = {"text/plain": sentence}, {}
     body = f"<small>{escape(status)}</small>" if status else ""
     if with_plot and not status:
@@ -120,7 +120,7 @@ def _build_bundle(
         data = {"text/plain": f"{sentence}\n{plot.alt_text}", "image/png": plot.to_base64()}
         metadata["image/png"] = {"alt": plot.alt_text, "width": plot.width, "height": plot.height}
         body = plot.to_html()  # JupyterLab and nbconvert ignore the "alt" metadata of an image output.
-    clock = change.film.frames[-1].view.clock
+    clock = change.animation.frames[-1].view.clock
     caption = f'<figcaption style="margin:0 0 4px"><small>{clock}</small> {escape(sentence)}</figcaption>'
     attributes = f'class="hasim-result" data-hasim-film="{change.name}" lang="{lang}" style="{STYLE}"'
     return data | {"text/html": f"<figure {attributes}>{caption}{body}</figure>"}, metadata

@@ -19,19 +19,19 @@ import ipywidgets as widgets
 from IPython.core.error import UsageError
 from IPython.core.getipython import get_ipython
 
-from hasim.course.predicates import as_good
-from hasim.course.predictions import NOWHERE, SEVERAL, Judged, Prediction
-from hasim.i18n import join, say
+from hasim.course.predicates import find_tied_nodes
+from hasim.course.predictions import NOWHERE, SEVERAL, GradedPrediction, Prediction
+from hasim.i18n import format_list, translate
 from hasim.lab import kernel
 from hasim.lab.magics.cell_output import mirror_results
-from hasim.lab.notebook import cell_id, show
-from hasim.lab.panels.predictions import places
-from hasim.lab.widgets.base import button, change
+from hasim.lab.notebook import display_output, get_cell_id
+from hasim.lab.panels.predictions import list_placement_options
+from hasim.lab.widgets.base import create_button, update_traits
 from hasim.views.configuration import list_primitives
 from hasim.views.palette import LIGHT
 
 USAGE = "%%predict where RESOURCE | fail-count RESOURCE NODE | online NODE"
-ASKING = "HASIM_PREDICT"
+PREDICT_ENV_VAR = "HASIM_PREDICT"
 """The environment variable. With ``off``, for runs without a user, such a cell runs at once and prints the answer."""
 FACTS = {
     "where": ("check.fact.where", "check.fact.nowhere"),
@@ -40,7 +40,7 @@ FACTS = {
 }
 """The messages for the right answer, and for the answer "nowhere", by kind of prediction."""
 COUNTS = ("0", "1", "2", "3", "4", "INFINITY")
-UNANSWERED = "hasim-asking"
+UNANSWERED_CLASS = "hasim-asking"
 """The CSS class of an open question: the page hides the text below it, which may reveal the answer."""
 RIGHT, WRONG, OPEN = LIGHT.ok, LIGHT.error, LIGHT.muted
 
@@ -49,7 +49,7 @@ def predict(line: str, cell: str) -> None:
     """The magic: ask the question, and run the cell once an answer is selected."""
     board = kernel.CURRENT.board
     if board is None:
-        kernel.session()  # raises NoSession if there is no session either
+        kernel.get_session()  # raises NoSession if there is no session either
     match line.split():
         case ["where", resource]:
             kind, node = "where", ""
@@ -58,35 +58,35 @@ def predict(line: str, cell: str) -> None:
         case ["online", node]:
             kind, resource = "online", ""
         case _:
-            raise UsageError(say("magic.usage", kernel.session().lang, usage=USAGE))
-    finish()
+            raise UsageError(translate("magic.usage", kernel.get_session().lang, usage=USAGE))
+    run_pending_cell()
     events = getattr(get_ipython(), "events", None)
-    if events is not None and finish not in events.callbacks["pre_run_cell"]:
-        events.register("pre_run_cell", finish)
-    if os.environ.get(ASKING) == "off":
+    if events is not None and run_pending_cell not in events.callbacks["pre_run_cell"]:
+        events.register("pre_run_cell", run_pending_cell)
+    if os.environ.get(PREDICT_ENV_VAR) == "off":
         _run(cell)
-        session = kernel.session()
+        session = kernel.get_session()
         asked = Prediction(kind, resource, node, "", session.time)
         print(
-            say(f"predict.{kind}", session.lang, resource=resource, node=node),
+            translate(f"predict.{kind}", session.lang, resource=resource, node=node),
             told(asked, asked.truth(session), session.lang),
         )
         return
-    _waiting.append(Question(kind, resource, node, cell))
-    show(_waiting[-1].widget)
-    show({"text/plain": ""}, display_id=_waiting[-1].result_id)
+    _pending.append(PredictionPrompt(kind, resource, node, cell))
+    display_output(_pending[-1].widget)
+    display_output({"text/plain": ""}, display_id=_pending[-1].result_id)
 
 
-_waiting: list[Question] = []
+_pending: list[PredictionPrompt] = []
 """The unanswered question, if there is one."""
 
 
-def finish(_: object = None) -> None:
+def run_pending_cell(_: object = None) -> None:
     """Run the cell of an unanswered question, because another cell begins; if it is the same one, it asks anew."""
-    while _waiting:
-        question = _waiting.pop()
-        if not question.place or question.place != cell_id():
-            question.do("")
+    while _pending:
+        question = _pending.pop()
+        if not question.cell_id or question.cell_id != get_cell_id():
+            question.submit("")
 
 
 def _run(cell: str) -> None:
@@ -103,23 +103,28 @@ def options(kind: str, nodes: tuple[str, ...], lang: str, *, several: bool) -> d
     """
     if kind == "fail_count":
         return {each: each for each in COUNTS}
-    found = {answer: text for text, answer in places(nodes, lang)}
+    found = {answer: text for text, answer in list_placement_options(nodes, lang)}
     if kind == "where" and not several and len(nodes) > 2:
         found = {answer: text for answer, text in found.items() if "," not in answer}
-        found[SEVERAL] = say("predict.several", lang)
-    return found if kind == "where" else found | {NOWHERE: say("predict.none", lang)}
+        found[SEVERAL] = translate("predict.several", lang)
+    return found if kind == "where" else found | {NOWHERE: translate("predict.none", lang)}
 
 
 def told(asked: Prediction, truth: str, lang: str) -> str:
     """The right answer, as a clause."""
     if not truth:
-        return say("check.no_cluster", lang)
+        return translate("check.no_cluster", lang)
     keys = FACTS[asked.kind]
-    about = {"resource": asked.resource, "node": asked.node, "count": truth, "nodes": join(truth.split(","), lang)}
-    return say(keys[truth == NOWHERE], lang, **about)
+    about = {
+        "resource": asked.resource,
+        "node": asked.node,
+        "count": truth,
+        "nodes": format_list(truth.split(","), lang),
+    }
+    return translate(keys[truth == NOWHERE], lang, **about)
 
 
-class Onward(anywidget.AnyWidget):
+class AdvanceCellWidget(anywidget.AnyWidget):
     """Unseen: has Shift+Enter go on with the next cell after an answer."""
 
     _esm = Path(__file__).parents[1] / "static" / "onward.js"
@@ -128,7 +133,7 @@ class Onward(anywidget.AnyWidget):
         super().__init__(layout={"display": "none"})
 
 
-class Question:
+class PredictionPrompt:
     """The question about one cell, with its answers and the result."""
 
     def __init__(self, kind: str, resource: str, node: str, cell: str) -> None:
@@ -136,19 +141,19 @@ class Question:
         board = kernel.CURRENT.board
         assert board is not None
         self._board, self._lang = board, board.lang
-        text = say(f"predict.{kind}", self._lang, resource=resource, node=node)
+        text = translate(f"predict.{kind}", self._lang, resource=resource, node=node)
         choices = options(kind, board.session.nodes, self._lang, several=self._is_clone())
         self.result_id = uuid4().hex
-        self.place = cell_id()
+        self.cell_id = get_cell_id()
         """The id of the notebook's cell that asks, "" where that is not known."""
-        self._buttons = {answer: self._choice(label, answer) for answer, label in choices.items()}
-        self._verdict = widgets.HTML(f"<em>{escape(say('predict.choose', self._lang))}</em>")
+        self._buttons = {answer: self._create_button(label, answer) for answer, label in choices.items()}
+        self._verdict = widgets.HTML(f"<em>{escape(translate('predict.choose', self._lang))}</em>")
         self._verdict.add_class("hasim-predict-verdict")
         self._out = widgets.Output()
         row = widgets.HBox([*self._buttons.values(), self._verdict], layout=widgets.Layout(flex_flow="row wrap"))
-        self.widget = widgets.VBox([widgets.HTML(f"<b>{escape(text)}</b>"), row, self._out, Onward()])
+        self.widget = widgets.VBox([widgets.HTML(f"<b>{escape(text)}</b>"), row, self._out, AdvanceCellWidget()])
         self.widget.add_class("hasim-predict")
-        self.widget.add_class(UNANSWERED)
+        self.widget.add_class(UNANSWERED_CLASS)
 
     def _is_clone(self) -> bool:
         """Whether the resource may run on several nodes."""
@@ -156,41 +161,41 @@ class Question:
         known = list_primitives(cib) if cib else []
         return any(each.id == self._resource and any(p.tag == "clone" for p in each.parents) for each in known)
 
-    def _choice(self, label: str, answer: str) -> widgets.Button:
-        made = button(label, lambda: self.do(answer))
+    def _create_button(self, label: str, answer: str) -> widgets.Button:
+        made = create_button(label, lambda: self.submit(answer))
         made.add_class("hasim-predict-choice")
         return made
 
-    def do(self, answer: str) -> None:
+    def submit(self, answer: str) -> None:
         """Accept the answer ("" for none), run the cell, and show the result after the film."""
-        if self in _waiting:
-            _waiting.remove(self)
-        self.widget.remove_class(UNANSWERED)
-        change(self._verdict, value="")
+        if self in _pending:
+            _pending.remove(self)
+        self.widget.remove_class(UNANSWERED_CLASS)
+        update_traits(self._verdict, value="")
         for made in self._buttons.values():
-            change(made, disabled=True)
-        board, ledger = self._board, self._board.ledger
+            update_traits(made, disabled=True)
+        board, ledger = self._board, self._board.prediction_log
         asked = Prediction(self._kind, self._resource, self._node, answer, board.session.time)
         if answer:
-            change(self._buttons[answer], button_style="primary")
-            ledger.note(asked)
+            update_traits(self._buttons[answer], button_style="primary")
+            ledger.add(asked)
         with self._out, mirror_results(self.result_id):
             _run(self._cell)
         truth = asked.truth(board.session)
         if answer:
             ledger.reveal(board.session)
-        change(self._verdict, value=self._told(asked, truth))
+        update_traits(self._verdict, value=self._render_verdict(asked, truth))
 
-    def _told(self, asked: Prediction, truth: str) -> str:
+    def _render_verdict(self, asked: Prediction, truth: str) -> str:
         if not (truth and asked.answer):
             key, edge = "predict.passed" if truth else "check.no_cluster", OPEN
-        elif Judged(asked, truth, 0).hit:
+        elif GradedPrediction(asked, truth, 0).hit:
             key, edge = "predict.right", RIGHT
-        elif asked.kind == "where" and asked.answer in as_good(self._board.session, asked.resource, asked.time):
+        elif asked.kind == "where" and asked.answer in find_tied_nodes(self._board.session, asked.resource, asked.time):
             key, edge = "predict.as_good", RIGHT
         else:
             key, edge = "predict.wrong", WRONG
-        text = say(key, self._lang, fact=told(asked, truth, self._lang), node=asked.answer)
+        text = translate(key, self._lang, fact=told(asked, truth, self._lang), node=asked.answer)
         style = f"border-left:4px solid {edge};padding:4px 10px"
-        film = f'class="hasim-result" data-hasim-film="{self._board.picture.shown.get("film", "")}"'
+        film = f'class="hasim-result" data-hasim-film="{self._board.cluster_widget.shown.get("film", "")}"'
         return f'<div {film} role="status" style="{style}">{escape(text)}</div>'

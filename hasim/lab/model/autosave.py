@@ -6,14 +6,22 @@ from pathlib import Path
 from typing import Any, Protocol
 from weakref import WeakValueDictionary
 
-from hasim.i18n import say
-from hasim.lab.model.branches import Branches
-from hasim.lab.model.controller import Verbs
-from hasim.session import Session, SessionError, Unplayable
-from hasim.session.autosave_journal import REMARKS, Claimed, Course, Found, Journal, Kept, same_start
-from hasim.session.inputs import END
+from hasim.i18n import translate
+from hasim.lab.model.branches import BranchSet
+from hasim.lab.model.controller import BoardController
+from hasim.session import ReplayError, Session, SessionError
+from hasim.session.autosave_journal import (
+    LEARNER_KEYS,
+    AutosaveJournal,
+    BranchLog,
+    JournalConflictError,
+    JournalContents,
+    SavedState,
+    has_same_start,
+)
+from hasim.session.inputs import CHECKSUM_KEY
 
-Progress = Callable[[int, int], None]
+ProgressCallback = Callable[[int, int], None]
 
 
 class Predictions(Protocol):
@@ -22,11 +30,11 @@ class Predictions(Protocol):
     def to_json(self) -> list[list[Any]]:
         """All predictions as JSON values."""
 
-    def recall(self, rows: Any) -> None:
+    def load_json(self, rows: Any) -> None:
         """Restore saved predictions."""
 
 
-_open: "WeakValueDictionary[str, Autosave]" = WeakValueDictionary()
+_autosaves_by_path: "WeakValueDictionary[str, Autosave]" = WeakValueDictionary()
 """The autosave that writes to each file; if a cell is run again, its new Board takes the file over."""
 
 
@@ -37,110 +45,112 @@ class Autosave:
     learner. `stopped` is the reason why nothing can be saved, "" while saving works.
     """
 
-    def __init__(self, board: Verbs, path: str, predictions: Predictions) -> None:
+    def __init__(self, board: BoardController, path: str, predictions: Predictions) -> None:
         self._board = board
         self._predictions = predictions
         self._lang = board.lang
-        self.journal = Journal(path)
-        self.offer: Found | None = None
-        self.notes: list[str] = []
-        self.stopped = ""
+        self.journal = AutosaveJournal(path)
+        self.resumable: JournalContents | None = None
+        self.messages: list[str] = []
+        self.error = ""
         self._watched: list[Session] = []
         self._written = False
-        earlier = _open.get(path)
+        earlier = _autosaves_by_path.get(path)
         if earlier is not None:
             earlier.close()
-        _open[path] = self
-        self._look()
-        self.follow()
+        _autosaves_by_path[path] = self
+        self._read_existing()
+        self.watch_branches()
 
     @property
-    def other_start(self) -> bool:
+    def has_other_start(self) -> bool:
         """Whether the earlier session has a different starting point from the one on the Board."""
-        return self.offer is not None and not same_start(self.offer.head, self._board.session.head)
+        return self.resumable is not None and not has_same_start(self.resumable.header, self._board.session.header)
 
     @property
-    def file(self) -> str:
+    def file_name(self) -> str:
         """The name of the file, without its folder."""
         return Path(self.journal.path).name
 
     # -- what is there already --------------------------------------------------------------------------------------
 
-    def _look(self) -> None:
+    def _read_existing(self) -> None:
         """Read the file: an earlier session becomes the `offer`, a broken file is set aside."""
         try:
             found = self.journal.read()
         except OSError as error:
-            self._stop(error)
+            self._record_error(error)
             return
         except SessionError as error:
             self._set_aside("keep.aside.broken", error=error)
             return
-        if found is None or not (found.size or found.remarks):
+        if found is None or not (found.input_count or found.learner_metadata):
             return
-        self.offer = found
+        self.resumable = found
 
     def _set_aside(self, key: str, **fields: object) -> None:
         try:
-            name = Path(self.journal.set_aside()).name
+            name = Path(self.journal.back_up()).name
         except OSError as error:
-            self._stop(error)
+            self._record_error(error)
         else:
-            self.offer = None
-            self.notes.append(say(key, self._lang, file=name, **fields))
+            self.resumable = None
+            self.messages.append(translate(key, self._lang, file=name, **fields))
 
     # -- keeping ----------------------------------------------------------------------------------------------------
 
-    def follow(self) -> None:
+    def watch_branches(self) -> None:
         """Save the Board's present branches and watch them; needed after a fork or a switch."""
-        sessions = list(self._board.branches.all.values())
+        sessions = list(self._board.branches.sessions.values())
         self.close()
         self._watched = sessions
         for session in sessions:
-            session.watch(self.changed)
-        self.changed()
+            session.add_listener(self.save)
+        self.save()
 
     def close(self) -> None:
         """Stop watching the sessions, so that nothing more is written to the file."""
         for session in self._watched:
-            session.unwatch(self.changed)
+            session.remove_listener(self.save)
         self._watched.clear()
 
-    def changed(self) -> None:
+    def save(self) -> None:
         """Save the session after an input was done, undone or redone, unless the file has the same inputs and more."""
-        now = replace(kept(self._board.branches, self._board.session.head), predictions=self._predictions.to_json())
-        if self.offer is not None:
-            if retraces(now, self.offer):
+        now = replace(
+            build_saved_state(self._board.branches, self._board.session.header), predictions=self._predictions.to_json()
+        )
+        if self.resumable is not None:
+            if is_prefix_of(now, self.resumable):
                 return  # the file already has all of this
-            if _same(now, self.offer):
-                self.offer = None
+            if _is_same(now, self.resumable):
+                self.resumable = None
             elif _has_inputs(now):
                 self._set_aside("keep.aside")
             else:
                 return
-        if self.offer is None and (self._written or _has_inputs(now)):
+        if self.resumable is None and (self._written or _has_inputs(now)):
             self._write(now)
 
-    def _write(self, now: Kept) -> None:
+    def _write(self, now: SavedState) -> None:
         try:
-            self._keep(now)
+            self._write_journal(now)
         except (OSError, ValueError) as error:  # ValueError: a text that cannot be encoded
-            self._stop(error)
+            self._record_error(error)
         else:
-            self.stopped, self._written = "", True
+            self.error, self._written = "", True
 
-    def _keep(self, now: Kept) -> None:
+    def _write_journal(self, now: SavedState) -> None:
         """Write the file, or one of another name if another kernel saves its session in this one."""
         try:
-            self.journal.keep(now)
-        except Claimed:
-            self.journal = self.journal.elsewhere(now)
-            self.notes.append(say("keep.claimed", self._lang, file=self.file))
+            self.journal.save(now)
+        except JournalConflictError:
+            self.journal = self.journal.save_to_sibling(now)
+            self.messages.append(translate("keep.claimed", self._lang, file=self.file_name))
 
-    def _stop(self, error: Exception) -> None:
-        self.stopped = str(getattr(error, "strerror", None) or error)
+    def _record_error(self, error: Exception) -> None:
+        self.error = str(getattr(error, "strerror", None) or error)
 
-    def put_away(self) -> None:
+    def archive(self) -> None:
         """Copy the session's file to another name, before the Board shows another session."""
         if self._written:
             self._set_aside("keep.aside")
@@ -148,114 +158,120 @@ class Autosave:
 
     # -- the learner's choice ---------------------------------------------------------------------------------------
 
-    def resume(self, progress: Progress) -> None:
+    def resume(self, progress: ProgressCallback) -> None:
         """Restore the earlier session on the Board. If not all of it can be replayed, its file is set aside."""
-        found, self.offer = self.offer, None
+        found, self.resumable = self.resumable, None
         if found is None:
             return
         try:
-            head = {**found.head, "lang": self._board.session.lang}
-            branches = restored(found, head, self._lang, progress)
-        except Unplayable as error:  # as after an upgrade: resume what can be replayed
-            self._set_aside("keep.aside.part", error=error, count=len(error.beginning.history))
-            branches = Branches.of({found.shown: error.beginning}, found.shown, self._lang)
+            head = {**found.header, "lang": self._board.session.lang}
+            branches = restore_branches(found, head, self._lang, progress)
+        except ReplayError as error:  # as after an upgrade: resume what can be replayed
+            self._set_aside("keep.aside.part", error=error, count=len(error.partial_session.history))
+            branches = BranchSet.from_sessions(
+                {found.current_name: error.partial_session}, found.current_name, self._lang
+            )
         except Exception as error:  # the file must survive, and the Board must work
             self._set_aside("keep.aside.broken", error=error)
             return
-        if found.cut:
-            self.notes.append(say("keep.cut", self._lang))
-        self.notes += differing(branches.present, self._lang)
+        if found.is_truncated:
+            self.messages.append(translate("keep.cut", self._lang))
+        self.messages += describe_replay_mismatch(branches.current, self._lang)
         self._written = True
-        self._predictions.recall(list(found.predictions))
-        self._board.take_up(branches)
+        self._predictions.load_json(list(found.predictions))
+        self._board.replace_branches(branches)
 
-    def afresh(self) -> None:
+    def decline_resume(self) -> None:
         """Decline the earlier session, which stays in a file of its own."""
-        if self.offer is not None:
+        if self.resumable is not None:
             self._set_aside("keep.aside")
-            if self.offer is None and not self.stopped:
+            if self.resumable is None and not self.error:
                 self._written = True
-                self.changed()
+                self.save()
 
 
-def differing(session: Session, lang: str) -> list[str]:
+def describe_replay_mismatch(session: Session, lang: str) -> list[str]:
     """A warning about a session whose replay ended differently from when it was saved; empty for any other."""
-    found = session.differs
-    return [say("keep.differs", lang, version=found.version, count=found.inputs)] if found is not None else []
+    found = session.replay_mismatch
+    return (
+        [translate("keep.differs", lang, version=found.version, count=found.input_count)] if found is not None else []
+    )
 
 
-def kept(branches: Branches, head: Mapping[str, Any]) -> Kept:
+def build_saved_state(branches: BranchSet, head: Mapping[str, Any]) -> SavedState:
     """The branches of a Board in the form in which they are saved."""
-    courses = {name: _course(name, session) for name, session in branches.all.items()}
+    courses = {name: _build_branch_log(name, session) for name, session in branches.sessions.items()}
     shown = courses.pop(branches.name)
-    return Kept(head, shown, tuple(courses.values()))
+    return SavedState(head, shown, tuple(courses.values()))
 
 
-def _course(name: str, session: Session) -> Course:
-    done, undone = (tuple(step.input for step in steps) for steps in (session.history, session.future))
-    return Course(name, done, undone)
+def _build_branch_log(name: str, session: Session) -> BranchLog:
+    done, undone = (tuple(step.input for step in steps) for steps in (session.history, session.redo_stack))
+    return BranchLog(name, done, undone)
 
 
-def _has_inputs(now: Kept) -> bool:
-    courses = (now.shown, *now.others)
-    return any(name in now.head for name in REMARKS) or any(each.done or each.undone for each in courses)
+def _has_inputs(now: SavedState) -> bool:
+    courses = (now.current, *now.others)
+    return any(name in now.header for name in LEARNER_KEYS) or any(each.done or each.undone for each in courses)
 
 
-def retraces(now: Kept, found: Found) -> bool:
+def is_prefix_of(now: SavedState, found: JournalContents) -> bool:
     """Whether the inputs so far are the first ones of the file, which has more: as when all cells are run again.
 
     An answer or a verdict that only the file has is more, too.
     """
-    done = [one.to_json() for one in now.shown.done]
-    more = len(done) < found.size or any(name not in now.head for name in found.remarks)
-    later = same_start(now.head, found.head) and more
+    done = [one.to_json() for one in now.current.done]
+    more = len(done) < found.input_count or any(name not in now.header for name in found.learner_metadata)
+    later = has_same_start(now.header, found.header) and more
     return not now.others and later and done == list(found.done[: len(done)])
 
 
-def _same(now: Kept, found: Found) -> bool:
+def _is_same(now: SavedState, found: JournalContents) -> bool:
     return (
-        same_start(now.head, found.head)
+        has_same_start(now.header, found.header)
         and not now.others
-        and [one.to_json() for one in now.shown.done] == list(found.done)
+        and [one.to_json() for one in now.current.done] == list(found.done)
     )
 
 
-def restored(found: Found, head: Mapping[str, Any], lang: str, progress: Progress) -> Branches:
+def restore_branches(
+    found: JournalContents, head: Mapping[str, Any], lang: str, progress: ProgressCallback
+) -> BranchSet:
     """Replay the branches of a file.
 
     Raises Unplayable if at least a beginning of the shown branch could be replayed, else SessionError or any other
     error that an input can raise.
     """
-    shown = Session.start(head)
-    done, undone = found.courses[found.shown]
+    shown = Session.from_header(head)
+    done, undone = found.branches[found.current_name]
     played = 0
-    for data, end in zip((*done, *undone), (*found.ends, *[""] * len(undone)), strict=False):
+    for data, end in zip((*done, *undone), (*found.checksums, *[""] * len(undone)), strict=False):
         try:
-            shown.input({**data, END: end})
+            shown.apply({**data, CHECKSUM_KEY: end})
         except Exception as error:
             if played:
-                raise Unplayable(str(error), shown) from error
+                raise ReplayError(str(error), shown) from error
             raise
         played += 1
-        progress(played, found.size)
-    sessions = {found.shown: shown}
-    for name, (other_done, other_undone) in found.courses.items():
-        if name != found.shown:
-            sessions[name] = _branch(shown, name, (*other_done, *other_undone), (*done, *undone))
-            sessions[name].travel(len(other_done))
+        progress(played, found.input_count)
+    sessions = {found.current_name: shown}
+    for name, (other_done, other_undone) in found.branches.items():
+        if name != found.current_name:
+            sessions[name] = _restore_branch(shown, name, (*other_done, *other_undone), (*done, *undone))
+            sessions[name].seek(len(other_done))
             played += len(other_done) + len(other_undone)
-            progress(played, found.size)
-    shown.travel(len(done))
-    return Branches.of(sessions, found.shown, lang)
+            progress(played, found.input_count)
+    shown.seek(len(done))
+    return BranchSet.from_sessions(sessions, found.current_name, lang)
 
 
-def _branch(first: Session, name: str, inputs: tuple[Any, ...], known: tuple[Any, ...]) -> Session:
+def _restore_branch(first: Session, name: str, inputs: tuple[Any, ...], known: tuple[Any, ...]) -> Session:
     """Restore a branch: fork `first` after the inputs that both share, and replay the others."""
     shared = 0
     while shared < min(len(inputs), len(known)) and inputs[shared] == known[shared]:
         shared += 1
-    first.travel(shared)
+    first.seek(shared)
     session = first.fork(name)
     for data in inputs[shared:]:
-        session.input(data)
+        session.apply(data)
     return session

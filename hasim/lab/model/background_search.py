@@ -7,61 +7,61 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from typing import Final
 
-from hasim.analysis import Check, Finding
-from hasim.analysis.diagnosis import Cause
-from hasim.analysis.ranking import worst
-from hasim.analysis.trace_search import Way
-from hasim.lab.model.playback import Player
+from hasim.analysis import OutageFinding, OutageSearch
+from hasim.analysis.diagnosis import TraceDiagnoser
+from hasim.analysis.outage_search import rank_findings
+from hasim.analysis.trace_search import FaultTrace
+from hasim.lab.model.playback import PlaybackLoop
 from hasim.session import Session
 
-WORK: Final = 0.04
+TIME_SLICE: Final = 0.04
 """Seconds after which the search lets others go first. A single event may take a little longer."""
 PAUSE: Final = 0.01
 """Seconds in which clicks are answered and cells begin to run."""
-ENOUGH: Final = 30.0
+TIME_BUDGET: Final = 30.0
 """Seconds of work after which it rests until somebody wants more."""
-MOST_TOLD: Final = 6
+MAX_FINDINGS: Final = 6
 """Findings that are shown."""
 
 
 @dataclass(frozen=True, slots=True)
-class Told:
+class PendingFinding:
     """A finding with its cause, and what would have prevented it: None until that was tried, "" for nothing."""
 
-    finding: Finding
+    finding: OutageFinding
     why: str = ""
     prevention: str | None = None
 
 
-class Hunt:
+class BackgroundSearch:
     """Searches a copy of a session, so that the session itself may go on. `changed` is called after each step.
 
     `ended` is whether there is nothing left to try, `error` what has ended it too early.
     """
 
     def __init__(self, session: Session, lang: str, changed: Callable[[], None]) -> None:
-        self.begun = session.world
+        self.initial_world = session.world
         """The world that the search began with."""
         self.session = session.fork("")
         """The copy; the findings happen to it."""
-        self.check: Check | None = None
-        self.ended = False
+        self.analysis: OutageSearch | None = None
+        self.is_finished = False
         self.error: Exception | None = None
         self._lang, self._changed = lang, changed
-        self._told: dict[object, Told] = {}
-        self._steps = self._work()
-        self._left = 0.0
-        self._player = Player(changed)
-        self._player.pace = PAUSE
+        self._explained: dict[object, PendingFinding] = {}
+        self._steps = self._iter_steps()
+        self._remaining_seconds = 0.0
+        self._player = PlaybackLoop(changed)
+        self._player.interval = PAUSE
 
     @property
-    def busy(self) -> bool:
+    def is_running(self) -> bool:
         """Whether it searches now."""
         return bool(self._player.playing)
 
-    def go_on(self) -> None:
-        """Search for :data:`ENOUGH` seconds of work, from where it was stopped."""
-        self._left = ENOUGH
+    def resume(self) -> None:
+        """Search for :data:`TIME_BUDGET` seconds of work, from where it was stopped."""
+        self._remaining_seconds = TIME_BUDGET
         self._player.play("search", self._tick)
 
     def stop(self) -> None:
@@ -70,55 +70,57 @@ class Hunt:
 
     def _tick(self) -> bool:
         begun = time.monotonic()
-        while not self.ended and time.monotonic() - begun < WORK:
+        while not self.is_finished and time.monotonic() - begun < TIME_SLICE:
             self.step()
-        self._left -= time.monotonic() - begun
+        self._remaining_seconds -= time.monotonic() - begun
         self._changed()
-        return not self.ended and self._left > 0
+        return not self.is_finished and self._remaining_seconds > 0
 
     def step(self) -> None:
         """Try one more thing."""
         try:
             next(self._steps)
         except StopIteration:
-            self.ended = True
+            self.is_finished = True
         except Exception as error:  # it stands where the findings do
-            self.ended, self.error = True, error
+            self.is_finished, self.error = True, error
 
     # -- what is found ----------------------------------------------------------------------------------------------
 
     @property
-    def found(self) -> list[Told]:
+    def findings(self) -> list[PendingFinding]:
         """The worst findings until now, the most frightening first."""
-        findings = worst(self.check.findings())[:MOST_TOLD] if self.check is not None else []
-        return [replace(self._told.get(each.way.events, Told(each)), finding=each) for each in findings]
+        findings = rank_findings(self.analysis.list_findings())[:MAX_FINDINGS] if self.analysis is not None else []
+        return [
+            replace(self._explained.get(each.trace.events, PendingFinding(each)), finding=each) for each in findings
+        ]
 
-    def _work(self) -> Iterator[None]:
-        check = self.check = Check(self.session)
+    def _iter_steps(self) -> Iterator[None]:
+        check = self.analysis = OutageSearch(self.session)
         yield
         if not check.services:
             return
         series = False
         for each in check.run(lambda: True):
-            first, series = not series, bool(check.search.tried)
-            if isinstance(each, Way) or (series and first) or (each.lost and not series):
+            first, series = not series, bool(check.trace_search.injection_count)
+            if isinstance(each, FaultTrace) or (series and first) or (each.outages and not series):
                 yield from self._explain(check, series)
             yield
         yield from self._explain(check, True)
 
-    def _explain(self, check: Check, thoroughly: bool) -> Iterator[None]:
+    def _explain(self, check: OutageSearch, thoroughly: bool) -> Iterator[None]:
         """Find the causes of what is shown; what would have helped takes longer, so all single faults come first."""
-        for told in self.found:
-            way = told.finding.way
+        for told in self.findings:
+            way = told.finding.trace
             if told.why and (told.prevention is not None or not thoroughly):
                 continue
-            cause = Cause(way, check.worlds(told.finding), check.services, self._lang)
+            cause = TraceDiagnoser(way, check.list_worlds(told.finding), check.services, self._lang)
             if not told.why:
-                told = self._told[way.events] = replace(told, why=cause.why)
+                told = self._explained[way.events] = replace(told, why=cause.cause)
                 yield
             if told.prevention is None and thoroughly:
                 words = ""
-                for each in cause.tried():
+                for each in cause.try_mitigations():
                     words = each
                     yield
-                self._told[way.events] = replace(told, prevention=words)
+                self._explained[way.events] = replace(told, prevention=words)

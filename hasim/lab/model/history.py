@@ -3,13 +3,14 @@
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Final
 
-from hasim.i18n import join, say
+from hasim.i18n import format_list, translate
 from hasim.pacemaker import World
-from hasim.pacemaker.cluster_status import running
-from hasim.pacemaker.event_text import told
+from hasim.pacemaker.cluster_status import find_running
+from hasim.pacemaker.event_text import describe_record
 from hasim.session import Session, Step
+from hasim.session.inputs import SettleAction, WaitAction
 
-KINDS: Final[Mapping[str, tuple[str, ...]]] = {
+NOTABLE_KINDS: Final[Mapping[str, tuple[str, ...]]] = {
     "failure": ("monitor-failed", "node-lost", "ban"),
     "fail-count": ("fail-count", "cleanup"),
     "move": (),
@@ -20,55 +21,75 @@ KINDS: Final[Mapping[str, tuple[str, ...]]] = {
 """The kinds of notable events, and the kinds of records that show them; a move is found by comparing two worlds."""
 
 
-class Moments:
+class NotableEventIndex:
     """The notable events of each step; results are cached."""
 
     def __init__(self, lang: str) -> None:
         self._lang = lang
-        self._known: dict[int, tuple[Step, dict[str, list[str]]]] = {}
+        self._cache: dict[int, tuple[Step, dict[str, list[str]]]] = {}
 
-    def interest(self, before: World, step: Step) -> dict[str, list[str]]:
+    def get_events(self, before: World, step: Step) -> dict[str, list[str]]:
         """The notable events of a step that began with the world `before`: {kind: sentences}."""
-        known = self._known.get(id(step))
+        known = self._cache.get(id(step))
         if known is None:
-            known = self._known[id(step)] = (step, self._find(before, step))
+            known = self._cache[id(step)] = (step, self._find(before, step))
         return known[1]
 
     def _find(self, before: World, step: Step) -> dict[str, list[str]]:
         found = {
-            kind: [told(record, self._lang) for record in step.records if record.kind in records]
-            for kind, records in KINDS.items()
+            kind: [describe_record(record, self._lang) for record in step.records if record.kind in records]
+            for kind, records in NOTABLE_KINDS.items()
         }
-        found["move"] = list(moves(before, step.world, self._lang))
+        found["move"] = list(describe_moves(before, step.world, self._lang))
         return {kind: texts for kind, texts in found.items() if texts}
 
-    def keep_only(self, steps: Iterable[Step]) -> None:
+    def prune(self, steps: Iterable[Step]) -> None:
         """Remove all other steps from the cache, because each holds a world in memory."""
         wanted = {id(step) for step in steps}
-        self._known = {key: known for key, known in self._known.items() if key in wanted}
+        self._cache = {key: known for key, known in self._cache.items() if key in wanted}
 
-    def jump(self, session: Session, forth: bool, kind: str = "") -> int | None:
+    def find_nearest(self, session: Session, forth: bool, kind: str = "") -> int | None:
         """The nearest notable moment after (or before) the present one; None if there is none.
 
-        `kind` is one of `KINDS`, or "" for any of them.
+        `kind` is one of `NOTABLE_KINDS`, or "" for any of them.
         """
-        steps = (*session.history, *session.future)
-        worlds = [session.origin, *(step.world for step in steps)]
+        steps = (*session.history, *session.redo_stack)
+        worlds = [session.initial_world, *(step.world for step in steps)]
         now = len(session.history)
         moments = range(now + 1, len(steps) + 1) if forth else range(now - 1, 0, -1)
         for moment in moments:
-            found = self.interest(worlds[moment - 1], steps[moment - 1])
+            found = self.get_events(worlds[moment - 1], steps[moment - 1])
             if kind in found or (not kind and found):
                 return moment
         return None
 
 
-def moves(before: World, after: World, lang: str) -> Iterator[str]:
+def describe_moves(before: World, after: World, lang: str) -> Iterator[str]:
     """A sentence for each resource that really runs on other nodes afterwards."""
-    was = running(before)
-    for resource, nodes in running(after).items():
+    was = find_running(before)
+    for resource, nodes in find_running(after).items():
         old = was.get(resource, [])
         if old != nodes:
-            nowhere = say("moment.nowhere", lang)
-            places = {"old": join(old, lang) or nowhere, "new": join(nodes, lang) or nowhere}
-            yield say("moment.move.text", lang, resource=resource, **places)
+            nowhere = translate("moment.nowhere", lang)
+            places = {"old": format_list(old, lang) or nowhere, "new": format_list(nodes, lang) or nowhere}
+            yield translate("moment.move.text", lang, resource=resource, **places)
+
+
+def can_split_wait(session: Session) -> bool:
+    """Whether the last input let time pass, with at least one observable event."""
+    last = session.history[-1] if session.history else None
+    return last is not None and isinstance(last.input.action, WaitAction | SettleAction) and bool(last.records)
+
+
+def split_wait(session: Session) -> None:
+    """Replace the last input by one wait for each event; then go back to the moment before them.
+
+    The final state is the same: it does not matter to a cluster how waiting is divided.
+    """
+    end, moment = session.world.time, len(session.history) - 1
+    session.seek(moment)
+    while session.step((end - session.world.time) / 1000) is not None:
+        pass
+    if session.world.time < end:
+        session.wait((end - session.world.time) / 1000)
+    session.seek(moment)

@@ -16,64 +16,66 @@ from itertools import takewhile
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from hasim.i18n import LANGUAGES, say
-from hasim.lab.widgets.history_list import in_words
-from hasim.session.inputs import Fault, SessionError, Settle, Wait, read_input, read_lines
+from hasim.i18n import LANGUAGES, translate
+from hasim.lab.widgets.history_list import describe_input
+from hasim.session.inputs import FaultAction, SessionError, SettleAction, WaitAction, parse_input, parse_session_file
 from hasim.session.steps import Step
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board
 
-ABOUT = ("note", "hide")
-START = ("scenario", "dialect", "nodes", "remotes", "cib", "configure")
+SCENE_KEYS = ("note", "hide")
+START_KEYS = ("scenario", "dialect", "nodes", "remotes", "cib", "configure")
 """The keys of a session file's head that must agree with the Board's session for the inputs to fit."""
 
-Rows = Iterable[Mapping[str, Any]]
+ScriptRows = Iterable[Mapping[str, Any]]
 History = tuple[Step, ...]
 
 
 @dataclass(frozen=True, slots=True)
-class Scene:
+class LectureScene:
     """A scene: its note, its inputs, and whether their outcome is hidden at first."""
 
     note: str | Mapping[str, str] = ""
     inputs: tuple[Mapping[str, Any], ...] = ()
     hide: bool = False
 
-    def text(self, lang: str) -> str:
+    def get_note(self, lang: str) -> str:
         """The note in that language, or else in the first one that it has."""
         if isinstance(self.note, str):
             return self.note
         return self.note.get(lang) or next(iter(self.note.values()), "")
 
 
-def scenes(rows: Rows, nodes: Sequence[str]) -> list[Scene]:
+def parse_scenes(rows: ScriptRows, nodes: Sequence[str]) -> list[LectureScene]:
     """Divide a script into scenes. Raises SessionError for an invalid input, with its number."""
-    found: list[Scene] = []
+    found: list[LectureScene] = []
     rows = [dict(row) for row in rows]
     told = any("note" in row for row in rows)
     for number, row in enumerate(rows, 1):
-        inputs = _inputs(row, number, nodes)
-        waits = bool(inputs) and isinstance(read_input(inputs[0], nodes).action, Wait | Settle)
+        inputs = _parse_inputs(row, number, nodes)
+        waits = bool(inputs) and isinstance(parse_input(inputs[0], nodes).action, WaitAction | SettleAction)
         if found and ("note" not in row if told else waits):
-            found[-1] = Scene(found[-1].note, (*found[-1].inputs, *inputs), found[-1].hide or bool(row.get("hide")))
+            found[-1] = LectureScene(
+                found[-1].note, (*found[-1].inputs, *inputs), found[-1].hide or bool(row.get("hide"))
+            )
         else:
-            found.append(Scene(_note(row, number), inputs, bool(row.get("hide"))))
+            found.append(LectureScene(_parse_note(row, number), inputs, bool(row.get("hide"))))
     return found
 
 
-def _inputs(row: Mapping[str, Any], number: int, nodes: Sequence[str]) -> tuple[Mapping[str, Any], ...]:
-    given = {key: value for key, value in row.items() if key not in ABOUT}
+def _parse_inputs(row: Mapping[str, Any], number: int, nodes: Sequence[str]) -> tuple[Mapping[str, Any], ...]:
+    given = {key: value for key, value in row.items() if key not in SCENE_KEYS}
     if not given and "note" in row:
         return ()
     try:
-        read_input(given, nodes)
+        parse_input(given, nodes)
     except SessionError as error:
         raise SessionError(f"{number}: {error}") from None
     return (given,)
 
 
-def _note(row: Mapping[str, Any], number: int) -> str | Mapping[str, str]:
+def _parse_note(row: Mapping[str, Any], number: int) -> str | Mapping[str, str]:
     note = row.get("note", "")
     if isinstance(note, str) or (isinstance(note, Mapping) and all(isinstance(each, str) for each in note.values())):
         return note
@@ -85,40 +87,40 @@ class Lecture:
 
     def __init__(self, board: "Board") -> None:
         self._board = board
-        self.scenes: list[Scene] = []
-        self.both = False
+        self.scenes: list[LectureScene] = []
+        self.bilingual = False
         """Whether notes are shown in all their languages at once."""
-        self._after: list[History] = [()]
+        self._checkpoints: list[History] = [()]
         """The session's history before the first scene, and after each one that was shown."""
 
-    def load(self, script: Rows | str | Path) -> None:
+    def load(self, script: ScriptRows | str | Path) -> None:
         """Load another script: rows, or the path of a session file. Raises OSError or SessionError."""
         if isinstance(script, str | Path):
-            self.read(Path(script).read_text(encoding="utf-8"))
+            self.loads(Path(script).read_text(encoding="utf-8"))
         else:
             session = self._board.session
-            self.scenes, self._after = scenes(script, session.nodes), [session.history]
+            self.scenes, self._checkpoints = parse_scenes(script, session.nodes), [session.history]
 
-    def read(self, text: str) -> None:
+    def loads(self, text: str) -> None:
         """Load the script from a session file's text. Raises SessionError if it is invalid or has another start."""
-        head, rows = read_lines(text)
-        own = self._board.session.head
-        for key in START:
+        head, rows = parse_session_file(text)
+        own = self._board.session.header
+        for key in START_KEYS:
             default = {"scenario": "tutorial", "dialect": "2.1"}.get(key)
             if head.get(key, default) != own.get(key, default):
-                raise SessionError(say("teach.other_start", self._board.lang, part=key))
+                raise SessionError(translate("teach.other_start", self._board.lang, part=key))
         self.load([row for _, row in rows])
 
     @property
     def position(self) -> int:
         """The number of scenes that were shown and not undone."""
         now = self._board.session.history
-        return max(0, sum(1 for _ in takewhile(lambda then: _begins(now, then), self._after)) - 1)
+        return max(0, sum(1 for _ in takewhile(lambda then: _starts_with(now, then), self._checkpoints)) - 1)
 
     @property
-    def astray(self) -> bool:
+    def is_off_script(self) -> bool:
         """Whether inputs that are not in the script were done after the last scene."""
-        return bool(self.scenes) and len(self._board.session.history) > len(self._after[self.position])
+        return bool(self.scenes) and len(self._board.session.history) > len(self._checkpoints[self.position])
 
     @property
     def note(self) -> Mapping[str, str]:
@@ -127,63 +129,65 @@ class Lecture:
         if not position:
             return {}
         note = self.scenes[position - 1].note
-        if self.both and isinstance(note, Mapping):
+        if self.bilingual and isinstance(note, Mapping):
             return note
-        return {lang: text} if (text := self.scenes[position - 1].text(lang)) else {}
+        return {lang: text} if (text := self.scenes[position - 1].get_note(lang)) else {}
 
-    def speak_both(self) -> None:
+    def toggle_bilingual(self) -> None:
         """Switch between one and both languages for the notes and the sentences of films."""
-        self.both = not self.both
-        self._board.reel.also = next(each for each in LANGUAGES if each != self._board.lang) if self.both else ""
+        self.bilingual = not self.bilingual
+        self._board.animator.second_language = (
+            next(each for each in LANGUAGES if each != self._board.lang) if self.bilingual else ""
+        )
         self._board.refresh()
 
-    def go_on(self) -> None:
+    def advance(self) -> None:
         """Do what Next stands for: reveal the hidden outcome, else return to the script, else show the next scene."""
         if self._board.hidden:
             self._board.hidden = False
-        elif self.astray:
+        elif self.is_off_script:
             self.resume()
         else:
-            self.next()
+            self.next_scene()
 
-    def next(self) -> None:
+    def next_scene(self) -> None:
         """Show the next scene; one Undo takes all its inputs back."""
         board, position = self._board, self.position
         if position == len(self.scenes):
-            board.step(say("teach.end", board.lang), lambda: None)
+            board.run_step(translate("teach.end", board.lang), lambda: None)
             return
-        board.step("", lambda: self._do(self.scenes[position]), unit=True)
+        board.run_step("", lambda: self._apply_scene(self.scenes[position]), unit=True)
 
-    def _do(self, scene: Scene) -> None:
+    def _apply_scene(self, scene: LectureScene) -> None:
         board, position = self._board, self.position
         if scene.hide:
             board.veil(True)
         for given in scene.inputs:
             before = board.session.world
-            step = board.session.input(given)
-            if not isinstance(step.input.action, Settle | Fault):  # the film shows those
-                board.outcome.lines.append(in_words(step, before, board.lang))
+            step = board.session.apply(given)
+            if not isinstance(step.input.action, SettleAction | FaultAction):  # the film shows those
+                board.outcome.lines.append(describe_input(step, before, board.lang))
             board.outcome.printed += step.result.stdout + step.result.stderr
-        self._after[position + 1 :] = [board.session.history]
+        self._checkpoints[position + 1 :] = [board.session.history]
 
     def resume(self) -> None:
         """Undo the inputs that are not in the script."""
-        self._travel(self._after[self.position])
+        self._rewind(self._checkpoints[self.position])
 
-    def back(self) -> None:
+    def previous_scene(self) -> None:
         """Undo the last scene, or only the inputs that were done after it outside of the script."""
         position = self.position
-        if position and not self.astray:
-            del self._after[position:]
+        if position and not self.is_off_script:
+            del self._checkpoints[position:]
             position -= 1
-        self._travel(self._after[position])
+        self._rewind(self._checkpoints[position])
 
-    def _travel(self, then: History) -> None:
+    def _rewind(self, then: History) -> None:
         board = self._board
         board.veil(False)
-        board.step(say("teach.back.command", board.lang), lambda: board.session.travel(len(then)))
+        board.run_step(translate("teach.back.command", board.lang), lambda: board.session.seek(len(then)))
 
 
-def _begins(now: History, then: History) -> bool:
+def _starts_with(now: History, then: History) -> bool:
     """Whether the history `now` continues the history `then`."""
     return not then or (len(now) >= len(then) and now[len(then) - 1] is then[-1])

@@ -7,7 +7,7 @@ Tick = Callable[[], bool]
 """One step of a playback; returns False if there is no further one."""
 
 
-class Player:
+class PlaybackLoop:
     """Repeats a step in the event loop that serves the widgets; never two at a time, and without threads.
 
     `changed` is called when playback begins or ends. Every other action calls `stirred`, which stops the playback.
@@ -18,7 +18,7 @@ class Player:
         self._task: asyncio.Task[None] | None = None
         self._ticking = False
         self.playing = ""
-        self.pace = 1.0
+        self.interval = 1.0
 
     def play(self, what: str, tick: Tick) -> None:
         """Repeat `tick` every `pace` seconds; `what` names it. Raises RuntimeError if no event loop is running."""
@@ -29,7 +29,7 @@ class Player:
 
     async def _run(self, tick: Tick) -> None:
         while self._tick(tick):
-            await asyncio.sleep(self.pace)
+            await asyncio.sleep(self.interval)
         self._task = None
         self.stop()
 
@@ -49,7 +49,7 @@ class Player:
             self.playing = ""
             self._changed()
 
-    def stirred(self) -> None:
+    def interrupt(self) -> None:
         """Stop the playback, unless the playback itself caused the change."""
         if self.playing and not self._ticking:
             self.stop()

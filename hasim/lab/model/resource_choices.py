@@ -1,7 +1,7 @@
 """Which resources of a session can be killed or moved."""
 
 from hasim.linux.process import Process
-from hasim.pacemaker.fault_targets import vital
+from hasim.pacemaker.fault_targets import find_fault_target
 from hasim.pacemaker.kill import find_kill_targets
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.session import Session
@@ -9,12 +9,12 @@ from hasim.session.verbs import read_resources
 from hasim.views.configuration import list_primitives
 
 
-def killable(session: Session, *nodes: str) -> list[str]:
+def list_killable(session: Session, *nodes: str) -> list[str]:
     """Return the ids of the primitives that can be killed on any of the nodes, daemons first."""
     world = session.world
     primitives = [one for one in read_resources(world).values() if isinstance(one, Primitive)]
     targets = [target for node in nodes for one in primitives for target in find_kill_targets(world, one, [node])]
-    targets.sort(key=lambda target: not isinstance(vital(world, target.node, target.element), Process))
+    targets.sort(key=lambda target: not isinstance(find_fault_target(world, target.node, target.element), Process))
     return list(dict.fromkeys(target.primitive.configured_id for target in targets))
 
 
@@ -29,13 +29,13 @@ def find_kill_node(session: Session, resource: str) -> str | None:
 
 def choose_resource(session: Session, selected: str) -> str | None:
     """Return the resource to select after the list has changed; a fence device only if there is nothing else."""
-    options, resources = movable(session), read_resources(session.world)
+    options, resources = list_movable(session), read_resources(session.world)
     devices = {name for name, one in resources.items() if all(leaf.is_fence_device for leaf in one.leaves())}
-    candidates = [name for name in (selected, *killable(session, *session.nodes), *options) if name in options]
+    candidates = [name for name in (selected, *list_killable(session, *session.nodes), *options) if name in options]
     return min(candidates, key=lambda name: name in devices, default=None)
 
 
-def movable(session: Session) -> tuple[str, ...]:
+def list_movable(session: Session) -> tuple[str, ...]:
     """The ids of all resources that can be moved or cleaned up: outermost groups and clones, then primitives."""
     cib = session.cib()
     primitives = list_primitives(cib) if cib else []

@@ -7,15 +7,15 @@ from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
-from hasim.lab.widgets.base import Controls, change
+from hasim.lab.widgets.base import ClusterControls, update_traits
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board
-    from hasim.lab.panels.base import Drawer
-    from hasim.lab.typing.said_bar import SaidBar
+    from hasim.lab.widgets.base import PanelDrawer
+    from hasim.lab.widgets.command_list import EquivalentCommandsBar
 
 
-class Rest:
+class AdvancedControls:
     """All buttons, all panels, the last command in the syntax of other tools, and the output of crm_mon.
 
     Each part is created when it is first needed.
@@ -29,18 +29,18 @@ class Rest:
         self.widget.add_class("hasim-rest")
 
     @cached_property
-    def controls(self) -> Controls:
+    def controls(self) -> ClusterControls:
         """The buttons for time, machines and resources."""
-        return Controls(self._board)
+        return ClusterControls(self._board)
 
     @cached_property
-    def drawer(self) -> Drawer:
+    def drawer(self) -> PanelDrawer:
         """The drawer that holds the panels."""
-        from hasim.lab.panels.base import Drawer
-        from hasim.lab.panels.registry import GROUPS, makers
+        from hasim.lab.panels.registry import GROUPS, create_panel_factories
+        from hasim.lab.widgets.base import PanelDrawer
 
-        made = Drawer(makers(self._board), self._board.lang, GROUPS, self._uncover)
-        made.veil(self._veiled)
+        made = PanelDrawer(create_panel_factories(self._board), self._board.lang, GROUPS, self._uncover)
+        made.set_hidden(self._veiled)
         return made
 
     def _uncover(self) -> None:
@@ -49,14 +49,14 @@ class Rest:
         self._board.reveal("hasim-drawer")
 
     @cached_property
-    def said(self) -> SaidBar:
+    def equivalents(self) -> EquivalentCommandsBar:
         """The last command in the syntax of each family of tools."""
-        from hasim.lab.typing.said_bar import SaidBar
+        from hasim.lab.widgets.command_list import EquivalentCommandsBar
 
-        return SaidBar(self._board)
+        return EquivalentCommandsBar(self._board)
 
     @cached_property
-    def screen(self) -> widgets.HTML:
+    def crm_mon(self) -> widgets.HTML:
         """The output of crm_mon."""
         return widgets.HTML()
 
@@ -64,11 +64,11 @@ class Rest:
         """Show or hide the controls."""
         self.opened = wanted
         if wanted and not self.widget.children:
-            self.widget.children = (self.controls.widget, self.said.widget, self.drawer.widget, self.screen)
-        change(self.widget.layout, display=None if wanted else "none")
+            self.widget.children = (self.controls.widget, self.equivalents.widget, self.drawer.widget, self.crm_mon)
+        update_traits(self.widget.layout, display=None if wanted else "none")
         if wanted:
             self._board.reveal("hasim-rest")
-        self._board.actions.refresh(hidden=self._board.hidden)
+        self._board.toolbar.refresh(hidden=self._board.hidden)
         self.refresh()
 
     def veil(self, hidden: bool) -> None:
@@ -77,16 +77,16 @@ class Rest:
         if hidden:
             self.controls.refresh()  # the last update before the outcome is hidden
         if "drawer" in self.__dict__:
-            self.drawer.veil(hidden)
+            self.drawer.set_hidden(hidden)
 
     def refresh(self) -> None:
         """Update the controls from the session, if they are open."""
         if not self.opened:
             return
-        from hasim.lab.widgets.html_fragments import monitor
+        from hasim.lab.widgets.html_fragments import render_crm_mon
 
         board = self._board
         self.controls.refresh(hidden=board.hidden)
-        self.said.refresh()
+        self.equivalents.refresh()
         self.drawer.refresh()
-        change(self.screen, value="" if board.hidden else monitor(board.session, board.lang))
+        update_traits(self.crm_mon, value="" if board.hidden else render_crm_mon(board.session, board.lang))

@@ -6,11 +6,10 @@ from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
-from hasim.i18n import say
+from hasim.i18n import translate
 from hasim.lab.libraries import call_when_loaded, get_plot_status
-from hasim.lab.model.session_diff import Difference, differences
-from hasim.lab.panels.base import SHEET, choose, label
-from hasim.lab.widgets.base import change
+from hasim.lab.model.session_diff import SessionDifference, diff_sessions
+from hasim.lab.widgets.base import PANEL_STYLE, create_label, set_options, update_traits
 from hasim.plotting.rendering import encode_figure, open_figure
 from hasim.session import Session
 from hasim.views.alt_text import describe_placement
@@ -22,7 +21,7 @@ if TYPE_CHECKING:
 CELL = "text-align:left;vertical-align:top;padding:2px 10px 2px 0"
 
 
-class ComparePanel:
+class CompareBranchesPanel:
     """Two branches to select, compared at the moment where each of them is."""
 
     def __init__(self, board: "Board", lang: str) -> None:
@@ -32,7 +31,7 @@ class ComparePanel:
         for made, side in ((self._left, "left"), (self._right, "right")):
             made.add_class(f"hasim-compare-{side}")
             made.observe(lambda _: self._chosen(), "value")
-        words = [label(say(f"panel.compare.{side}", lang)) for side in ("left", "right")]
+        words = [create_label(translate(f"panel.compare.{side}", lang)) for side in ("left", "right")]
         self._shown = widgets.HTML()
         row = widgets.HBox([words[0], self._left, words[1], self._right])
         self.widget = widgets.VBox([row, self._shown])
@@ -48,25 +47,25 @@ class ComparePanel:
         self._following = True
         try:
             fresh = self._right.value not in branches.names or self._left.value == self._right.value
-            choose(self._left, branches.names)
-            choose(self._right, branches.names)
+            set_options(self._left, branches.names)
+            set_options(self._right, branches.names)
             if fresh:
                 others = [name for name in branches.names if name != self._left.value]
-                change(self._right, value=next(iter(others), self._left.value))
+                update_traits(self._right, value=next(iter(others), self._left.value))
         finally:
             self._following = False
         left, right = branches.get(self._left.value), branches.get(self._right.value)
         if left is None or right is None or left is right:
-            text = escape(say("panel.compare.alone", self._lang))
-            change(self._shown, value=f'<div class="hasim-compare" style="{SHEET}">{text}</div>')
+            text = escape(translate("panel.compare.alone", self._lang))
+            update_traits(self._shown, value=f'<div class="hasim-compare" style="{PANEL_STYLE}">{text}</div>')
             return
         sides = ((self._left.value, left), (self._right.value, right))
-        change(self._shown, value=side_by_side(sides, self._lang))
+        update_traits(self._shown, value=render_comparison(sides, self._lang))
 
 
-def side_by_side(sides: Sequence[tuple[str, Session]], lang: str) -> str:
+def render_comparison(sides: Sequence[tuple[str, Session]], lang: str) -> str:
     """Two named sessions as pictures beside each other, and a table of what differs, as HTML."""
-    found = differences(sides[0][1], sides[1][1], lang)
+    found = diff_sessions(sides[0][1], sides[1][1], lang)
     picks = {pick for each in found for pick in each.picks}
     status = get_plot_status(lang)
     notice = f"<p>{escape(status)}</p>" if status else ""
@@ -75,16 +74,16 @@ def side_by_side(sides: Sequence[tuple[str, Session]], lang: str) -> str:
     else:
         bodies = [_render_placement(session, lang, picks) for _, session in sides]
     pictures = [
-        f'<figure style="flex:1 1 360px;min-width:0;margin:0"><figcaption><b>{escape(_caption(side, lang))}</b>'
+        f'<figure style="flex:1 1 360px;min-width:0;margin:0"><figcaption><b>{escape(_format_caption(side, lang))}</b>'
         f"</figcaption>{body}</figure>"
         for side, body in zip(sides, bodies, strict=True)
     ]
     row = f'<div style="display:flex;flex-wrap:wrap;gap:12px">{"".join(pictures)}</div>'
-    return f'<div class="hasim-compare" lang="{lang}" style="{SHEET}">{row}{notice}{table(found, sides, lang)}</div>'
+    return f'<div class="hasim-compare" lang="{lang}" style="{PANEL_STYLE}">{row}{notice}{_render_table(found, sides, lang)}</div>'
 
 
-def _caption(side: tuple[str, Session], lang: str) -> str:
-    return say("compare.caption", lang, name=side[0], seconds=f"{side[1].time:.0f}")
+def _format_caption(side: tuple[str, Session], lang: str) -> str:
+    return translate("compare.caption", lang, name=side[0], seconds=f"{side[1].time:.0f}")
 
 
 def _render_placement(session: Session, lang: str, highlight: set[str]) -> str:
@@ -97,17 +96,17 @@ def _render_placement(session: Session, lang: str, highlight: set[str]) -> str:
         return encode_figure(figure).to_html()
 
 
-def table(found: Sequence[Difference], sides: Sequence[tuple[str, Session]], lang: str) -> str:
+def _render_table(found: Sequence[SessionDifference], sides: Sequence[tuple[str, Session]], lang: str) -> str:
     """The differences as an HTML table."""
     if not found:
-        return f"<div>{escape(say('compare.same', lang))}</div>"
-    names = [say("compare.kind", lang), say("compare.what", lang), sides[0][0], sides[1][0]]
+        return f"<div>{escape(translate('compare.same', lang))}</div>"
+    names = [translate("compare.kind", lang), translate("compare.what", lang), sides[0][0], sides[1][0]]
     head = "".join(f'<th scope="col" style="{CELL}">{escape(name)}</th>' for name in names)
-    rows = "".join(_row(each, lang) for each in found)
-    count = escape(say("compare.count", lang, count=len(found)))
+    rows = "".join(_render_row(each, lang) for each in found)
+    count = escape(translate("compare.count", lang, count=len(found)))
     return f"<div>{count}</div><table><thead><tr>{head}</tr></thead><tbody>{rows}</tbody></table>"
 
 
-def _row(each: Difference, lang: str) -> str:
-    texts = [say(f"compare.{each.kind}", lang), each.what, each.here, each.there]
+def _render_row(each: SessionDifference, lang: str) -> str:
+    texts = [translate(f"compare.{each.kind}", lang), each.what, each.here, each.there]
     return "<tr>" + "".join(f'<td style="{CELL}">{escape(text)}</td>' for text in texts) + "</tr>"

@@ -4,13 +4,12 @@ from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
-from hasim.analysis.dry_run import UPDATE, Trial, attempt, present
-from hasim.i18n import say
-from hasim.lab.model.user_actions import Deed, run, save
-from hasim.lab.panels.base import SHEET, named
-from hasim.lab.widgets.base import button, change
+from hasim.analysis.dry_run import UPDATE_COMMAND, DryRun, dry_run_config, read_configuration
+from hasim.i18n import translate
+from hasim.lab.model.user_actions import UserAction, create_run_action, create_write_action
+from hasim.lab.widgets.base import PANEL_STYLE, add_description, create_button, update_traits
 from hasim.lab.widgets.command_list import CommandList
-from hasim.lab.widgets.dry_run_report import trial_page
+from hasim.lab.widgets.dry_run_report import render_dry_run
 from hasim.tools.equivalents.verbs import CRM, LOW
 
 if TYPE_CHECKING:
@@ -22,20 +21,22 @@ FONT = (
 )
 
 
-class ConfigurePanel:
+class ConfigurationPanel:
     """The configuration as text; buttons to preview, apply and discard changes; and the result of the preview."""
 
     def __init__(self, board: "Board", lang: str) -> None:
         self._board, self._lang = board, lang
         self._read = ""
-        self._trial: Trial | None = None
+        self._trial: DryRun | None = None
         self._filling = False
-        forms = [(say(f"panel.configure.{form}", lang), form) for form in ("crm", "xml")]
+        forms = [(translate(f"panel.configure.{form}", lang), form) for form in ("crm", "xml")]
         self._form = widgets.Dropdown(options=forms, layout=widgets.Layout(width="13em", margin="2px"))
         self._text = widgets.Textarea(rows=16, layout=widgets.Layout(width="98%"))
-        self._preview = button(say("panel.configure.preview", lang), self._try, icon="search")
-        self._apply = button(say("panel.configure.apply", lang), self._store, style="primary", icon="check")
-        self._discard = button(say("panel.configure.discard", lang), self._reread, icon="undo")
+        self._preview = create_button(translate("panel.configure.preview", lang), self._try, icon="search")
+        self._apply = create_button(
+            translate("panel.configure.apply", lang), self._store, style="primary", icon="check"
+        )
+        self._discard = create_button(translate("panel.configure.discard", lang), self._reread, icon="undo")
         parts = {"form": self._form, "text": self._text, "preview": self._preview}
         for key, made in {**parts, "apply": self._apply, "discard": self._discard}.items():
             made.add_class(f"hasim-configure-{key}")
@@ -44,7 +45,12 @@ class ConfigurePanel:
         self._form.observe(lambda _: self._reread(), "value")
         self._text.observe(lambda _: self._edited(), "value")
         row = widgets.HBox(
-            [named(say("panel.configure.shown", lang), self._form), self._preview, self._apply, self._discard]
+            [
+                add_description(translate("panel.configure.shown", lang), self._form),
+                self._preview,
+                self._apply,
+                self._discard,
+            ]
         )
         style = widgets.HTML(FONT, layout=widgets.Layout(display="none"))
         self.widget = widgets.VBox([style, row, self._note, self._text, self._found, self._commands])
@@ -63,7 +69,7 @@ class ConfigurePanel:
 
     def refresh(self) -> None:
         """Read the configuration again, unless the text was edited: that is kept until it is applied or discarded."""
-        now = present(self._board.session, self._node, xml=self._xml) if self._node else ""
+        now = read_configuration(self._board.session, self._node, xml=self._xml) if self._node else ""
         untouched = self._text.value in (self._read, now)
         behind = not untouched and now != self._read
         if untouched:
@@ -71,19 +77,22 @@ class ConfigurePanel:
         if self._trial is not None and (untouched or now != self._read):
             self._forget()
         key = "no_cluster" if self._node is None else "behind" if behind else "label"
-        note = say(f"panel.configure.{key}", self._lang)
-        change(self._note, value=f'<div class="hasim-configure-note" lang="{self._lang}" style="{SHEET}">{note}</div>')
+        note = translate(f"panel.configure.{key}", self._lang)
+        update_traits(
+            self._note,
+            value=f'<div class="hasim-configure-note" lang="{self._lang}" style="{PANEL_STYLE}">{note}</div>',
+        )
         self._allow()
 
     def _fill(self, text: str) -> None:
         self._read = text
         self._filling = True
-        change(self._text, value=text)
+        update_traits(self._text, value=text)
         self._filling = False
 
     def _allow(self) -> None:
-        change(self._preview, disabled=self._node is None)
-        change(self._apply, disabled=self._trial is None or not self._trial.accepted)
+        update_traits(self._preview, disabled=self._node is None)
+        update_traits(self._apply, disabled=self._trial is None or not self._trial.accepted)
 
     def _edited(self) -> None:
         if not self._filling:
@@ -93,7 +102,7 @@ class ConfigurePanel:
     def _forget(self) -> None:
         """Drop the result of the preview, because the text or the configuration has changed."""
         self._trial = None
-        change(self._found, value="")
+        update_traits(self._found, value="")
         self._commands.show(())
 
     # -- doing ------------------------------------------------------------------------------------------------------
@@ -107,26 +116,30 @@ class ConfigurePanel:
     def _try(self) -> None:
         if self._node is None:
             return
-        self._trial = attempt(self._board.session, self._node, self._text.value, xml=self._xml)
-        page = trial_page(self._trial, self._lang)
-        tool = CRM if self._trial.line == UPDATE else LOW
+        self._trial = dry_run_config(self._board.session, self._node, self._text.value, xml=self._xml)
+        page = render_dry_run(self._trial, self._lang)
+        tool = CRM if self._trial.command == UPDATE_COMMAND else LOW
         if self._trial.accepted:
-            path = say("panel.configure.commands", self._lang, path=self._trial.path)
-            page += f'<div style="{SHEET}">{path}</div>'
-        change(self._found, value=page)
-        self._commands.show([(tool, self._trial.line)] if self._trial.accepted else ())
+            path = translate("panel.configure.commands", self._lang, path=self._trial.path)
+            page += f'<div style="{PANEL_STYLE}">{path}</div>'
+        update_traits(self._found, value=page)
+        self._commands.show([(tool, self._trial.command)] if self._trial.accepted else ())
         self._allow()
 
     def _store(self) -> None:
         trial = self._trial
-        self._board.act(self._deed)
-        if trial is not None and self._node and trial.after == present(self._board.session, self._node, xml=False):
+        self._board.run_actions(self._deed)
+        if (
+            trial is not None
+            and self._node
+            and trial.after == read_configuration(self._board.session, self._node, xml=False)
+        ):
             self._reread()  # the text is stored, so it is not an edit any more
 
-    def _deed(self) -> Deed | None:
+    def _deed(self) -> UserAction | None:
         """Save the text on the node and store it, as one step."""
         trial = self._trial
         if trial is None or not trial.accepted:
             return None
-        saved = save(trial.node, trial.path, trial.text, self._lang)
-        return Deed(run(trial.node, trial.line).data, first=(saved,))
+        saved = create_write_action(trial.node, trial.path, trial.text, self._lang)
+        return UserAction(create_run_action(trial.node, trial.command).data, first=(saved,))

@@ -7,19 +7,18 @@ from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
-from hasim.i18n import say
-from hasim.lab.panels.base import SHEET, choose, named
-from hasim.lab.widgets.base import change
-from hasim.lab.widgets.clickable_html import Listing
-from hasim.linux.world import Record
-from hasim.pacemaker.event_text import kind_text, told
+from hasim.i18n import translate
+from hasim.lab.widgets.base import PANEL_STYLE, add_description, set_options, update_traits
+from hasim.lab.widgets.clickable_html import ClickableHtml
+from hasim.linux.world import EventRecord
+from hasim.pacemaker.event_text import describe_kind, describe_record
 from hasim.session import Session
 from hasim.views.palette import LIGHT
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board
 
-MOST = 200
+MAX_EVENTS = 200
 """The greatest number of events that are shown; the oldest are left out."""
 EVERY = ""
 WIDTHS = {"kind": "11em", "node": "8em", "resource": "9em", "text": "8em", "start": "4.5em", "end": "4.5em"}
@@ -28,10 +27,10 @@ LINK = f"border:0;background:none;padding:0;font:inherit;color:{LIGHT.accent};te
 
 
 @dataclass(frozen=True, slots=True)
-class Happening:
+class EventRow:
     """An event. `moment` is the number of inputs up to and including its own; `future` is True if that is undone."""
 
-    record: Record
+    record: EventRecord
     moment: int
     future: bool = False
 
@@ -49,14 +48,14 @@ class EventsPanel:
         self._board, self._lang = board, lang
         self._filters = {name: self._filter(name) for name in WIDTHS}
         self._choosing = False
-        self._table = Listing(lambda moment: board.travel(int(moment)))
-        parts = [named(say(f"panel.events.{name}", lang), made) for name, made in self._filters.items()]
+        self._table = ClickableHtml(lambda moment: board.seek(int(moment)))
+        parts = [add_description(translate(f"panel.events.{name}", lang), made) for name, made in self._filters.items()]
         wrap = widgets.Layout(flex_flow="row wrap", align_items="center")
         self.widget = widgets.VBox([widgets.HBox(parts, layout=wrap), self._table])
 
     def _filter(self, name: str) -> widgets.Widget:
         layout = widgets.Layout(width=WIDTHS[name], margin="2px")
-        every = (say("panel.events.all", self._lang), EVERY)
+        every = (translate("panel.events.all", self._lang), EVERY)
         if name in ("kind", "node", "resource"):
             made = widgets.Dropdown(options=[every], layout=layout)
         else:
@@ -67,11 +66,11 @@ class EventsPanel:
 
     def refresh(self) -> None:
         """Update the choices of the filters, and show the events that match."""
-        found = list(happenings(self._board.session))
+        found = list(iter_event_rows(self._board.session))
         kinds = {each.record.kind for each in found}
         self._choosing = True
         try:
-            self._offer("kind", {kind: kind_text(kind, self._lang) for kind in kinds})
+            self._offer("kind", {kind: describe_kind(kind, self._lang) for kind in kinds})
             self._offer("node", {name: name for name in self._board.session.nodes})
             self._offer("resource", {name: name for each in found for name in each.resources})
         finally:
@@ -79,21 +78,21 @@ class EventsPanel:
         self._show(found)
 
     def _offer(self, name: str, words: dict[str, str]) -> None:
-        every = (say("panel.events.all", self._lang), EVERY)
+        every = (translate("panel.events.all", self._lang), EVERY)
         offered = sorted((text, value) for value, text in words.items())
-        choose(self._filters[name], (every, *offered))
+        set_options(self._filters[name], (every, *offered))
 
-    def _show(self, found: list[Happening] | None = None) -> None:
+    def _show(self, found: list[EventRow] | None = None) -> None:
         if self._choosing:
             return
-        every = list(happenings(self._board.session)) if found is None else found
-        wanted = Wanted(**{name: made.value for name, made in self._filters.items()}, lang=self._lang)
-        passing = [each for each in every if wanted.has(each)]
-        change(self._table, html=table(passing[-MOST:], len(passing), len(every), self._lang))
+        every = list(iter_event_rows(self._board.session)) if found is None else found
+        wanted = EventFilter(**{name: made.value for name, made in self._filters.items()}, lang=self._lang)
+        passing = [each for each in every if wanted.matches(each)]
+        update_traits(self._table, html=_render_table(passing[-MAX_EVENTS:], len(passing), len(every), self._lang))
 
 
 @dataclass(frozen=True, slots=True)
-class Wanted:
+class EventFilter:
     """The values of the filters; "" matches everything. `start` and `end` are seconds, as typed."""
 
     kind: str
@@ -104,23 +103,23 @@ class Wanted:
     end: str
     lang: str
 
-    def has(self, event: Happening) -> bool:
+    def matches(self, event: EventRow) -> bool:
         """Whether the event matches all filters."""
         record = event.record
         return (
             self.kind in (EVERY, record.kind)
             and self.node in (EVERY, record.node)
             and self.resource in (EVERY, *event.resources)
-            and number(self.start, 0) <= record.time / 1000 <= number(self.end, float("inf"))
+            and _parse_number(self.start, 0) <= record.time / 1000 <= _parse_number(self.end, float("inf"))
             and self._says(record)
         )
 
-    def _says(self, record: Record) -> bool:
+    def _says(self, record: EventRecord) -> bool:
         text = self.text.casefold()
-        return not text or text in record.text.casefold() or text in told(record, self.lang).casefold()
+        return not text or text in record.text.casefold() or text in describe_record(record, self.lang).casefold()
 
 
-def number(text: str, default: float) -> float:
+def _parse_number(text: str, default: float) -> float:
     """The typed number, or `default` if it is not one."""
     try:
         return float(text)
@@ -128,36 +127,36 @@ def number(text: str, default: float) -> float:
         return default
 
 
-def happenings(session: Session) -> Iterator[Happening]:
+def iter_event_rows(session: Session) -> Iterator[EventRow]:
     """All events, oldest first, including those of undone inputs."""
     past = len(session.history)
-    for moment, step in enumerate((*session.history, *session.future), 1):
+    for moment, step in enumerate((*session.history, *session.redo_stack), 1):
         for record in step.records:
-            yield Happening(record, moment, moment > past)
+            yield EventRow(record, moment, moment > past)
 
 
-def table(events: Iterable[Happening], passing: int, of: int, lang: str) -> str:
+def _render_table(events: Iterable[EventRow], passing: int, of: int, lang: str) -> str:
     """The events as an HTML table, the last one first, and how many of all match the filters."""
-    rows = [_row(each, lang) for each in events]
-    names = [say(f"panel.events.{name}", lang) for name in ("time", "node", "kind", "what")]
+    rows = [_render_row(each, lang) for each in events]
+    names = [translate(f"panel.events.{name}", lang) for name in ("time", "node", "kind", "what")]
     head = "".join(f'<th scope="col" {CELL}>{escape(name)}</th>' for name in names)
-    count = say("panel.events.count", lang, shown=passing, all=of)
+    count = translate("panel.events.count", lang, shown=passing, all=of)
     if passing > len(rows):
-        count += say("panel.events.last", lang, count=len(rows))
-    hint = say("panel.events.hint", lang) if rows else ""
+        count += translate("panel.events.last", lang, count=len(rows))
+    hint = translate("panel.events.hint", lang) if rows else ""
     body = f"<table><thead><tr>{head}</tr></thead><tbody>{''.join(reversed(rows))}</tbody></table>"
     scroll = f'<div tabindex="0" data-scroll style="max-height:320px;overflow:auto">{body}</div>'
     note = f"{escape(count)} <span style='color:{LIGHT.muted}'>{escape(hint)}</span>"
-    return f'<div class="hasim-events" lang="{lang}" style="{SHEET}">{note}{scroll}</div>'
+    return f'<div class="hasim-events" lang="{lang}" style="{PANEL_STYLE}">{note}{scroll}</div>'
 
 
-def _row(event: Happening, lang: str) -> str:
+def _render_row(event: EventRow, lang: str) -> str:
     seconds = f"{event.record.time / 1000:.1f}"
-    go = escape(say("panel.events.go", lang, seconds=seconds))
+    go = escape(translate("panel.events.go", lang, seconds=seconds))
     link = f'<button type="button" data-pick="{event.moment}" title="{go}" style="{LINK}">{seconds}</button>'
-    kind = kind_text(event.record.kind, lang)
+    kind = describe_kind(event.record.kind, lang)
     if event.future:
-        kind += " " + say("panel.events.future", lang)
-    cells = [escape(each) for each in (event.record.node, kind, told(event.record, lang))]
+        kind += " " + translate("panel.events.future", lang)
+    cells = [escape(each) for each in (event.record.node, kind, describe_record(event.record, lang))]
     ink = f' style="color:{LIGHT.muted};font-style:italic"' if event.future else ""
     return f"<tr{ink}><td {CELL}>{link}</td>" + "".join(f"<td {CELL}>{cell}</td>" for cell in cells) + "</tr>"

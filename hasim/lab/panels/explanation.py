@@ -6,16 +6,15 @@ from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
-from hasim.cib.score import INFINITY, score_text
-from hasim.explain import Receipt, reason
-from hasim.explain.bills import Comparison, comparison, resources
+from hasim.cib.score import INFINITY, format_score
+from hasim.explain import ScoreBreakdown, describe_score_cause
+from hasim.explain.evidence import StatementIndex
 from hasim.explain.explanation import Remedy
-from hasim.explain.origins import Origins
-from hasim.i18n import join, say
-from hasim.lab.panels.base import SHEET, choose, label
-from hasim.lab.widgets.base import change
-from hasim.lab.widgets.remedy_picker import WaysView
-from hasim.linux.time_formats import zone
+from hasim.explain.scores import ResourceScores, compare_scores, list_primitives
+from hasim.i18n import format_list, translate
+from hasim.lab.widgets.base import PANEL_STYLE, create_label, set_options, update_traits
+from hasim.lab.widgets.remedy_picker import RemedyPicker
+from hasim.linux.time_formats import get_timezone
 from hasim.pacemaker.scheduler.scores import ScoreCause
 from hasim.session import Session
 from hasim.views.palette import LIGHT
@@ -23,7 +22,7 @@ from hasim.views.palette import LIGHT
 if TYPE_CHECKING:
     from hasim.lab.board import Board
 
-BILL = (
+BREAKDOWN_STYLE = (
     f"flex:1 1 320px;min-width:0;border:1px solid {LIGHT.divider};border-left:5px solid {{edge}};border-radius:4px;"
     f"padding:4px 10px;background:{LIGHT.background}"
 )
@@ -34,7 +33,7 @@ NEVER = 2 * INFINITY
 CHOSEN, OTHER = LIGHT.ok, LIGHT.muted
 
 
-class WhyPanel:
+class ExplanationPanel:
     """A resource to select, and the reasons why it runs where it does."""
 
     def __init__(self, board: "Board", lang: str) -> None:
@@ -44,8 +43,8 @@ class WhyPanel:
         self._picker.observe(lambda _: self._show(), "value")
         self._answer = widgets.HTML()
         self._changing = False
-        self._ways = WaysView(board, lang)
-        row = widgets.HBox([label(say("panel.resource", lang)), self._picker])
+        self._ways = RemedyPicker(board, lang)
+        row = widgets.HBox([create_label(translate("panel.resource", lang)), self._picker])
         self.widget = widgets.VBox([row, self._answer, self._ways.widget])
 
     def ask(self, resource: str) -> None:
@@ -57,122 +56,122 @@ class WhyPanel:
     def refresh(self) -> None:
         """Update the list of resources and the answer."""
         session = self._board.session
-        cib, now, where = session.cib(), int(session.clock()), zone(session.world.timezone)
+        cib, now, where = session.cib(), int(session.timestamp()), get_timezone(session.world.timezone)
         self._changing = True
         try:
-            choose(self._picker, tuple(resources(cib, now, zone=where)) if cib is not None else ())
+            set_options(self._picker, tuple(list_primitives(cib, now, zone=where)) if cib is not None else ())
         finally:
             self._changing = False
         self._show()
 
     def _show(self) -> None:
         if not self._changing:
-            change(self._answer, value=answer(self._board.session, self._picker.value, self._lang))
-            self._ways.about(self._picker.value)
+            update_traits(self._answer, value=render_answer(self._board.session, self._picker.value, self._lang))
+            self._ways.set_resource(self._picker.value)
 
 
-def answer(session: Session, resource: str | None, lang: str) -> str:
+def render_answer(session: Session, resource: str | None, lang: str) -> str:
     """The whole answer as HTML."""
     cib = session.cib()
     if cib is None:
-        return _sheet(escape(say("panel.why.no_cluster", lang)), lang)
+        return _wrap(escape(translate("panel.why.no_cluster", lang)), lang)
     if resource is None:
-        return _sheet(escape(say("panel.why.no_resource", lang)), lang)
-    origins, found = Origins(cib), session.why(resource, lang=lang)
-    bills = comparison(cib, int(session.clock()), resource, zone=zone(session.world.timezone))
+        return _wrap(escape(translate("panel.why.no_resource", lang)), lang)
+    origins, found = StatementIndex(cib), session.why(resource, lang=lang)
+    bills = compare_scores(cib, int(session.timestamp()), resource, zone=get_timezone(session.world.timezone))
     seen_by = next(name for name in session.nodes if session.view(name) is not None)
-    shown = [_shown(line, origins, lang) for line in found.evidence]
+    shown = [_render_evidence(line, origins, lang) for line in found.evidence]
     parts = [
         f'<p class="hasim-why-sentence" style="margin:2px 0 6px">{escape(found.cause)}</p>',
         *(f"<p>{escape(note)}</p>" for note in found.notes),
-        _list("answer.evidence", shown, lang),
-        _list("answer.remedies", [_remedy(each, lang) for each in found.remedies], lang),
-        _bills(bills, origins, lang, is_open=not found.troubled),
-        f'<div style="{ORIGIN}">{escape(say("panel.why.view", lang, node=seen_by))}</div>',
+        _render_list("answer.evidence", shown, lang),
+        _render_list("answer.remedies", [_render_remedy(each, lang) for each in found.remedies], lang),
+        _render_breakdowns(bills, origins, lang, is_open=not found.is_problem),
+        f'<div style="{ORIGIN}">{escape(translate("panel.why.view", lang, node=seen_by))}</div>',
     ]
-    return _sheet("".join(parts), lang)
+    return _wrap("".join(parts), lang)
 
 
-def _shown(line: str, origins: Origins, lang: str) -> str:
+def _render_evidence(line: str, origins: StatementIndex, lang: str) -> str:
     """A piece of evidence as HTML; if it is a statement of the configuration, it can be unfolded in its context."""
-    return origin(line, origins, lang) if line in origins.statements else escape(line)
+    return _render_origin(line, origins, lang) if line in origins.statements else escape(line)
 
 
-def _remedy(remedy: Remedy, lang: str) -> str:
+def _render_remedy(remedy: Remedy, lang: str) -> str:
     """A remedy as HTML: what to do, its commands, and its side effects."""
     typed = "".join(
         f'<div style="{LINE}">{escape(line)}</div>' for line in dict.fromkeys((*remedy.commands, *remedy.pcs))
     )
-    effects = join([each.text(lang) for each in remedy.effects], lang)
-    besides = f'<div style="{ORIGIN}">{escape(say("remedy.besides", lang, effects=effects))}</div>' if effects else ""
-    return escape(remedy.text(lang)) + typed + besides
+    effects = format_list([each.describe(lang) for each in remedy.effects], lang)
+    besides = (
+        f'<div style="{ORIGIN}">{escape(translate("remedy.besides", lang, effects=effects))}</div>' if effects else ""
+    )
+    return escape(remedy.describe(lang)) + typed + besides
 
 
-def _bills(found: Comparison, origins: Origins, lang: str, *, is_open: bool) -> str:
+def _render_breakdowns(found: ResourceScores, origins: StatementIndex, lang: str, *, is_open: bool) -> str:
     """The scores of the resource on each node; `is_open` unfolds them, if the answer is about them."""
-    bills = "".join(bill(found, receipt, origins, lang) for receipt in ranked(found))
-    due = _list("panel.why.actions", [escape(each.text(lang)) for each in found.deeds], lang)
+    bills = "".join(render_breakdown(found, receipt, origins, lang) for receipt in rank_breakdowns(found))
+    due = _render_list("panel.why.actions", [escape(each.describe(lang)) for each in found.actions], lang)
     return (
-        f"<details{' open' if is_open else ''}><summary>{escape(say('panel.why.bills', lang))}</summary>"
+        f"<details{' open' if is_open else ''}><summary>{escape(translate('panel.why.bills', lang))}</summary>"
         f'<div style="display:flex;flex-wrap:wrap;gap:10px">{bills}</div>{due}</details>'
     )
 
 
-def ranked(found: Comparison) -> list[Receipt]:
+def rank_breakdowns(found: ResourceScores) -> list[ScoreBreakdown]:
     """The receipts: first that of the chosen node, then the others by falling score."""
 
-    def place(receipt: Receipt) -> tuple[bool, int]:
+    def place(receipt: ScoreBreakdown) -> tuple[bool, int]:
         return receipt.node != found.node, NEVER if receipt.score is None else -receipt.score
 
-    return sorted(found.receipts, key=place)
+    return sorted(found.breakdowns, key=place)
 
 
-def bill(found: Comparison, receipt: Receipt, origins: Origins, lang: str) -> str:
+def render_breakdown(found: ResourceScores, receipt: ScoreBreakdown, origins: StatementIndex, lang: str) -> str:
     """The scores of one node as HTML, each with the statement of the configuration that it comes from."""
     chosen = receipt.node == found.node
-    head, *rest = receipt.lines(lang)
-    mark = f' <span style="color:{CHOSEN}">✔ {escape(say("panel.why.chosen", lang))}</span>' if chosen else ""
-    margin = None if chosen or found.node is None else found.margin(receipt)
-    if margin is not None and receipt.node not in found.down:
-        mark = (
-            f' <span style="color:{OTHER}">({escape(say("panel.why.margin", lang, margin=score_text(margin)))})</span>'
-        )
-    if receipt.node in found.down:
-        mark += f" – {escape(say('panel.why.down', lang))}"
+    head, *rest = receipt.format_lines(lang)
+    mark = f' <span style="color:{CHOSEN}">✔ {escape(translate("panel.why.chosen", lang))}</span>' if chosen else ""
+    margin = None if chosen or found.node is None else found.compute_margin(receipt)
+    if margin is not None and receipt.node not in found.unavailable_nodes:
+        mark = f' <span style="color:{OTHER}">({escape(translate("panel.why.margin", lang, margin=format_score(margin)))})</span>'
+    if receipt.node in found.unavailable_nodes:
+        mark += f" – {escape(translate('panel.why.down', lang))}"
     owners = {1: receipt.resource}
     rows = []
-    for depth, cause in receipt.entries():
-        rows.append(entry(depth, cause, owners[depth], origins, lang))
+    for depth, cause in receipt.flatten():
+        rows.append(_render_score(depth, cause, owners[depth], origins, lang))
         owners[depth + 1] = cause.resource or owners[depth]
     body = "".join(rows) or "".join(f'<div style="{LINE}">{escape(line.strip())}</div>' for line in rest)
-    edge = BILL.format(edge=CHOSEN if chosen else OTHER)
+    edge = BREAKDOWN_STYLE.format(edge=CHOSEN if chosen else OTHER)
     return f'<div class="hasim-bill" style="{edge}"><b>{escape(head)}</b>{mark}{body}</div>'
 
 
-def entry(depth: int, cause: ScoreCause, owner: str, origins: Origins, lang: str) -> str:
+def _render_score(depth: int, cause: ScoreCause, owner: str, origins: StatementIndex, lang: str) -> str:
     """One score of the resource `owner`, and below it the statement that it comes from."""
-    text = f"{score_text(cause.score):>9}  {reason(cause, lang)}"
+    text = f"{format_score(cause.score):>9}  {describe_score_cause(cause, lang)}"
     line = f'<div style="{LINE};white-space:pre-wrap">{escape(text)}</div>'
-    where = origin(origins.of_cause(cause, owner), origins, lang, origins.word_of(cause))
+    where = _render_origin(origins.find_by_cause(cause, owner), origins, lang, origins.get_keyword(cause))
     return f'<div style="margin-left:{(depth - 1) * 1.5}em">{line}{where}</div>'
 
 
-def origin(statement: str, origins: Origins, lang: str, word: str = "") -> str:
+def _render_origin(statement: str, origins: StatementIndex, lang: str, word: str = "") -> str:
     """The statement behind a score, in small type; unfolded, it is marked within its configuration."""
     if not statement:
         return ""
-    said = escape(say("panel.why.from", lang, line=statement))
+    said = escape(translate("panel.why.from", lang, line=statement))
     rows = "\n".join(
-        f'<mark style="background:{LIGHT.warning_surface};color:{LIGHT.text}">{_marked(text, word)}</mark>'
+        f'<mark style="background:{LIGHT.warning_surface};color:{LIGHT.text}">{_highlight(text, word)}</mark>'
         if here
         else escape(text)
-        for text, here in origins.context(statement)
+        for text, here in origins.get_context(statement)
     )
     context = f'<pre style="{LINE};white-space:pre-wrap;margin:2px 0 4px 1em">{rows}</pre>'
     return f'<details class="hasim-origin" style="{ORIGIN}"><summary>{said}</summary>{context}</details>'
 
 
-def _marked(statement: str, word: str) -> str:
+def _highlight(statement: str, word: str) -> str:
     """A statement in which the option (with its value) or the id is bold."""
     found = re.search(rf"(?<![\w-]){re.escape(word)}(=\S+)?(?![\w-])", statement) if word else None
     if found is None:
@@ -181,12 +180,14 @@ def _marked(statement: str, word: str) -> str:
     return f"{escape(before)}<b>{escape(found[0])}</b>{escape(after)}"
 
 
-def _list(title: str, lines: list[str], lang: str) -> str:
+def _render_list(title: str, lines: list[str], lang: str) -> str:
     if not lines:
         return ""
     rows = "".join(f"<li>{line}</li>" for line in lines)
-    return f'<div style="margin-top:6px"><b>{escape(say(title, lang))}</b><ul style="margin:2px 0">{rows}</ul></div>'
+    return (
+        f'<div style="margin-top:6px"><b>{escape(translate(title, lang))}</b><ul style="margin:2px 0">{rows}</ul></div>'
+    )
 
 
-def _sheet(html: str, lang: str) -> str:
-    return f'<div class="hasim-why" lang="{lang}" style="{SHEET}">{html}</div>'
+def _wrap(html: str, lang: str) -> str:
+    return f'<div class="hasim-why" lang="{lang}" style="{PANEL_STYLE}">{html}</div>'

@@ -4,15 +4,14 @@ from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
-from hasim.i18n import say
-from hasim.lab.model.user_actions import run, save
-from hasim.lab.panels.base import SHEET, named
+from hasim.i18n import translate
+from hasim.lab.model.user_actions import create_run_action, create_write_action
 from hasim.lab.panels.configuration import FONT
-from hasim.lab.widgets.base import button, change
-from hasim.lab.widgets.text_diff import difference, html
-from hasim.linux.filesystem import Kind
+from hasim.lab.widgets.base import PANEL_STYLE, add_description, create_button, update_traits
+from hasim.lab.widgets.text_diff import diff_lines, render_diff
+from hasim.linux.filesystem import FileType
 from hasim.linux.machine import Machine
-from hasim.tools.quoting import typed
+from hasim.tools.quoting import quote_command
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board
@@ -34,9 +33,9 @@ class FilesPanel:
         self._path = widgets.Combobox(placeholder="/etc/...", layout=widgets.Layout(width="26em", margin="2px"))
         self._path.value = next((path for path in FIRST if self._machine.files.is_file(path)), "")
         self._text = widgets.Textarea(rows=14, layout=widgets.Layout(width="98%"))
-        self._save = button(say("panel.files.save", lang), self._store, style="primary", icon="save")
-        self._again = button(say("panel.files.again", lang), self._reread, icon="undo")
-        self._delete = button(say("panel.files.delete", lang), self._remove, icon="trash")
+        self._save = create_button(translate("panel.files.save", lang), self._store, style="primary", icon="save")
+        self._again = create_button(translate("panel.files.again", lang), self._reread, icon="undo")
+        self._delete = create_button(translate("panel.files.delete", lang), self._remove, icon="trash")
         parts = {"node": self._node, "path": self._path, "save": self._save, "again": self._again}
         for key, made in {**parts, "delete": self._delete, "text": self._text}.items():
             made.add_class(f"hasim-files-{key}")
@@ -46,7 +45,7 @@ class FilesPanel:
             made.observe(lambda _: self._reread(), "value")
         self._text.observe(lambda _: None if self._filling else self._compare(), "value")
         words = {"terminal.node": self._node, "files.file": self._path}
-        chosen = [named(say(f"panel.{key}", lang), made) for key, made in words.items()]
+        chosen = [add_description(translate(f"panel.{key}", lang), made) for key, made in words.items()]
         row = widgets.HBox([*chosen, self._save, self._again, self._delete])
         style = widgets.HTML(FONT, layout=widgets.Layout(display="none"))
         self.widget = widgets.VBox([style, row, self._text, self._note])
@@ -62,7 +61,7 @@ class FilesPanel:
 
     def refresh(self) -> None:
         """Read the file again, unless the text was edited."""
-        change(self._path, options=tuple(offered(self._machine)))
+        update_traits(self._path, options=tuple(list_editable_files(self._machine)))
         now = self._on_disk() or ""
         if self._text.value in (self._read, now):
             self._fill(now)
@@ -71,7 +70,7 @@ class FilesPanel:
     def _fill(self, text: str) -> None:
         self._read = text
         self._filling = True
-        change(self._text, value=text)
+        update_traits(self._text, value=text)
         self._filling = False
 
     def _reread(self) -> None:
@@ -84,28 +83,32 @@ class FilesPanel:
         disk = self._on_disk()
         path = self._path.value.strip()
         able = self._machine.on and path.startswith("/")
-        note = html(difference(disk or "", self._text.value))
+        note = render_diff(diff_lines(disk or "", self._text.value))
         if not self._machine.on:
-            note = say("panel.files.off", self._lang)
+            note = translate("panel.files.off", self._lang)
         elif not path.startswith("/"):
-            note = say("panel.files.path", self._lang)
+            note = translate("panel.files.path", self._lang)
         elif disk is None:
-            note = say("panel.files.new", self._lang) + note
-        change(self._note, value=f'<div class="hasim-files" lang="{self._lang}" style="{SHEET}">{note}</div>')
-        change(self._save, disabled=not able or self._text.value == disk)
-        change(self._delete, disabled=not able or disk is None)
+            note = translate("panel.files.new", self._lang) + note
+        update_traits(
+            self._note, value=f'<div class="hasim-files" lang="{self._lang}" style="{PANEL_STYLE}">{note}</div>'
+        )
+        update_traits(self._save, disabled=not able or self._text.value == disk)
+        update_traits(self._delete, disabled=not able or disk is None)
 
     def _store(self) -> None:
         node, path, text = self._node.value, self._path.value.strip(), self._text.value
-        self._board.act(lambda: save(node, path, text, self._lang))
+        self._board.run_actions(lambda: create_write_action(node, path, text, self._lang))
 
     def _remove(self) -> None:
         node, path = self._node.value, self._path.value.strip()
-        self._board.act(lambda: run(node, typed("rm", "-f", path)))
+        self._board.run_actions(lambda: create_run_action(node, quote_command("rm", "-f", path)))
         self._reread()
 
 
-def offered(machine: Machine) -> list[str]:
+def list_editable_files(machine: Machine) -> list[str]:
     """The paths that are offered for editing: files in `FOLDERS` that are not empty."""
-    found = (path for path, entry in machine.files.entries.items() if entry.kind is Kind.FILE and entry.content.pieces)
+    found = (
+        path for path, entry in machine.files.entries.items() if entry.kind is FileType.FILE and entry.content.pieces
+    )
     return sorted(path for path in found if path.startswith(FOLDERS))

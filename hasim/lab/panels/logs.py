@@ -6,11 +6,10 @@ from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
-from hasim.i18n import say
-from hasim.lab.panels.base import SHEET, choose, named
-from hasim.lab.widgets.base import change
-from hasim.lab.widgets.clickable_html import Listing
-from hasim.linux.filesystem import Kind
+from hasim.i18n import translate
+from hasim.lab.widgets.base import PANEL_STYLE, add_description, set_options, update_traits
+from hasim.lab.widgets.clickable_html import ClickableHtml
+from hasim.linux.filesystem import FileType
 from hasim.linux.machine import Machine
 from hasim.pacemaker import World
 from hasim.session import Session
@@ -20,7 +19,7 @@ from hasim.views.palette import LIGHT
 if TYPE_CHECKING:
     from hasim.lab.board import Board
 
-MOST = 300
+MAX_LINES = 300
 """The greatest number of lines that are shown; the oldest are left out."""
 FOLDER = "/var/log/"
 JOURNAL = ""
@@ -43,17 +42,17 @@ class LogsPanel:
         self._node = widgets.Dropdown(options=nodes, layout=widgets.Layout(width="8em", margin="2px"))
         self._file = widgets.Dropdown(options=[], layout=widgets.Layout(width="18em", margin="2px"))
         self._text = widgets.Text(layout=widgets.Layout(width="12em", margin="2px"), continuous_update=False)
-        follow = say("panel.logs.follow", lang)
+        follow = translate("panel.logs.follow", lang)
         self._follow = widgets.Checkbox(
             value=True, description=follow, indent=False, layout=widgets.Layout(width="auto")
         )
         for key, made in {"node": self._node, "file": self._file, "text": self._text, "follow": self._follow}.items():
             made.add_class(f"hasim-logs-{key}")
-        self._shown = Listing()
+        self._shown = ClickableHtml()
         for made in (self._node, self._file, self._text, self._follow):
             made.observe(lambda _: self._show(), "value")
         words = {"terminal.node": self._node, "logs": self._file, "events.text": self._text}
-        row = [named(say(f"panel.{key}", lang), made) for key, made in words.items()]
+        row = [add_description(translate(f"panel.{key}", lang), made) for key, made in words.items()]
         self.widget = widgets.VBox([widgets.HBox([*row, self._follow]), self._shown])
 
     def refresh(self) -> None:
@@ -64,52 +63,54 @@ class LogsPanel:
     def _show(self) -> None:
         session, node = self._board.session, self._node.value
         machine = session.world.machines[node]
-        journal = (say("panel.logs.journal", self._lang), JOURNAL)
-        choose(self._file, (journal, *((path, path) for path in logs(machine))))
-        before = before_last_step(session, find_last_group(session.history))
-        page = screen(machine, before.machines[node], self._file.value or JOURNAL, self._text.value, self._lang)
-        change(self._shown, html=page)
+        journal = (translate("panel.logs.journal", self._lang), JOURNAL)
+        set_options(self._file, (journal, *((path, path) for path in list_log_files(machine))))
+        before = get_world_after(session, find_last_group(session.history))
+        page = _render_log(machine, before.machines[node], self._file.value or JOURNAL, self._text.value, self._lang)
+        update_traits(self._shown, html=page)
 
 
-def before_last_step(session: Session, length: int) -> World:
+def get_world_after(session: Session, length: int) -> World:
     """The world after the first `length` inputs."""
-    return session.history[length - 1].world if length > 0 else session.origin
+    return session.history[length - 1].world if length > 0 else session.initial_world
 
 
-def logs(machine: Machine) -> list[str]:
+def list_log_files(machine: Machine) -> list[str]:
     """The log files of a machine, by name."""
-    found = (path for path, entry in machine.files.entries.items() if entry.kind is Kind.FILE)
+    found = (path for path, entry in machine.files.entries.items() if entry.kind is FileType.FILE)
     return sorted(path for path in found if path.startswith(FOLDER))
 
 
-def content(machine: Machine, path: str) -> str:
+def read_log(machine: Machine, path: str) -> str:
     """The text of a log, or of the journal for an empty path; "" for a missing file."""
     if path == JOURNAL:
         return str(machine.journal)
     return machine.files.read(path) if machine.files.is_file(path) else ""
 
 
-def screen(machine: Machine, before: Machine, path: str, wanted: str, lang: str) -> str:
+def _render_log(machine: Machine, before: Machine, path: str, wanted: str, lang: str) -> str:
     """The last lines that contain `wanted`, as HTML; those that are not in the log of `before` are marked."""
-    text, old = content(machine, path), content(before, path)
+    text, old = read_log(machine, path), read_log(before, path)
     known = old.count("\n") if text.startswith(old) else text.count("\n")
     lines = [(number >= known, line) for number, line in enumerate(text.splitlines())]
     passing = [each for each in lines if wanted.casefold() in each[1].casefold()]
     fresh = sum(new for new, _ in passing)
-    shown = islice(passing, max(0, len(passing) - MOST), None)
-    rows = "".join(_row(new, line, lang) for new, line in shown)
-    count = say("panel.logs.count", lang, passing=len(passing), all=len(lines), new=fresh)
-    off = "" if machine.on else say("panel.logs.off", lang)
-    empty = escape(say("panel.logs.empty", lang)) if not rows else ""
-    name = escape(path or say("panel.logs.journal", lang))
+    shown = islice(passing, max(0, len(passing) - MAX_LINES), None)
+    rows = "".join(_render_line(new, line, lang) for new, line in shown)
+    count = translate("panel.logs.count", lang, passing=len(passing), all=len(lines), new=fresh)
+    off = "" if machine.on else translate("panel.logs.off", lang)
+    empty = escape(translate("panel.logs.empty", lang)) if not rows else ""
+    name = escape(path or translate("panel.logs.journal", lang))
     body = f'<div tabindex="0" role="log" aria-label="{name}" data-scroll="end" style="{SCREEN}">{rows}</div>'
     note = " ".join(filter(None, [count, off]))
     inner = f"{escape(note)}{body if rows else f'<div>{empty}</div>'}"
-    return f'<div class="hasim-logs" lang="{lang}" style="{SHEET}">{inner}</div>'
+    return f'<div class="hasim-logs" lang="{lang}" style="{PANEL_STYLE}">{inner}</div>'
 
 
-def _row(new: bool, line: str, lang: str) -> str:
+def _render_line(new: bool, line: str, lang: str) -> str:
     if not new:
         return f'<div style="{OLD}">{escape(line)}</div>'
-    mark = f'<span title="{escape(say("panel.logs.new", lang))}" style="display:inline-block;width:1.5ch">▸</span>'
+    mark = (
+        f'<span title="{escape(translate("panel.logs.new", lang))}" style="display:inline-block;width:1.5ch">▸</span>'
+    )
     return f'<div class="hasim-new" style="{NEW}">{mark}{escape(line)}</div>'

@@ -6,22 +6,21 @@ from typing import TYPE_CHECKING, Any
 
 import ipywidgets as widgets
 
-from hasim.i18n import join, say
-from hasim.lab.panels.base import choose, named
-from hasim.lab.widgets.base import button, change
+from hasim.i18n import format_list, translate
+from hasim.lab.widgets.base import add_description, create_button, set_options, update_traits
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board
 
 
-class FaultsPanel:
+class NetworkFaultsPanel:
     """One row each for cables, for paths between nodes, and for other hosts such as the gateway."""
 
     def __init__(self, board: "Board", lang: str) -> None:
         self._board, self._lang = board, lang
         nodes = board.session.nodes
         self._node, self._far = (_dropdown([(name, name) for name in nodes]) for _ in range(2))
-        pairs = [(join(list(pair), lang), pair) for pair in combinations(nodes, 2)]
+        pairs = [(format_list(list(pair), lang), pair) for pair in combinations(nodes, 2)]
         self._pair = _dropdown(pairs)
         self._host = _dropdown([])
         self._cable = self._button("cable", self._toggle_cable)
@@ -31,29 +30,31 @@ class FaultsPanel:
         for each in (self._node, self._far, self._pair, self._host):
             each.observe(lambda _: self._name(), "value")
         rows = [
-            [named(say("panel.faults.node", lang), self._node), self._cable],
-            [named(say("panel.faults.pair", lang), self._pair), self._path] if pairs else [],
-            [named(say("panel.faults.host", lang), self._host), self._power],
-            [named(say("panel.faults.far", lang), self._far), self._reach],
+            [add_description(translate("panel.faults.node", lang), self._node), self._cable],
+            [add_description(translate("panel.faults.pair", lang), self._pair), self._path] if pairs else [],
+            [add_description(translate("panel.faults.host", lang), self._host), self._power],
+            [add_description(translate("panel.faults.far", lang), self._far), self._reach],
         ]
         self.widget = widgets.VBox([widgets.HBox(row) for row in rows if row])
 
     def _button(self, kind: str, press: Callable[[], None]) -> widgets.Button:
-        made = button("", press)
+        made = create_button("", press)
         made.add_class(f"hasim-fault-{kind}")
         return made
 
     def refresh(self) -> None:
         """Update the buttons to the state of the network."""
-        choose(self._host, tuple(sorted(self._board.session.world.network.hosts)))
+        set_options(self._host, tuple(sorted(self._board.session.world.network.hosts)))
         self._name()
 
     def _name(self) -> None:
         """Label each button with what it would do."""
         for each, kind in ((self._cable, self._cable_verb()), (self._path, self._path_verb())):
-            change(each, description=say(f"panel.faults.{kind}", self._lang))
+            update_traits(each, description=translate(f"panel.faults.{kind}", self._lang))
         for each, kind in ((self._power, self._host_verb()), (self._reach, self._reach_verb())):
-            change(each, description=say(f"panel.faults.{kind}", self._lang), disabled=self._host.value is None)
+            update_traits(
+                each, description=translate(f"panel.faults.{kind}", self._lang), disabled=self._host.value is None
+            )
 
     def _cable_verb(self) -> str:
         return "plug" if self._node.value in self._board.session.world.network.unplugged else "unplug"

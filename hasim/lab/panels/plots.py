@@ -7,43 +7,44 @@ from typing import Final
 
 import ipywidgets as widgets
 
-from hasim.i18n import say
+from hasim.i18n import translate
 from hasim.lab.libraries import call_when_loaded, get_plot_status
-from hasim.lab.panels.base import SHEET, Asked, choose, label
-from hasim.lab.widgets.base import button, change
+from hasim.lab.widgets.base import PANEL_STYLE, SessionProvider, create_button, create_label, set_options, update_traits
 from hasim.pacemaker import World
 from hasim.plotting.accessor import PLOT_KINDS
 from hasim.plotting.rendering import RenderedPlot, render_plot
 from hasim.session import Session
 
-MOST: Final = 24
+CACHE_SIZE: Final = 24
 """The greatest number of pictures that are cached, for going back and forth in time."""
 LARGE: Final = 1.6
 KINDS: Final = ("png", "svg")
 
 
-class PicturesPanel:
+class PlotsPanel:
     """A list of figures, the selected one, and buttons to save it."""
 
-    def __init__(self, board: Asked, lang: str) -> None:
+    def __init__(self, board: SessionProvider, lang: str) -> None:
         self._board, self._lang = board, lang
         self._drawn: dict[tuple[int, str, int | None, bool], tuple[World, str]] = {}
-        names = tuple((say(f"picture.name.{name}", lang), name) for name in PLOT_KINDS)
+        names = tuple((translate(f"picture.name.{name}", lang), name) for name in PLOT_KINDS)
         self._picker = widgets.Dropdown(
             options=names, value="history", layout=widgets.Layout(width="17em", margin="2px")
         )
         self._number = widgets.Dropdown(options=[], layout=widgets.Layout(width="14em", margin="2px", display="none"))
-        self._large = widgets.Checkbox(description=say("panel.pictures.large", lang), indent=False)
+        self._large = widgets.Checkbox(description=translate("panel.pictures.large", lang), indent=False)
         self._large.layout = widgets.Layout(width="auto", margin="2px 8px")
         self._link, self._picture = widgets.HTML(), widgets.HTML()
         for each, kind in ((self._picker, "choice"), (self._number, "transition"), (self._large, "large")):
             each.add_class(f"hasim-picture-{kind}")
             each.observe(lambda _: self._show(), "value")
-        self._saves = saves = [button(say(f"panel.pictures.{kind}", lang), partial(self._keep, kind)) for kind in KINDS]
+        self._saves = saves = [
+            create_button(translate(f"panel.pictures.{kind}", lang), partial(self._keep, kind)) for kind in KINDS
+        ]
         for each, kind in zip(saves, KINDS, strict=True):
             each.add_class(f"hasim-picture-{kind}")
         self._changing = False
-        words = label(say("panel.pictures.choice", lang))
+        words = create_label(translate("panel.pictures.choice", lang))
         row = widgets.HBox([words, self._picker, self._number, self._large, *saves, self._link])
         row.layout = widgets.Layout(flex_flow="row wrap", align_items="center")
         self.widget = widgets.VBox([row, self._picture])
@@ -58,7 +59,7 @@ class PicturesPanel:
         """Draw the chosen picture of the session as it is now."""
         self._changing = True
         try:
-            choose(self._number, transitions(self._board.session, self._lang))
+            set_options(self._number, list_transitions(self._board.session, self._lang))
         finally:
             self._changing = False
         self._show()
@@ -66,14 +67,14 @@ class PicturesPanel:
     def _show(self) -> None:
         if self._changing:
             return
-        change(self._number.layout, display=None if self._picker.value == "transition" else "none")
-        change(self._link, value="")
+        update_traits(self._number.layout, display=None if self._picker.value == "transition" else "none")
+        update_traits(self._link, value="")
         status = get_plot_status(self._lang)
         call_when_loaded(self._show)
         for save in self._saves:
-            change(save, disabled=bool(status))
-        style = f'class="hasim-picture" lang="{self._lang}" style="{SHEET};overflow-x:auto"'
-        change(self._picture, value=f"<div {style}>{escape(status) or self._get_html()}</div>")
+            update_traits(save, disabled=bool(status))
+        style = f'class="hasim-picture" lang="{self._lang}" style="{PANEL_STYLE};overflow-x:auto"'
+        update_traits(self._picture, value=f"<div {style}>{escape(status) or self._get_html()}</div>")
 
     def _asked(self) -> tuple[str, int | None]:
         """The name of the selected picture, and the number of the transition that it shows, if any."""
@@ -87,14 +88,14 @@ class PicturesPanel:
         if key not in self._drawn:
             text = self._render("png").to_html(LARGE if large else 1)
             self._drawn[key] = (session.world, text)
-            while len(self._drawn) > MOST:
+            while len(self._drawn) > CACHE_SIZE:
                 del self._drawn[next(iter(self._drawn))]
         return self._drawn[key][1]
 
     def _keep(self, kind: str) -> None:
         """Offer the picture as a file."""
         plot, name = self._render(kind), f"hasim-{self._picker.value}-{self._board.session.time:.0f}s.{kind}"
-        self._link.value = download(plot.data, name, plot.mime_type)
+        self._link.value = _render_download_link(plot.data, name, plot.mime_type)
 
     def _render(self, file_format: str) -> RenderedPlot:
         kind, number = self._asked()
@@ -105,20 +106,20 @@ class PicturesPanel:
         )
 
 
-def transitions(session: Session, lang: str) -> tuple[tuple[str, int | None], ...]:
+def list_transitions(session: Session, lang: str) -> tuple[tuple[str, int | None], ...]:
     """The transitions that can be chosen: the present one, then those of the past, the last one first."""
-    found: list[tuple[str, int | None]] = [(say("panel.pictures.latest", lang), None)]
+    found: list[tuple[str, int | None]] = [(translate("panel.pictures.latest", lang), None)]
     numbers = set()
     for record in reversed(session.records()):
         number = record.details.get("number") if record.kind == "transition" else None
         if number is not None and number not in numbers:
             numbers.add(number)
-            words = say("transition.title.past", lang, number=number, time=round(record.time / 1000))
+            words = translate("transition.title.past", lang, number=number, time=round(record.time / 1000))
             found.append((words, number))
     return tuple(found)
 
 
-def download(data: bytes, name: str, kind: str) -> str:
+def _render_download_link(data: bytes, name: str, kind: str) -> str:
     """A link that saves `data` as a file; it contains the data, so no server is needed."""
     text = base64.b64encode(data).decode()
     return f'<a class="hasim-download" download="{escape(name)}" href="data:{kind};base64,{text}">{escape(name)}</a>'

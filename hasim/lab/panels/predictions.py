@@ -7,15 +7,15 @@ from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
-from hasim.course.predicates import as_good
-from hasim.course.predictions import NOWHERE, SEVERAL, Judged, Ledger, Prediction
-from hasim.explain.bills import comparison, resources
-from hasim.explain.origins import Origins
-from hasim.i18n import join, say
-from hasim.lab.panels.base import SHEET, choose, label
-from hasim.lab.panels.explanation import bill
-from hasim.lab.widgets.base import button, change
-from hasim.linux.time_formats import zone
+from hasim.course.predicates import find_tied_nodes
+from hasim.course.predictions import NOWHERE, SEVERAL, GradedPrediction, Prediction, PredictionLog
+from hasim.explain.evidence import StatementIndex
+from hasim.explain.scores import compare_scores
+from hasim.explain.scores import list_primitives as resources
+from hasim.i18n import format_list, translate
+from hasim.lab.panels.explanation import render_breakdown
+from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_options, update_traits
+from hasim.linux.time_formats import get_timezone
 from hasim.session import Session
 from hasim.views.configuration import list_primitives
 from hasim.views.formatting import format_fail_count
@@ -30,19 +30,19 @@ MANY = 4
 RIGHT, WRONG = LIGHT.ok, LIGHT.error
 
 
-class PredictPanel:
+class PredictionsPanel:
     """Two questions about a selected resource, the predictions so far, and a button that reveals the truth."""
 
     def __init__(self, board: "Board", lang: str) -> None:
         self._board, self._lang = board, lang
         self._following = False
-        nothing = (say("panel.predict.open", lang), "")
+        nothing = (translate("panel.predict.open", lang), "")
         self._resource = _dropdown([], "12em")
-        self._where = _dropdown([nothing, *places(board.session.nodes, lang)], "12em")
+        self._where = _dropdown([nothing, *list_placement_options(board.session.nodes, lang)], "12em")
         self._node = _dropdown([(name, name) for name in board.session.nodes], "8em")
         self._count = _dropdown([nothing, *((count, count) for count in COUNTS)], "8em")
-        self._reveal = button(say("panel.predict.reveal", lang), self._do_reveal, icon="eye")
-        self._clear = button(say("panel.predict.clear", lang), self._do_clear, icon="eraser")
+        self._reveal = create_button(translate("panel.predict.reveal", lang), self._do_reveal, icon="eye")
+        self._clear = create_button(translate("panel.predict.clear", lang), self._do_clear, icon="eraser")
         named = {"resource": self._resource, "where": self._where, "node": self._node, "count": self._count}
         for kind, each in (named | {"reveal": self._reveal, "clear": self._clear}).items():
             each.add_class(f"hasim-predict-{kind}")
@@ -52,13 +52,19 @@ class PredictPanel:
             each.observe(lambda _: self._note(), "value")
         self._page = widgets.HTML()
         self._verdicts = ""  # of the last reveal, as it was then
-        first = [self._resource, label(say("panel.predict.where", lang)), self._where]
-        second = [label(say("panel.predict.count", lang)), self._node, self._count, self._reveal, self._clear]
+        first = [self._resource, create_label(translate("panel.predict.where", lang)), self._where]
+        second = [
+            create_label(translate("panel.predict.count", lang)),
+            self._node,
+            self._count,
+            self._reveal,
+            self._clear,
+        ]
         self.widget = widgets.VBox([widgets.HBox(first), widgets.HBox(second), self._page])
 
     @property
-    def _ledger(self) -> Ledger:
-        return self._board.ledger
+    def _ledger(self) -> PredictionLog:
+        return self._board.prediction_log
 
     def refresh(self) -> None:
         """Update the list of resources, and show the predictions so far."""
@@ -67,7 +73,7 @@ class PredictPanel:
             names = [each.id for each in list_primitives(cib)]
             self._following = True
             try:
-                choose(self._resource, tuple(names))
+                set_options(self._resource, tuple(names))
             finally:
                 self._following = False
         self._ask()
@@ -79,8 +85,10 @@ class PredictPanel:
         self._following = True
         try:
             resource, node = self._resource.value or "", self._node.value
-            change(self._where, value=self._ledger.answer("where", resource), disabled=not resource)
-            change(self._count, value=self._ledger.answer("fail_count", resource, node), disabled=not resource)
+            update_traits(self._where, value=self._ledger.get_answer("where", resource), disabled=not resource)
+            update_traits(
+                self._count, value=self._ledger.get_answer("fail_count", resource, node), disabled=not resource
+            )
         finally:
             self._following = False
         self._show()
@@ -96,14 +104,14 @@ class PredictPanel:
         ):
             resource = self._resource.value
             if not value:
-                self._ledger.forget(kind, resource, node)
-            elif value != self._ledger.answer(kind, resource, node):
-                self._ledger.note(Prediction(kind, resource, node, value, self._board.session.time))
+                self._ledger.remove(kind, resource, node)
+            elif value != self._ledger.get_answer(kind, resource, node):
+                self._ledger.add(Prediction(kind, resource, node, value, self._board.session.time))
         self._show()
 
     def _do_reveal(self) -> None:
         session = self._board.session
-        self._verdicts = revealed(session, self._ledger.reveal(session), self._lang)
+        self._verdicts = render_results(session, self._ledger.reveal(session), self._lang)
         self._ask()
 
     def _do_clear(self) -> None:
@@ -112,86 +120,96 @@ class PredictPanel:
         self._ask()
 
     def _show(self) -> None:
-        waiting = self._ledger.waiting
-        change(self._reveal, disabled=not waiting)
+        waiting = self._ledger.pending
+        update_traits(self._reveal, disabled=not waiting)
         if waiting:
-            rows = "".join(f"<li>{escape(said(each, self._lang))}</li>" for each in waiting)
-            html = f"<b>{escape(say('panel.predict.noted', self._lang))}</b><ul style='margin:2px 0'>{rows}</ul>"
+            rows = "".join(f"<li>{escape(describe_prediction(each, self._lang))}</li>" for each in waiting)
+            html = f"<b>{escape(translate('panel.predict.noted', self._lang))}</b><ul style='margin:2px 0'>{rows}</ul>"
         else:
-            html = self._verdicts or escape(say("panel.predict.ask", self._lang))
-        page = f'<div class="hasim-predictions" role="status" lang="{self._lang}" style="{SHEET}">{html}</div>'
-        change(self._page, value=page)
+            html = self._verdicts or escape(translate("panel.predict.ask", self._lang))
+        page = f'<div class="hasim-predictions" role="status" lang="{self._lang}" style="{PANEL_STYLE}">{html}</div>'
+        update_traits(self._page, value=page)
 
 
 def _dropdown(options: Iterable[tuple[str, str]], width: str) -> widgets.Dropdown:
     return widgets.Dropdown(options=list(options), layout=widgets.Layout(width=width, margin="2px"))
 
 
-def places(nodes: tuple[str, ...], lang: str) -> list[tuple[str, str]]:
+def list_placement_options(nodes: tuple[str, ...], lang: str) -> list[tuple[str, str]]:
     """The possible answers to where a resource will run, as (text, answer)."""
     sizes = range(1, len(nodes) + 1) if len(nodes) <= MANY else (1, len(nodes))
     sets = chain.from_iterable(combinations(sorted(nodes), size) for size in sizes)
-    return [(say("check.nowhere", lang), NOWHERE), *((join(list(each), lang), ",".join(each)) for each in sets)]
+    return [
+        (translate("check.nowhere", lang), NOWHERE),
+        *((format_list(list(each), lang), ",".join(each)) for each in sets),
+    ]
 
 
-def said(prediction: Prediction, lang: str, answer: str = "") -> str:
+def describe_prediction(prediction: Prediction, lang: str, answer: str = "") -> str:
     """A prediction in words; with `answer`, that answer takes the place of the predicted one."""
     text = answer or prediction.answer
     whole = {NOWHERE: "check.nowhere", SEVERAL: "predict.several"}
-    words = say(whole[text], lang) if text in whole else join(text.split(","), lang)
+    words = translate(whole[text], lang) if text in whole else format_list(text.split(","), lang)
     if prediction.kind == "where":
-        return say("panel.predict.said.where", lang, resource=prediction.resource, answer=words)
+        return translate("panel.predict.said.where", lang, resource=prediction.resource, answer=words)
     if prediction.kind == "online":
-        return say("panel.predict.said.online", lang, node=prediction.node, answer=words)
-    return say("panel.predict.said.fail_count", lang, resource=prediction.resource, node=prediction.node, answer=words)
+        return translate("panel.predict.said.online", lang, node=prediction.node, answer=words)
+    return translate(
+        "panel.predict.said.fail_count", lang, resource=prediction.resource, node=prediction.node, answer=words
+    )
 
 
-def revealed(session: Session, judged: list[Judged], lang: str) -> str:
+def render_results(session: Session, judged: list[GradedPrediction], lang: str) -> str:
     """The judged predictions as HTML: the number of hits, and an explanation of each miss."""
-    hits = sum(each.hit or _as_good(session, each) for each in judged)
-    rows = "".join(_verdict(session, each, lang) for each in judged)
-    return f"<b>{escape(say('panel.predict.hits', lang, hits=hits, all=len(judged)))}</b>{rows}"
+    hits = sum(each.hit or _is_equally_valid(session, each) for each in judged)
+    rows = "".join(_render_result(session, each, lang) for each in judged)
+    return f"<b>{escape(translate('panel.predict.hits', lang, hits=hits, all=len(judged)))}</b>{rows}"
 
 
-def _as_good(session: Session, judged: Judged) -> bool:
+def _is_equally_valid(session: Session, judged: GradedPrediction) -> bool:
     """Whether the cluster might as well have done what was predicted."""
     said_of = judged.prediction
-    return said_of.kind == "where" and said_of.answer in as_good(session, said_of.resource, said_of.time)
+    return said_of.kind == "where" and said_of.answer in find_tied_nodes(session, said_of.resource, said_of.time)
 
 
-def _verdict(session: Session, judged: Judged, lang: str) -> str:
-    if not judged.hit and _as_good(session, judged):
-        fact = said(judged.prediction, lang, judged.truth)
-        text = say("predict.as_good", lang, fact=fact, node=judged.prediction.answer)
+def _render_result(session: Session, judged: GradedPrediction, lang: str) -> str:
+    if not judged.hit and _is_equally_valid(session, judged):
+        fact = describe_prediction(judged.prediction, lang, judged.truth)
+        text = translate("predict.as_good", lang, fact=fact, node=judged.prediction.answer)
         return f'<div style="border-left:4px solid {RIGHT};margin:4px 0;padding:2px 10px">{escape(text)}</div>'
     edge, mark = (RIGHT, "✔") if judged.hit else (WRONG, "✘")
-    text = f"{mark} {said(judged.prediction, lang)}"
+    text = f"{mark} {describe_prediction(judged.prediction, lang)}"
     if not judged.hit:
-        text += " → " + (said(judged.prediction, lang, judged.truth) if judged.truth else say("check.no_cluster", lang))
-    why = "" if judged.hit else because(session, judged, lang)
+        text += " → " + (
+            describe_prediction(judged.prediction, lang, judged.truth)
+            if judged.truth
+            else translate("check.no_cluster", lang)
+        )
+    why = "" if judged.hit else _explain_miss(session, judged, lang)
     return f'<div style="border-left:4px solid {edge};margin:4px 0;padding:2px 10px">{escape(text)}{why}</div>'
 
 
-def because(session: Session, judged: Judged, lang: str) -> str:
+def _explain_miss(session: Session, judged: GradedPrediction, lang: str) -> str:
     """Why a prediction missed: the scores of the resource on each node, or each change of its fail count."""
     said_of = judged.prediction
     if said_of.kind == "fail_count":
         changes = [each for each in session.timeline().fail_counts if each[1:3] == (said_of.node, said_of.resource)]
         told = [
-            (time, format_fail_count(count), say(f"fail-count.{cause}", lang)) for time, _, _, count, cause in changes
+            (time, format_fail_count(count), translate(f"fail-count.{cause}", lang))
+            for time, _, _, count, cause in changes
         ]
         rows = [f"{time:.1f} s: {count} ({cause})" for time, count, cause in told]
         return f'<ul style="margin:2px 0">{"".join(f"<li>{escape(row)}</li>" for row in rows)}</ul>'
-    cib, now, where = session.cib(), int(session.clock()), zone(session.world.timezone)
+    cib, now, where = session.cib(), int(session.timestamp()), get_timezone(session.world.timezone)
     if cib is None:
         return ""
-    origins = Origins(cib)
+    origins = StatementIndex(cib)
     named = resources(cib, now, zone=where)
     leaves = [name for name in named if said_of.resource in (name, name.partition(":")[0])]
     parts = []
     for leaf in leaves:
-        found = comparison(cib, now, leaf, zone=where)
-        bills = "".join(bill(found, receipt, origins, lang) for receipt in found.receipts)
+        found = compare_scores(cib, now, leaf, zone=where)
+        bills = "".join(render_breakdown(found, receipt, origins, lang) for receipt in found.breakdowns)
         parts.append(f"<div>{escape(session.why(leaf, lang=lang).cause)}</div>")
         parts.append(f'<div style="display:flex;flex-wrap:wrap;gap:10px">{bills}</div>')
     return "".join(parts)

@@ -5,16 +5,15 @@ from typing import TYPE_CHECKING, Any
 
 import ipywidgets as widgets
 
-from hasim.i18n import say
-from hasim.lab.panels.base import ALERT, SHEET, label
-from hasim.lab.widgets.base import change
+from hasim.i18n import translate
+from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, create_label, update_traits
 from hasim.session.inputs import SessionError
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board
 
 
-class TeachPanel:
+class PresenterPanel:
     """Two switches, the scenes of the script, and an upload for another script."""
 
     def __init__(self, board: "Board", lang: str) -> None:
@@ -22,18 +21,18 @@ class TeachPanel:
         self._large = self._switch("large")
         self._hidden = self._switch("hidden")
         self._upload = widgets.FileUpload(
-            accept=".jsonl,.json,.txt", multiple=False, description=say("teach.load", lang),
+            accept=".jsonl,.json,.txt", multiple=False, description=translate("teach.load", lang),
             layout=widgets.Layout(width="auto", margin="2px"),
         )  # fmt: skip
         self._upload.add_class("hasim-script-file")
         self._upload.observe(self._loaded, "value")
         self._error = widgets.HTML()
         self._list = widgets.HTML()
-        row = widgets.HBox([self._large, self._hidden, label(say("teach.script", lang)), self._upload])
+        row = widgets.HBox([self._large, self._hidden, create_label(translate("teach.script", lang)), self._upload])
         self.widget = widgets.VBox([row, self._error, self._list])
 
     def _switch(self, key: str) -> widgets.Checkbox:
-        text = say(f"teach.{key}", self._lang)
+        text = translate(f"teach.{key}", self._lang)
         made = widgets.Checkbox(description=text, indent=False, layout=widgets.Layout(width="auto", margin="2px 10px"))
         made.add_class(f"hasim-{key}")
         made.observe(lambda event: setattr(self._board, key, event["new"]), "value")
@@ -41,23 +40,23 @@ class TeachPanel:
 
     def refresh(self) -> None:
         """Update the switches and the scenes from the Board."""
-        change(self._large, value=self._board.large)
-        change(self._hidden, value=self._board.hidden)
-        change(self._list, value=self._scenes())
+        update_traits(self._large, value=self._board.large)
+        update_traits(self._hidden, value=self._board.hidden)
+        update_traits(self._list, value=self._scenes())
 
     def _scenes(self) -> str:
         lecture, lang = self._board.lecture, self._lang
         if not lecture.scenes:
-            return f'<div style="{SHEET}">{escape(say("teach.none", lang))}</div>'
+            return f'<div style="{PANEL_STYLE}">{escape(translate("teach.none", lang))}</div>'
         rows = []
         for number, scene in enumerate(lecture.scenes, 1):
             now = number == lecture.position
-            text = scene.text(lang) or ", ".join(str(each.get("run", next(iter(each)))) for each in scene.inputs)
-            mark = f" <b>◀ {escape(say('panel.travel.now', lang))}</b>" if now else ""
+            text = scene.get_note(lang) or ", ".join(str(each.get("run", next(iter(each)))) for each in scene.inputs)
+            mark = f" <b>◀ {escape(translate('panel.travel.now', lang))}</b>" if now else ""
             current = ' aria-current="step"' if now else ""
             rows.append(f"<li{current}>{escape(text)}{mark}</li>")
         page = f'<ol style="margin:2px 0">{"".join(rows)}</ol>'
-        return f'<div class="hasim-scenes" lang="{lang}" style="{SHEET}">{page}</div>'
+        return f'<div class="hasim-scenes" lang="{lang}" style="{PANEL_STYLE}">{page}</div>'
 
     def _loaded(self, event: dict[str, Any]) -> None:
         """Load an uploaded script; if that fails, show the error and keep the present one."""
@@ -65,9 +64,9 @@ class TeachPanel:
             return
         text = ""
         try:
-            self._board.lecture.read(bytes(event["new"][0]["content"]).decode("utf-8"))
+            self._board.lecture.loads(bytes(event["new"][0]["content"]).decode("utf-8"))
         except (SessionError, UnicodeDecodeError) as error:
-            text = f'<div role="alert" style="{ALERT}">{escape(say("teach.not_read", self._lang, error=error))}</div>'
-        change(self._error, value=text)
+            text = f'<div role="alert" style="{ALERT_STYLE}">{escape(translate("teach.not_read", self._lang, error=error))}</div>'
+        update_traits(self._error, value=text)
         self._upload.value = ()
         self._board.refresh()

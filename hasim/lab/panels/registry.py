@@ -7,44 +7,44 @@ from collections.abc import Callable, Mapping
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from hasim.lab.panels.base import Panel
-from hasim.lab.panels.commands import OperatePanel
-from hasim.lab.panels.compare_branches import ComparePanel
-from hasim.lab.panels.configuration import ConfigurePanel
+from hasim.lab.panels.commands import CommandsPanel
+from hasim.lab.panels.compare_branches import CompareBranchesPanel
+from hasim.lab.panels.configuration import ConfigurationPanel
 from hasim.lab.panels.events import EventsPanel
-from hasim.lab.panels.explanation import WhyPanel
+from hasim.lab.panels.explanation import ExplanationPanel
 from hasim.lab.panels.files import FilesPanel
-from hasim.lab.panels.history import TravelPanel
-from hasim.lab.panels.import_config import OwnPanel
+from hasim.lab.panels.history import HistoryPanel
+from hasim.lab.panels.import_config import ImportConfigPanel
 from hasim.lab.panels.logs import LogsPanel
-from hasim.lab.panels.network_faults import FaultsPanel
-from hasim.lab.panels.plots import PicturesPanel
-from hasim.lab.panels.predictions import PredictPanel
-from hasim.lab.panels.presenter import TeachPanel
-from hasim.lab.panels.save_open import KeepPanel
-from hasim.lab.panels.shortcuts import KeysPanel
+from hasim.lab.panels.network_faults import NetworkFaultsPanel
+from hasim.lab.panels.plots import PlotsPanel
+from hasim.lab.panels.predictions import PredictionsPanel
+from hasim.lab.panels.presenter import PresenterPanel
+from hasim.lab.panels.save_open import SaveOpenPanel
+from hasim.lab.panels.shortcuts import ShortcutsPanel
 from hasim.lab.panels.terminal import TerminalPanel
+from hasim.lab.widgets.base import DrawerPanel
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board
 
-PANELS: Mapping[str, Callable[[Any, str], Panel]] = {
-    "why": WhyPanel,
-    "predict": PredictPanel,
-    "pictures": PicturesPanel,
-    "travel": TravelPanel,
-    "compare": ComparePanel,
-    "operate": OperatePanel,
-    "configure": ConfigurePanel,
-    "faults": FaultsPanel,
+PANELS: Mapping[str, Callable[[Any, str], DrawerPanel]] = {
+    "why": ExplanationPanel,
+    "predict": PredictionsPanel,
+    "pictures": PlotsPanel,
+    "travel": HistoryPanel,
+    "compare": CompareBranchesPanel,
+    "operate": CommandsPanel,
+    "configure": ConfigurationPanel,
+    "faults": NetworkFaultsPanel,
     "terminal": TerminalPanel,
     "events": EventsPanel,
     "logs": LogsPanel,
     "files": FilesPanel,
-    "teach": TeachPanel,
-    "keys": KeysPanel,
-    "keep": KeepPanel,
-    "own": OwnPanel,
+    "teach": PresenterPanel,
+    "keys": ShortcutsPanel,
+    "keep": SaveOpenPanel,
+    "own": ImportConfigPanel,
 }
 """The class of each panel, which is called with a Board and a language."""
 
@@ -52,6 +52,6 @@ GROUPS: Mapping[str, str] = {"why": "understand", "operate": "act", "events": "l
 """The first panel of each group of buttons, and the group's name (in `hasim.i18n.lab.panels`, as "drawer...")."""
 
 
-def makers(board: "Board") -> dict[str, Callable[[], Panel]]:
+def create_panel_factories(board: "Board") -> dict[str, Callable[[], DrawerPanel]]:
     """The function that creates each panel for a Board."""
     return {key: partial(make, board, board.lang) for key, make in PANELS.items()}

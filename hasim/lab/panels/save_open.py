@@ -6,24 +6,23 @@ from typing import TYPE_CHECKING, Any
 import ipywidgets as widgets
 
 from hasim.cib import CibError
-from hasim.export.report import Prediction, report
-from hasim.i18n import say
-from hasim.lab.keeping.download import download
-from hasim.lab.model.autosave import differing
-from hasim.lab.panels.base import SHEET
-from hasim.lab.widgets.base import button, change
-from hasim.session import Session, Unplayable
-from hasim.session.autosave_journal import whole
-from hasim.session.share_link import MOST_CHARACTERS, LinkError, is_link, unpack
+from hasim.export.report import PredictionRow, render_report
+from hasim.i18n import translate
+from hasim.lab.model.autosave import describe_replay_mismatch
+from hasim.lab.widgets.base import PANEL_STYLE, create_button, update_traits
+from hasim.lab.widgets.html_fragments import render_download_link
+from hasim.session import ReplayError, Session
+from hasim.session.autosave_journal import drop_partial_line
+from hasim.session.share_link import MAX_CHARACTERS, LinkError, decode_link, is_link
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board
 
-MOST_MEBIBYTES = 16
+MAX_MEBIBYTES = 16
 """The greatest size of a session file that can be opened."""
 
 
-class KeepPanel:
+class SaveOpenPanel:
     """Ways to save the session above, ways to open another one below."""
 
     def __init__(self, board: "Board", lang: str) -> None:
@@ -31,24 +30,24 @@ class KeepPanel:
         self._shown = ""
         self._file, self._report, self._note = widgets.HTML(), widgets.HTML(), widgets.HTML()
         self._link = widgets.Textarea(
-            description=say("keep.link.label", lang), rows=3, layout=widgets.Layout(width="98%", display="none"),
+            description=translate("keep.link.label", lang), rows=3, layout=widgets.Layout(width="98%", display="none"),
             style={"description_width": "initial"},
         )  # fmt: skip
         self._hint = widgets.HTML()
         self._paste = widgets.Textarea(
-            description=say("keep.paste", lang), rows=3, layout=widgets.Layout(width="98%"),
+            description=translate("keep.paste", lang), rows=3, layout=widgets.Layout(width="98%"),
             style={"description_width": "initial"},
         )  # fmt: skip
         self._upload = widgets.FileUpload(
             accept=".jsonl,.txt",
-            description=say("keep.upload", lang),
-            tooltip=say("keep.upload", lang),
+            description=translate("keep.upload", lang),
+            tooltip=translate("keep.upload", lang),
             layout=widgets.Layout(width="auto"),
         )
         self._upload.observe(self._uploaded, "value")
-        as_link = button(say("keep.link", lang), self._make_link, icon="link")
-        as_report = button(say("keep.report", lang), self._make_report, icon="file-text-o")
-        opens = button(say("keep.open", lang), self._open_pasted, icon="folder-open-o")
+        as_link = create_button(translate("keep.link", lang), self._make_link, icon="link")
+        as_report = create_button(translate("keep.report", lang), self._make_report, icon="file-text-o")
+        opens = create_button(translate("keep.open", lang), self._open_pasted, icon="folder-open-o")
         named = {"link": as_link, "link-text": self._link, "report": as_report, "paste": self._paste, "open": opens}
         for key, made in {**named, "upload": self._upload}.items():
             made.add_class(f"hasim-keep-{key}")
@@ -64,44 +63,53 @@ class KeepPanel:
             return
         self._shown = text
         name = f"{self._board.session.scenario}.jsonl"
-        change(self._file, value=download(text, name, "text/plain", say("keep.export", self._lang), "keep-file"))
-        change(self._link.layout, display="none")
-        change(self._hint, value="")
-        change(self._report, value="")
+        update_traits(
+            self._file,
+            value=render_download_link(text, name, "text/plain", translate("keep.export", self._lang), "keep-file"),
+        )
+        update_traits(self._link.layout, display="none")
+        update_traits(self._hint, value="")
+        update_traits(self._report, value="")
         autosave = self._board.autosave
-        where = say("keep.where", self._lang, file=autosave.file) if autosave else say("keep.nowhere", self._lang)
-        change(self._where, value=self._sheet(where))
+        where = (
+            translate("keep.where", self._lang, file=autosave.file_name)
+            if autosave
+            else translate("keep.nowhere", self._lang)
+        )
+        update_traits(self._where, value=self._sheet(where))
 
     def _sheet(self, text: str, role: str = "status") -> str:
-        return f'<div role="{role}" lang="{self._lang}" style="{SHEET}">{escape(text)}</div>' if text else ""
+        return f'<div role="{role}" lang="{self._lang}" style="{PANEL_STYLE}">{escape(text)}</div>' if text else ""
 
     # -- out --------------------------------------------------------------------------------------------------------
 
     def _make_link(self) -> None:
         try:
-            link = self._board.session.link()
+            link = self._board.session.to_link()
         except LinkError:
-            change(self._link.layout, display="none")
-            change(self._hint, value=self._sheet(say("keep.link.large", self._lang, most=MOST_CHARACTERS), "alert"))
+            update_traits(self._link.layout, display="none")
+            update_traits(
+                self._hint, value=self._sheet(translate("keep.link.large", self._lang, most=MAX_CHARACTERS), "alert")
+            )
             return
-        change(self._link, value=link)
-        change(self._link.layout, display=None)
-        hint = say("keep.link.hint", self._lang, count=len(link), most=MOST_CHARACTERS)
-        change(self._hint, value=self._sheet(hint))
+        update_traits(self._link, value=link)
+        update_traits(self._link.layout, display=None)
+        hint = translate("keep.link.hint", self._lang, count=len(link), most=MAX_CHARACTERS)
+        update_traits(self._hint, value=self._sheet(hint))
 
     def _make_report(self) -> None:
-        predictions = [Prediction(*judged.row()) for judged in self._board.ledger.judged]
-        page = report(
+        predictions = [PredictionRow(*judged.to_row()) for judged in self._board.prediction_log.graded]
+        page = render_report(
             self._board.session, self._lang, predictions=predictions, progress=self._progress("report.progress")
         )
-        name, label = f"{self._board.session.scenario}.html", say("keep.report.download", self._lang)
-        change(self._report, value=download(page, name, "text/html", label, "keep-report-file"))
-        change(self._note, value="")
+        name, label = f"{self._board.session.scenario}.html", translate("keep.report.download", self._lang)
+        update_traits(self._report, value=render_download_link(page, name, "text/html", label, "keep-report-file"))
+        update_traits(self._note, value="")
 
     def _progress(self, key: str) -> Any:
         def tell(done: int, of: int) -> None:
             if done % 10 == 0 or done == of:
-                change(self._note, value=self._sheet(say(key, self._lang, done=done, all=of)))
+                update_traits(self._note, value=self._sheet(translate(key, self._lang, done=done, all=of)))
 
         return tell
 
@@ -112,7 +120,7 @@ class KeepPanel:
             try:
                 text = bytes(file["content"]).decode("utf-8-sig")
             except UnicodeDecodeError:
-                self._refuse(say("keep.not_text", self._lang))
+                self._refuse(translate("keep.not_text", self._lang))
             else:
                 self._open(text)
         self._upload.value = ()
@@ -121,27 +129,27 @@ class KeepPanel:
         if self._paste.value.strip():
             self._open(self._paste.value)
         else:
-            change(self._note, value=self._sheet(say("keep.nothing", self._lang), "alert"))
+            update_traits(self._note, value=self._sheet(translate("keep.nothing", self._lang), "alert"))
 
     def _open(self, text: str) -> None:
         """Replay a session and show it, as far as possible; if nothing can be replayed, the Board stays as it is."""
-        if len(text) > MOST_MEBIBYTES * 2**20:
-            self._refuse(say("keep.large", self._lang, most=MOST_MEBIBYTES))
+        if len(text) > MAX_MEBIBYTES * 2**20:
+            self._refuse(translate("keep.large", self._lang, most=MAX_MEBIBYTES))
             return
         try:
-            kept = unpack(text) if is_link(text) else whole(text.strip() + "\n")
+            kept = decode_link(text) if is_link(text) else drop_partial_line(text.strip() + "\n")
             session = Session.loads(kept, self._progress("keep.opening"))
-            opened = say("keep.opened", self._lang, count=len(session.history))
-        except Unplayable as error:
-            session = error.beginning
+            opened = translate("keep.opened", self._lang, count=len(session.history))
+        except ReplayError as error:
+            session = error.partial_session
             if not session.history:
                 self._refuse(str(error))
                 return
-            opened = say("keep.opened.part", self._lang, count=len(session.history), error=error)
+            opened = translate("keep.opened.part", self._lang, count=len(session.history), error=error)
         except (ValueError, CibError) as error:
             self._refuse(str(error))
             return
-        self._board.open(session, note="\n".join([opened, *differing(session, self._lang)]))
+        self._board.open(session, note="\n".join([opened, *describe_replay_mismatch(session, self._lang)]))
 
     def _refuse(self, reason: str) -> None:
-        change(self._note, value=self._sheet(say("keep.unreadable", self._lang, error=reason), "alert"))
+        update_traits(self._note, value=self._sheet(translate("keep.unreadable", self._lang, error=reason), "alert"))

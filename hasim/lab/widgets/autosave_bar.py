@@ -4,12 +4,12 @@ from html import escape
 
 import ipywidgets as widgets
 
-from hasim.i18n import say
+from hasim.i18n import translate
 from hasim.lab.model.autosave import Autosave
-from hasim.lab.widgets.base import button, change
+from hasim.lab.widgets.base import create_button, update_traits
 from hasim.views.palette import LIGHT
 
-NOTE = (
+NOTE_STYLE = (
     f"background:{LIGHT.accent_surface};color:{LIGHT.text};border-left:4px solid {LIGHT.accent};"
     f"margin:4px 0;padding:4px 10px;font-size:14px"
 )
@@ -21,8 +21,8 @@ class AutosaveBar:
     def __init__(self, autosave: Autosave, lang: str) -> None:
         self._autosave, self._lang = autosave, lang
         self._text = widgets.HTML()
-        resume = button(say("keep.resume", lang), self._resume, style="primary", icon="play")
-        afresh = button(say("keep.afresh", lang), self._afresh, icon="file-o")
+        resume = create_button(translate("keep.resume", lang), self._resume, style="primary", icon="play")
+        afresh = create_button(translate("keep.afresh", lang), self._decline, icon="file-o")
         resume.add_class("hasim-resume")
         afresh.add_class("hasim-afresh")
         self._buttons = widgets.HBox([resume, afresh])
@@ -32,29 +32,34 @@ class AutosaveBar:
 
     def refresh(self) -> None:
         """Update the messages and buttons."""
-        lines = list(self._autosave.notes)
-        offer = self._autosave.offer
+        lines = list(self._autosave.messages)
+        offer = self._autosave.resumable
         if offer is not None:
-            key = "keep.offer.other" if self._autosave.other_start else "keep.offer"
-            lines.append(say(key, self._lang, count=offer.size) + " " + say("keep.offer.hint", self._lang))
-        if self._autosave.stopped:
-            lines.append(say("keep.stopped", self._lang, reason=self._autosave.stopped))
+            key = "keep.offer.other" if self._autosave.has_other_start else "keep.offer"
+            lines.append(
+                translate(key, self._lang, count=offer.input_count) + " " + translate("keep.offer.hint", self._lang)
+            )
+        if self._autosave.error:
+            lines.append(translate("keep.stopped", self._lang, reason=self._autosave.error))
         self._show(lines, offer is not None)
 
     def _show(self, lines: list[str], buttons: bool) -> None:
         text = "<br>".join(map(escape, lines))
-        change(self._text, value=f'<div role="status" lang="{self._lang}" style="{NOTE}">{text}</div>' if text else "")
-        change(self._buttons.layout, display=None if buttons else "none")
-        change(self.widget.layout, display=None if text else "none")
+        update_traits(
+            self._text,
+            value=f'<div role="status" lang="{self._lang}" style="{NOTE_STYLE}">{text}</div>' if text else "",
+        )
+        update_traits(self._buttons.layout, display=None if buttons else "none")
+        update_traits(self.widget.layout, display=None if text else "none")
 
     def _resume(self) -> None:
         def progress(done: int, of: int) -> None:
             if done % 10 == 0 or done == of:
-                self._show([say("keep.resuming", self._lang, done=done, all=of)], False)
+                self._show([translate("keep.resuming", self._lang, done=done, all=of)], False)
 
         self._autosave.resume(progress)
         self.refresh()
 
-    def _afresh(self) -> None:
-        self._autosave.afresh()
+    def _decline(self) -> None:
+        self._autosave.decline_resume()
         self.refresh()

@@ -10,7 +10,7 @@ import traitlets
 STATIC = Path(__file__).parents[1] / "static"
 
 
-class Listing(anywidget.AnyWidget):
+class ClickableHtml(anywidget.AnyWidget):
     """Shows `html`; `picked` is called with the value of ``data-pick`` when an element that has one is clicked."""
 
     _esm = STATIC / "listing.js"

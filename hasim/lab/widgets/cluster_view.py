@@ -12,17 +12,17 @@ from typing import TYPE_CHECKING, Any
 import anywidget
 import traitlets
 
-from hasim.i18n import say
+from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.libraries import call_when_loaded, get_plot_status
 from hasim.lab.styles import load_css
-from hasim.linux.time_formats import local
+from hasim.linux.time_formats import to_local_time
 from hasim.pacemaker import World
 from hasim.plotting.rendering import CSS_DPI, RENDER_LOCK, encode_figure, open_figure
 from hasim.session import Session
 from hasim.session.steps import Step
-from hasim.views.animation import Film, Frame, film, still
-from hasim.views.animation.outage_text import outage
+from hasim.views.animation import AnimationFrame, ClusterAnimation, build_animation, build_still
+from hasim.views.animation.outage_text import describe_outage
 from hasim.views.cluster import ClusterView
 from hasim.views.collect import build_cluster_view
 from hasim.views.palette import DARK, LIGHT
@@ -32,18 +32,18 @@ if TYPE_CHECKING:
 
 STATIC = Path(__file__).with_name("static")
 SCRIPT = "".join((STATIC / name).read_text(encoding="utf-8") for name in ("timeline.js", "live.js"))
-WORDS = ("region", "visitor", "gateway", "network", "nowhere", "again", "keep", "hint")
+LABEL_KEYS = ("region", "visitor", "gateway", "network", "nowhere", "again", "keep", "hint")
 """The texts that the picture needs: keys of `hasim.i18n.lab.live`."""
 
-SENDING = 0.002
+SEND_DELAY = 0.002
 """Seconds that the kernel's other thread gets to send the first frame, before the rest of the step is computed."""
 
 
-class Live(anywidget.AnyWidget):
+class ClusterWidget(anywidget.AnyWidget):
     """A widget that plays films of the cluster; its script needs no network.
 
     `shown` is a film as plain values: `frames`; the `sentence` that summarises them; and `number`, by which the page
-    distinguishes a film that grows from a new one. With `still`, the last frame is shown at once; with `open`, more
+    distinguishes a film that grows from a new one. With `build_still`, the last frame is shown at once; with `open`, more
     frames will follow. `veil` is a text in place of the picture. `question` is for a class: what happened after the
     last frame is hidden. `moved` names what runs on another node than before the film, and that earlier node; `also` is
     the sentence in another language, or "".
@@ -59,7 +59,7 @@ class Live(anywidget.AnyWidget):
 
     def __init__(self, board: str) -> None:
         super().__init__(board=board)
-        self.film = Film(())
+        self.animation = ClusterAnimation(())
         """The film that is shown, to be saved when the page asks for it."""
         self._source: tuple[Session, Session] | None = None
         self.on_msg(self._handle_message)
@@ -105,7 +105,7 @@ class Live(anywidget.AnyWidget):
                 plot_timelines(timeline, figure=figure, lang=lang, recent=True)
                 plot = encode_figure(figure, pixel_ratio=request["ratio"])
         except Exception as error:  # Otherwise the previous image would pass for the current one.
-            return {"status": say("report.failed", lang, error=f"{type(error).__name__}: {error}")}
+            return {"status": translate("report.failed", lang, error=f"{type(error).__name__}: {error}")}
         return {"src": plot.to_uri(), "alt": plot.alt_text}
 
     def _invalidate_plot(self) -> None:
@@ -113,109 +113,111 @@ class Live(anywidget.AnyWidget):
 
     def _send_animation(self) -> None:
         """Send the film to the page as one animated SVG, to be saved as a file."""
-        from hasim.export.animated_svg import animated
+        from hasim.export.animated_svg import render_animated_svg
 
-        self.send({"svg": animated(self.film.frames, self.shown["lang"], self.film.sentence)})
+        self.send({"svg": render_animated_svg(self.animation.frames, self.shown["lang"], self.animation.summary)})
 
 
 @dataclass(frozen=True, slots=True)
-class Told:
+class ShownAnimation:
     """A film that was shown: its name in the page, the world before it, and the film itself."""
 
     name: str
     before: World
-    film: Film
+    animation: ClusterAnimation
 
 
-class Reel:
-    """Turns a session's history into what `Live` shows: a film of new steps, or a still picture after going back.
+class ClusterAnimator:
+    """Turns a session's history into what `ClusterWidget` shows: a film of new steps, or a still picture after going back.
 
     Everything that one cell of the notebook does is one film. If `live` is None, films are made but not shown.
     """
 
-    def __init__(self, live: Live | None, lang: str) -> None:
-        self._live, self.lang = live, lang
+    def __init__(self, live: ClusterWidget | None, lang: str) -> None:
+        self._widget, self.lang = live, lang
         self._numbers = count(1)
         self._number = 0
         self._origin: World | None = None
-        self._done: tuple[Step, ...] = ()
+        self._shown_history: tuple[Step, ...] = ()
         self._next: tuple[World | None, tuple[Step, ...]] = None, ()
-        self._told: Told | None = None
-        self._seen: World | None = None
-        self.also = ""
+        self._unfinished: ShownAnimation | None = None
+        self._shown_world: World | None = None
+        self.second_language = ""
         """A second language for the sentence of a film, "" for none."""
-        self.film = Film(())
+        self.animation = ClusterAnimation(())
 
-    def _news(self, session: Session) -> tuple[World, tuple[Step, ...]]:
+    def _find_new_steps(self, session: Session) -> tuple[World, tuple[Step, ...]]:
         """The world before the new steps, and these steps; none if the session went back or is another one."""
-        past, now = self._done, session.history
-        if self._origin is not session.origin or any(a is not b for a, b in zip(past, now, strict=False)):
+        past, now = self._shown_history, session.history
+        if self._origin is not session.initial_world or any(a is not b for a, b in zip(past, now, strict=False)):
             return session.world, ()
-        return (past[-1].world if past else session.origin), now[len(past) :]
+        return (past[-1].world if past else session.initial_world), now[len(past) :]
 
-    def begin(self, session: Session, name: str) -> None:
+    def show_first_frame(self, session: Session, name: str) -> None:
         """Show the first frame of a step while the rest of it is still being computed."""
-        before, new = self._news(session)
-        if new and not self._number and self._live is not None:
+        before, new = self._find_new_steps(session)
+        if new and not self._number and self._widget is not None:
             self._number = next(self._numbers)
-            self._put(session, name, film(before, new, self.lang), more=True)
-            time.sleep(SENDING)
+            self._send(session, name, build_animation(before, new, self.lang), more=True)
+            time.sleep(SEND_DELAY)
 
-    def wait(self, question: str) -> None:
+    def show_question(self, question: str) -> None:
         """Keep the present picture, under a question; what is done meanwhile will be part of the next film."""
-        if self._live is not None:
+        if self._widget is not None:
             told = {"film": "", "sentence": "", "also": "", "moved": {}}
             asked = {**told, "number": next(self._numbers), "question": question}
-            last = self._live.shown["frames"][-1:]
-            self._live.shown = {**self._live.shown, **asked, "frames": last, "still": True, "open": False}
-            self._seen = None
+            last = self._widget.shown["frames"][-1:]
+            self._widget.shown = {**self._widget.shown, **asked, "frames": last, "still": True, "open": False}
+            self._shown_world = None
 
     def show(self, session: Session, name: str) -> None:
         """Show everything that is new since the last film."""
-        before, new = self._news(session)
-        if not new and self._seen is session.world:
+        before, new = self._find_new_steps(session)
+        if not new and self._shown_world is session.world:
             return
-        self._seen = session.world
+        self._shown_world = session.world
         self._number = self._number or next(self._numbers)
-        self.film = film(before, new, self.lang) if new else still(session.world)
-        moved = moves(build_cluster_view(before), build_cluster_view(session.world)) if new else {}
-        also = film(before, new, self.also).sentence if new and self.also else ""
-        self._put(session, name, self.film, at_rest=not new, moved=moved, also=also)
-        self._told = Told(self._key, before, self.film) if new else None
-        self._next = session.origin, session.history
+        self.animation = build_animation(before, new, self.lang) if new else build_still(session.world)
+        moved = find_moved_instances(build_cluster_view(before), build_cluster_view(session.world)) if new else {}
+        also = build_animation(before, new, self.second_language).summary if new and self.second_language else ""
+        self._send(session, name, self.animation, at_rest=not new, moved=moved, also=also)
+        self._unfinished = ShownAnimation(self._key, before, self.animation) if new else None
+        self._next = session.initial_world, session.history
         if not new or not kernel.CURRENT.in_cell:
-            self.end()
+            self.finish()
 
-    def end(self) -> Told | None:
+    def finish(self) -> ShownAnimation | None:
         """End the present film, so that further steps begin another one; returns the film that ended, if any."""
-        told, self._told = self._told, None
+        told, self._unfinished = self._unfinished, None
         self._number = 0
-        self._origin, self._done = self._next
+        self._origin, self._shown_history = self._next
         return told
 
     @property
     def _key(self) -> str:
         """The name of the present film in the page."""
-        return f"{self._live.board if self._live else 'session'}-{self._number}"
+        return f"{self._widget.board if self._widget else 'session'}-{self._number}"
 
-    def cover(self, session: Session, name: str, text: str) -> None:
+    def show_message(self, session: Session, name: str, text: str) -> None:
         """Show a text in place of the picture; the page gets no other data than the time."""
-        clock = f"{local(session.clock(), session.world.timezone):%H:%M:%S}"
-        self._number, self._seen = next(self._numbers), None
-        self._put(
+        clock = f"{to_local_time(session.timestamp(), session.world.timezone):%H:%M:%S}"
+        self._number, self._shown_world = next(self._numbers), None
+        self._send(
             session,
             name,
-            Film((Frame(ClusterView((), has_status=False, time=session.world.time, clock=clock)),)),
+            ClusterAnimation(
+                (AnimationFrame(ClusterView((), has_status=False, time=session.world.time, clock=clock)),)
+            ),
             veil=text,
             at_rest=True,
         )
         self._number = 0
 
-    def _put(
+    def _send(
         self,
         session: Session,
         name: str,
-        made: Film,
+        made: ClusterAnimation,
         *,
         veil: str = "",
         more: bool = False,
@@ -223,37 +225,37 @@ class Reel:
         moved: Mapping[str, str] | None = None,
         also: str = "",
     ) -> None:
-        if self._live is None:
+        if self._widget is None:
             return
-        missed = "" if veil else outage(made.frames[-1].view, self.lang)
-        self._live.film = made
-        self._live.shown = {
+        missed = "" if veil else describe_outage(made.frames[-1].view, self.lang)
+        self._widget.animation = made
+        self._widget.shown = {
             "number": self._number,
             "film": self._key,
             "session": name,
             "lang": self.lang,
             "frames": [frame.to_json(self.lang) for frame in made.frames],
-            "sentence": "" if more else made.sentence,
+            "sentence": "" if more else made.summary,
             "still": at_rest,
             "open": more,
             "veil": veil,
             "question": "",
             "moved": moved or {},
             "also": also,
-            "plot": self._live.shown.get("plot", 0) + 1,
-            "words": words(self.lang) | ({"hint": missed} if missed else {}),
+            "plot": self._widget.shown.get("plot", 0) + 1,
+            "words": get_labels(self.lang) | ({"hint": missed} if missed else {}),
         }
         if not more:
-            self._live.set_plot_source(None if veil else session)
+            self._widget.set_plot_source(None if veil else session)
 
 
-def moves(before: ClusterView, now: ClusterView) -> dict[str, str]:
+def find_moved_instances(before: ClusterView, now: ClusterView) -> dict[str, str]:
     """The earlier machine of each item that runs on one machine, and on another one than before, by the item's key."""
-    old, new = _places(before), _places(now)
+    old, new = _group_nodes_by_key(before), _group_nodes_by_key(now)
     return {key: old[key][0] for key, on in new.items() if len(on) == len(old.get(key, ())) == 1 and on != old[key]}
 
 
-def _places(seen: ClusterView) -> dict[str, list[str]]:
+def _group_nodes_by_key(seen: ClusterView) -> dict[str, list[str]]:
     """The machines on which each item runs, by the item's key."""
     found: dict[str, list[str]] = {}
     for instance in seen.instances:
@@ -262,6 +264,6 @@ def _places(seen: ClusterView) -> dict[str, list[str]]:
     return found
 
 
-def words(lang: str) -> dict[str, str]:
+def get_labels(lang: str) -> dict[str, str]:
     """What the picture says of itself."""
-    return {key: say(f"live.{key}", lang) for key in WORDS}
+    return {key: translate(f"live.{key}", lang) for key in LABEL_KEYS}

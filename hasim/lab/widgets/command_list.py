@@ -2,15 +2,20 @@
 
 from collections.abc import Iterable
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import anywidget
 import traitlets
 
-from hasim.i18n import say
+from hasim.i18n import translate
+from hasim.lab.dock import find_variable_name
+from hasim.lab.model.equivalent_commands import ToolCommands, find_last_equivalents
 from hasim.lab.styles import load_css
-from hasim.lab.widgets.base import change
-from hasim.tools.quoting import typed
+from hasim.lab.widgets.base import update_traits
+from hasim.tools.quoting import quote_command
+
+if TYPE_CHECKING:
+    from hasim.lab.board import Board
 
 STATIC = Path(__file__).parents[1] / "static"
 
@@ -24,7 +29,7 @@ class CommandList(anywidget.AnyWidget):
     words = traitlets.Dict().tag(sync=True)
 
     def __init__(self, lang: str, **traits: Any) -> None:
-        words = {"copy": say("command.copy", lang), "copied": say("command.copied", lang)}
+        words = {"copy": translate("command.copy", lang), "copied": translate("command.copied", lang)}
         super().__init__(words=words, **traits)
         self._lang = lang
 
@@ -34,6 +39,30 @@ class CommandList(anywidget.AnyWidget):
         A line with a line break or another control character, which a terminal would execute as soon as it is pasted,
         is replaced by a single printable line that does the same.
         """
-        plain = [(tool, line if line.isprintable() else typed("eval", line)) for tool, line in lines]
-        rows = [{"tool": say(f"command.tool.{tool}", self._lang), "text": line} for tool, line in plain]
-        change(self, lines=rows)
+        plain = [(tool, line if line.isprintable() else quote_command("eval", line)) for tool, line in lines]
+        rows = [{"tool": translate(f"command.tool.{tool}", self._lang), "text": line} for tool, line in plain]
+        update_traits(self, lines=rows)
+
+
+class EquivalentCommandsBar:
+    """A list of commands that is hidden while it is empty."""
+
+    def __init__(self, board: "Board") -> None:
+        self._board = board
+        self.widget = CommandList(board.lang)
+        self.widget.add_class("hasim-said")
+
+    def refresh(self) -> None:
+        """Show the equivalents of the session's last command; if they cannot be found, show nothing.
+
+        While the pictures are hidden, nothing is shown, because it could reveal what the command changed.
+        """
+        try:
+            session = self._board.session
+            said: ToolCommands = (
+                () if self._board.hidden else find_last_equivalents(session, find_variable_name(session, "session"))
+            )
+        except Exception:
+            said = ()
+        self.widget.show(said)
+        update_traits(self.widget.layout, display=None if said else "none")

@@ -1,61 +1,120 @@
 """A box to load one's own configuration, and the findings about it; for the Board's panel and for `bring()`."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Mapping
 from html import escape
 from typing import Any
 
 import ipywidgets as widgets
 
 from hasim.cib import CibError
-from hasim.i18n import say
-from hasim.importers import IntakeError, Mode, Taken, take
-from hasim.lab.panels.base import ALERT, SHEET, label
-from hasim.lab.parts.own_page import findings_page, forecast_page
-from hasim.lab.widgets.base import button, change
+from hasim.i18n import format_list, translate
+from hasim.importers import ConfigImportError, ImportedConfig, ImportMode, SchedulerForecast, parse_config
+from hasim.importers.cib_explainer import CibExplainer
+from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, create_button, create_label, update_traits
+from hasim.views.palette import LIGHT
+
+CELL = f"border:1px solid {LIGHT.divider};padding:3px 8px;text-align:left;vertical-align:top"
+
+MAX_CAUSES = 5
+"""The number of resources that run nowhere for which the cause is given; finding each of them takes time."""
+
+
+def render_import_notes(taken: ImportedConfig, lang: str) -> str:
+    """The kind of the configuration, whether it can run, and everything that is different in hasim."""
+    mode = "own.live" if taken.mode is ImportMode.LIVE else "own.static"
+    nodes, resources = len(taken.nodes), taken.resource_count
+    told = f"{translate(f'own.kind.{taken.format}', lang)} {translate(mode, lang, nodes=nodes, resources=resources)}"
+    names = [translate(f"own.column.{name}", lang) for name in ("element", "done", "means")]
+    rows = [
+        (each.describe_elements(lang), each.describe_handling(lang), each.describe_consequence(lang))
+        for each in taken.notes
+    ]
+    title = translate("own.findings", lang)
+    body = f"<p><b>{escape(told)}</b></p><details open><summary>{escape(title)}</summary>{_render_table(names, rows)}</details>"
+    return f'<div class="hasim-own-findings" role="status" lang="{lang}" style="{PANEL_STYLE}">{body}</div>'
+
+
+def render_forecast(found: SchedulerForecast, lang: str) -> str:
+    """The scheduler's actions, where each resource would run after them, and why some would run nowhere."""
+    actions = "".join(f"<li><code>{escape(line)}</code></li>" for line in found.actions)
+    did = f"<ul>{actions}</ul>" if actions else f"<p>{escape(translate('own.actions.none', lang))}</p>"
+    names = [translate(f"own.places.{name}", lang) for name in ("resource", "before", "after", "moved")]
+    moved = {name: translate("own.places.yes", lang) for name in found.moved}
+    if found.stopped:
+        asked = CibExplainer(found.cib, lang)
+        moved |= {name: asked.why(name).cause for name in found.stopped[:MAX_CAUSES]}
+    rows = [
+        (
+            name,
+            _format_roles(found.before[name], lang),
+            _format_roles(found.after.get(name, {}), lang),
+            moved.get(name, ""),
+        )
+        for name in sorted(found.before, key=lambda name: (name not in moved, name))
+    ]
+    parts = [f"<p><b>{escape(translate('own.actions', lang))}</b></p>", did]
+    parts += [f"<p><b>{escape(translate('own.places', lang))}</b></p>", _render_table(names, rows)]
+    return f'<div class="hasim-own-forecast" role="status" lang="{lang}" style="{PANEL_STYLE}">{"".join(parts)}</div>'
+
+
+def _format_roles(roles: Mapping[str, str], lang: str) -> str:
+    shown = [node if role == "Started" else f"{node} ({role})" for node, role in sorted(roles.items())]
+    return format_list(shown, lang) if shown else translate("own.nowhere", lang)
+
+
+def _render_table(names: Iterable[str], rows: Iterable[Iterable[str]]) -> str:
+    """A table with a heading for each column, which scrolls if it is long."""
+    head = "".join(f'<th scope="col" style="{CELL}">{escape(name)}</th>' for name in names)
+    body = "".join(
+        "<tr>" + "".join(f'<td style="{CELL}">{escape(cell)}</td>' for cell in row) + "</tr>" for row in rows
+    )
+    whole = f'<table style="border-collapse:collapse"><thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>'
+    return f'<div tabindex="0" style="max-height:360px;overflow:auto">{whole}</div>'
+
 
 NOTHING, DEAD, DOWN = "nothing", "dead", "down"
 
 
-class OwnBox:
+class ConfigUpload:
     """Loads a configuration that is pasted or uploaded, and shows the findings about it.
 
     `live` is called with a configuration that can run; for any other, the scheduler's decisions can be asked for.
     """
 
-    def __init__(self, lang: str, live: Callable[[Taken], None]) -> None:
+    def __init__(self, lang: str, live: Callable[[ImportedConfig], None]) -> None:
         self._lang, self._live = lang, live
-        self._taken: Taken | None = None
+        self._taken: ImportedConfig | None = None
         self._text = widgets.Textarea(
-            description=say("own.paste", lang), rows=6, layout=widgets.Layout(width="98%"),
+            description=translate("own.paste", lang), rows=6, layout=widgets.Layout(width="98%"),
             style={"description_width": "initial"},
         )  # fmt: skip
         self._upload = widgets.FileUpload(
             accept=".xml,.txt,.crm,.cib,.conf",
-            description=say("own.upload", lang),
-            tooltip=say("own.upload", lang),
+            description=translate("own.upload", lang),
+            tooltip=translate("own.upload", lang),
             layout=widgets.Layout(width="auto"),
         )
-        self._upload.observe(self._uploaded, "value")
-        go = button(say("own.go", lang), self._pasted, style="primary", icon="sign-in")
+        self._upload.observe(self._on_upload, "value")
+        go = create_button(translate("own.go", lang), self._on_paste, style="primary", icon="sign-in")
         for key, made in (("text", self._text), ("upload", self._upload), ("go", go)):
             made.add_class(f"hasim-own-{key}")
-        intro = widgets.HTML(f'<div lang="{lang}" style="{SHEET}">{escape(say("own.intro", lang))}</div>')
+        intro = widgets.HTML(f'<div lang="{lang}" style="{PANEL_STYLE}">{escape(translate("own.intro", lang))}</div>')
         self._told = widgets.HTML()
-        self._ask = self._question()
+        self._ask = self._create_forecast_form()
         self._answer = widgets.HTML()
         self.widget = widgets.VBox(
             [intro, self._text, widgets.HBox([self._upload, go]), self._told, self._ask, self._answer]
         )
 
-    def _question(self) -> widgets.HBox:
+    def _create_forecast_form(self) -> widgets.HBox:
         lang = self._lang
         self._node = widgets.Dropdown(options=[], layout=widgets.Layout(width="14em", margin="2px"))
-        events = [(say(f"own.ask.{key}", lang), key) for key in (DEAD, DOWN, NOTHING)]
+        events = [(translate(f"own.ask.{key}", lang), key) for key in (DEAD, DOWN, NOTHING)]
         self._event = widgets.Dropdown(options=events, layout=widgets.Layout(width="16em", margin="2px"))
-        go = button(say("own.ask.go", lang), self._forecast, style="primary", icon="question")
+        go = create_button(translate("own.ask.go", lang), self._forecast, style="primary", icon="question")
         for key, made in (("node", self._node), ("event", self._event), ("ask", go)):
             made.add_class(f"hasim-own-{key}")
-        words = label(say("own.ask", lang)), label(say("own.ask.node", lang))
+        words = create_label(translate("own.ask", lang)), create_label(translate("own.ask.node", lang))
         return widgets.HBox(
             [words[0], self._event, words[1], self._node, go],
             layout=widgets.Layout(display="none", flex_flow="row wrap"),
@@ -63,44 +122,46 @@ class OwnBox:
 
     # -- taking it --------------------------------------------------------------------------------------------------
 
-    def _uploaded(self, event: dict[str, Any]) -> None:
+    def _on_upload(self, event: dict[str, Any]) -> None:
         for file in event["new"]:
-            self.take(bytes(file["content"]))
+            self.load(bytes(file["content"]))
         self._upload.value = ()
 
-    def _pasted(self) -> None:
+    def _on_paste(self) -> None:
         if self._text.value.strip():
-            self.take(self._text.value)
+            self.load(self._text.value)
         else:
-            self._refuse(say("own.empty", self._lang))
+            self._show_error(translate("own.empty", self._lang))
 
-    def take(self, data: str | bytes) -> None:
+    def load(self, data: str | bytes) -> None:
         """Load a configuration; errors are shown in the box."""
         try:
-            taken = take(data)
-        except IntakeError as error:
-            self._refuse(say("own.error.unsupported", self._lang, error=error.said(self._lang)))
+            taken = parse_config(data)
+        except ConfigImportError as error:
+            self._show_error(translate("own.error.unsupported", self._lang, error=error.describe(self._lang)))
         except (CibError, ValueError) as error:
-            self._refuse(say("own.error.unsupported", self._lang, error=error))
+            self._show_error(translate("own.error.unsupported", self._lang, error=error))
         else:
-            self.tell(taken)
+            self.show_notes(taken)
             if self._text.value == data:  # else the page and the notebook keep what was pasted
-                change(self._text, value=taken.text() or data)
-            if taken.mode is Mode.LIVE:
+                update_traits(self._text, value=taken.dump_sanitized() or data)
+            if taken.mode is ImportMode.LIVE:
                 self._live(taken)
 
-    def _refuse(self, reason: str) -> None:
-        change(self._told, value=f'<div role="alert" lang="{self._lang}" style="{ALERT}">{escape(reason)}</div>')
+    def _show_error(self, reason: str) -> None:
+        update_traits(
+            self._told, value=f'<div role="alert" lang="{self._lang}" style="{ALERT_STYLE}">{escape(reason)}</div>'
+        )
 
-    def tell(self, taken: Taken) -> None:
+    def show_notes(self, taken: ImportedConfig) -> None:
         """Show the findings about a configuration."""
         self._taken = taken
-        change(self._told, value=findings_page(taken, self._lang))
-        change(self._answer, value="")
-        static = taken.mode is Mode.STATIC
+        update_traits(self._told, value=render_import_notes(taken, self._lang))
+        update_traits(self._answer, value="")
+        static = taken.mode is ImportMode.STATIC
         self._node.options = taken.nodes if static else ()
         self._node.value = taken.nodes[0] if static and taken.nodes else None
-        change(self._ask.layout, display=None if static else "none")
+        update_traits(self._ask.layout, display=None if static else "none")
 
     # -- asking the scheduler -----------------------------------------------------------------------------------------
 
@@ -109,4 +170,4 @@ class OwnBox:
             return
         node = (self._node.value,) if self._node.value else ()
         dead, down = (node if self._event.value == each else () for each in (DEAD, DOWN))
-        change(self._answer, value=forecast_page(self._taken.forecast(dead=dead, down=down), self._lang))
+        update_traits(self._answer, value=render_forecast(self._taken.forecast(dead=dead, down=down), self._lang))

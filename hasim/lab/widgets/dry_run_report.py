@@ -2,14 +2,14 @@
 
 from html import escape
 
-from hasim.analysis.dry_run import Fate, Places, Trial, wrong_lines
-from hasim.i18n import join, say
-from hasim.lab.panels.base import ALERT, SHEET
-from hasim.lab.widgets.text_diff import MONO, difference, html
+from hasim.analysis.dry_run import DryRun, NodeRoles, ResourceImpact, find_error_lines
+from hasim.i18n import format_list, translate
+from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE
+from hasim.lab.widgets.text_diff import MONOSPACE_STYLE, diff_lines, render_diff
 from hasim.views.palette import LIGHT
 
-PRINTED = (
-    f"{MONO};background:{LIGHT.surface};border:1px solid {LIGHT.divider};border-radius:4px;margin:2px 0;"
+OUTPUT_STYLE = (
+    f"{MONOSPACE_STYLE};background:{LIGHT.surface};border:1px solid {LIGHT.divider};border-radius:4px;margin:2px 0;"
     f"padding:4px 8px;"
     "white-space:pre-wrap;overflow-wrap:anywhere"
 )
@@ -17,68 +17,76 @@ CELL = 'style="text-align:left;vertical-align:top;padding:1px 12px 1px 0"'
 PLAIN_ROLES = ("Started",)
 
 
-def trial_page(trial: Trial, lang: str) -> str:
+def render_dry_run(trial: DryRun, lang: str) -> str:
     """The whole result of a trial."""
-    parts = [accepted(trial, lang)] if trial.accepted else [refused(trial, lang)]
-    return f'<div class="hasim-trial" lang="{lang}" style="{SHEET}">{"".join(parts)}</div>'
+    parts = [_render_accepted(trial, lang)] if trial.accepted else [_render_rejected(trial, lang)]
+    return f'<div class="hasim-trial" lang="{lang}" style="{PANEL_STYLE}">{"".join(parts)}</div>'
 
 
-def refused(trial: Trial, lang: str) -> str:
+def _render_rejected(trial: DryRun, lang: str) -> str:
     """Why the configuration would be refused, and the lines that cause it."""
     rows = [
-        f"<div>{escape(say('panel.configure.line', lang, number=number))}: <code>{escape(text.strip())}</code></div>"
-        for number, text in wrong_lines(trial)
+        f"<div>{escape(translate('panel.configure.line', lang, number=number))}: <code>{escape(text.strip())}</code></div>"
+        for number, text in find_error_lines(trial)
     ]
-    head = escape(say("panel.configure.refused", lang))
-    alert = f'<div role="alert" style="{ALERT}">{head}{"".join(rows)}</div>'
-    changes = _part("changes", html(difference(trial.before, trial.text)), lang) if trial.path.endswith(".crm") else ""
-    return alert + _printed("said", trial.said, lang) + changes
+    head = escape(translate("panel.configure.refused", lang))
+    alert = f'<div role="alert" style="{ALERT_STYLE}">{head}{"".join(rows)}</div>'
+    changes = (
+        _render_section("changes", render_diff(diff_lines(trial.before, trial.text)), lang)
+        if trial.path.endswith(".crm")
+        else ""
+    )
+    return alert + _render_output("said", trial.output, lang) + changes
 
 
-def accepted(trial: Trial, lang: str) -> str:
+def _render_accepted(trial: DryRun, lang: str) -> str:
     """What would change in the configuration, and the effects."""
-    changes = html(difference(trial.before, trial.after)) or escape(say("panel.configure.same", lang))
+    changes = render_diff(diff_lines(trial.before, trial.after)) or escape(translate("panel.configure.same", lang))
     return "".join(
         [
-            _part("changes", changes, lang),
-            _part("fates", fates(trial.fates, lang), lang) if trial.fates else "",
-            _printed("transition", trial.transition, lang),
-            _printed("verdict", trial.verdict or say("panel.configure.sound", lang), lang),
-            _printed("said", trial.said, lang),
+            _render_section("changes", changes, lang),
+            _render_section("fates", _render_impacts(trial.impacts, lang), lang) if trial.impacts else "",
+            _render_output("transition", trial.transition, lang),
+            _render_output("verdict", trial.verify_output or translate("panel.configure.sound", lang), lang),
+            _render_output("said", trial.output, lang),
         ]
     )
 
 
-def fates(found: tuple[Fate, ...], lang: str) -> str:
+def _render_impacts(found: tuple[ResourceImpact, ...], lang: str) -> str:
     """A table: where each resource runs before and after, the actions on it, and their reasons."""
-    names = [say(f"panel.configure.{name}", lang) for name in ("resource", "now", "then", "what")]
+    names = [translate(f"panel.configure.{name}", lang) for name in ("resource", "now", "then", "what")]
     head = "".join(f'<th scope="col" {CELL}>{escape(name)}</th>' for name in names)
-    return f"<table><thead><tr>{head}</tr></thead><tbody>{''.join(_fate(each, lang) for each in found)}</tbody></table>"
+    return f"<table><thead><tr>{head}</tr></thead><tbody>{''.join(_render_impact(each, lang) for each in found)}</tbody></table>"
 
 
-def _fate(fate: Fate, lang: str) -> str:
-    what = [f"{each.verb} {' → '.join(filter(None, (each.origin, each.destination)))}".strip() for each in fate.deeds]
-    reasons = join(fate.reasons(lang), lang)
+def _render_impact(fate: ResourceImpact, lang: str) -> str:
+    what = [f"{each.verb} {' → '.join(filter(None, (each.origin, each.destination)))}".strip() for each in fate.actions]
+    reasons = format_list(fate.list_reasons(lang), lang)
     text = ", ".join(dict.fromkeys(what)) + (f" ({reasons})" if reasons else "")
     if fate.failed:
-        text = "; ".join(filter(None, [text, say("panel.configure.fails", lang, nodes=join(list(fate.failed), lang))]))
-    quiet = not text and fate.now == fate.then
-    text = say("panel.configure.stays", lang) if quiet else text
-    cells = [fate.resource, _places(fate.now, lang), _places(fate.then, lang), text]
-    ink = f"color:{LIGHT.muted}" if quiet else "font-weight:bold" if fate.now != fate.then else ""
+        text = "; ".join(
+            filter(None, [text, translate("panel.configure.fails", lang, nodes=format_list(list(fate.failed), lang))])
+        )
+    quiet = not text and fate.before == fate.after
+    text = translate("panel.configure.stays", lang) if quiet else text
+    cells = [fate.resource, _format_roles(fate.before, lang), _format_roles(fate.after, lang), text]
+    ink = f"color:{LIGHT.muted}" if quiet else "font-weight:bold" if fate.before != fate.after else ""
     return f'<tr style="{ink}">' + "".join(f"<td {CELL}>{escape(cell)}</td>" for cell in cells) + "</tr>"
 
 
-def _places(places: Places, lang: str) -> str:
+def _format_roles(places: NodeRoles, lang: str) -> str:
     shown = [node if role in PLAIN_ROLES else f"{node} ({role})" for node, role in sorted(places.items())]
-    return ", ".join(shown) or say("panel.configure.nowhere", lang)
+    return ", ".join(shown) or translate("panel.configure.nowhere", lang)
 
 
-def _part(title: str, body: str, lang: str) -> str:
-    return f'<div style="margin-top:6px"><b>{escape(say(f"panel.configure.{title}", lang))}</b>{body}</div>'
+def _render_section(title: str, body: str, lang: str) -> str:
+    return f'<div style="margin-top:6px"><b>{escape(translate(f"panel.configure.{title}", lang))}</b>{body}</div>'
 
 
-def _printed(title: str, text: str, lang: str) -> str:
+def _render_output(title: str, text: str, lang: str) -> str:
     """The output of a tool; "" if there is none."""
     printed = text.strip("\n")
-    return _part(title, f'<pre style="{PRINTED}">{escape(printed)}</pre>', lang) if printed.strip() else ""
+    return (
+        _render_section(title, f'<pre style="{OUTPUT_STYLE}">{escape(printed)}</pre>', lang) if printed.strip() else ""
+    )

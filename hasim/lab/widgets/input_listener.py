@@ -11,17 +11,17 @@ from hasim.lab.styles import load_css
 
 STATIC = Path(__file__).with_name("static")
 SCRIPT = STATIC.joinpath("touch.js").read_text(encoding="utf-8")
-LOOK = load_css("board")
+STYLE = load_css("board")
 
 
-class Touch(anywidget.AnyWidget):
+class InputListener(anywidget.AnyWidget):
     """Listens to the pictures that are marked with the name of one Board. Its script needs no network.
 
     `visible` is whether the Board is on the screen or near it, as last reported by the page.
     """
 
     _esm = SCRIPT
-    _css = LOOK
+    _css = STYLE
     board = traitlets.Unicode().tag(sync=True)
     known_keys = traitlets.List(traitlets.Unicode()).tag(sync=True)
     large = traitlets.Bool(False).tag(sync=True)
@@ -31,16 +31,16 @@ class Touch(anywidget.AnyWidget):
         """`told` is called with {"pick": ...}, {"pick": ..., "offer": ...} or {"key": ...}."""
         super().__init__(board=board, known_keys=list(keys))
         self.layout.height = "0px"
-        self.on_msg(lambda _, content, __: self._hear(told, content))
+        self.on_msg(lambda _, content, __: self._handle_message(told, content))
 
-    def _hear(self, told: Callable[[dict[str, str]], None], content: Any) -> None:
+    def _handle_message(self, told: Callable[[dict[str, str]], None], content: Any) -> None:
         told({str(name): str(value) for name, value in dict(content).items()})
         self.send({"done": True})
 
-    def reveal(self, part: str, *, beside: bool = False) -> None:
+    def scroll_to(self, part: str, *, beside: bool = False) -> None:
         """Scroll to a part of the Board, a CSS selector; with `beside`, only if the Board stands beside the text."""
         self.send({"reveal": part, "beside": beside})
 
-    def menu(self, pick: str, title: str, offers: Sequence[tuple[str, str]], lang: str) -> None:
+    def show_menu(self, pick: str, title: str, offers: Sequence[tuple[str, str]], lang: str) -> None:
         """Open a menu beside the selection `pick`; `offers` are (key, label)."""
         self.send({"menu": {"pick": pick, "title": title, "offers": [list(each) for each in offers], "lang": lang}})

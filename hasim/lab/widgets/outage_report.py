@@ -5,68 +5,73 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from html import escape
 
-from hasim.analysis.failover_table import Line, Row, lines
-from hasim.analysis.formatters.outages_text import ends_of, faults_of, sentence
-from hasim.i18n import say
-from hasim.lab.model.background_search import Hunt, Told
+from hasim.analysis.failover_table import FailoverRow, FailoverRowGroup, group_rows
+from hasim.analysis.formatters.outages_text import describe_faults, describe_finding, describe_outcomes
+from hasim.i18n import translate
+from hasim.lab.model.background_search import BackgroundSearch, PendingFinding
 
 
-def state_html(hunt: Hunt, lang: str, *more: str) -> str:
+def render_search_status(hunt: BackgroundSearch, lang: str, *more: str) -> str:
     """How far the search is; numbers that still change are not read aloud."""
-    parts = (_state(hunt, lang), _relief(hunt, lang), *more)
-    role = "" if hunt.busy else ' role="status"'
+    parts = (_describe_progress(hunt, lang), _describe_all_clear(hunt, lang), *more)
+    role = "" if hunt.is_running else ' role="status"'
     return f'<div lang="{lang}"{role}>{"".join(f"<p>{escape(each)}</p>" for each in parts if each)}</div>'
 
 
-def _state(hunt: Hunt, lang: str) -> str:
-    check = hunt.check
+def _describe_progress(hunt: BackgroundSearch, lang: str) -> str:
+    check = hunt.analysis
     if check is None:
-        return say("weak.begins", lang)
+        return translate("weak.begins", lang)
     if not check.services:
-        return say("weak.idle", lang)
-    search = check.search
-    if hunt.ended:
-        return say("weak.ended", lang, length=check.longest)
-    if not search.tried:
-        key = "weak.faults" if hunt.busy else "weak.stopped.faults"
-        return say(key, lang, done=len(check.table), count=check.faults)
-    return say("weak.series" if hunt.busy else "weak.stopped.series", lang, length=search.length, tried=search.tried)
+        return translate("weak.idle", lang)
+    search = check.trace_search
+    if hunt.is_finished:
+        return translate("weak.ended", lang, length=check.max_depth)
+    if not search.injection_count:
+        key = "weak.faults" if hunt.is_running else "weak.stopped.faults"
+        return translate(key, lang, done=len(check.failover_table), count=check.fault_count)
+    return translate(
+        "weak.series" if hunt.is_running else "weak.stopped.series",
+        lang,
+        length=search.depth,
+        tried=search.injection_count,
+    )
 
 
-def _relief(hunt: Hunt, lang: str) -> str:
+def _describe_all_clear(hunt: BackgroundSearch, lang: str) -> str:
     """That no single fault does any harm, once all have been tried."""
-    check = hunt.check
-    if check is None or not check.services or not (check.search.tried or hunt.ended):
+    check = hunt.analysis
+    if check is None or not check.services or not (check.trace_search.injection_count or hunt.is_finished):
         return ""
-    return "" if any(each.finding.single for each in hunt.found) else say("check.safe", lang)
+    return "" if any(each.finding.is_single_fault for each in hunt.findings) else translate("check.safe", lang)
 
 
-def finding_html(told: Told, lang: str) -> str:
+def render_finding(told: PendingFinding, lang: str) -> str:
     """What happens and what it ends in, the cause, and what would have prevented it."""
-    parts = [f'<p class="hasim-weak-what">{escape(sentence(told.finding, lang))}</p>']
+    parts = [f'<p class="hasim-weak-what">{escape(describe_finding(told.finding, lang))}</p>']
     if told.why:
         parts.append(f"<p>{escape(told.why)}</p>")
     if told.prevention:
-        parts.append(f"<p>{escape(say('check.prevent', lang, words=told.prevention))}</p>")
-    if told.finding.like:
-        parts.append(f"<p>{escape(say('check.like', lang, count=len(told.finding.like)))}</p>")
+        parts.append(f"<p>{escape(translate('check.prevent', lang, words=told.prevention))}</p>")
+    if told.finding.similar:
+        parts.append(f"<p>{escape(translate('check.like', lang, count=len(told.finding.similar)))}</p>")
     return f'<div lang="{lang}">{"".join(parts)}</div>'
 
 
-def table_html(rows: Iterable[Row], lang: str) -> str:
+def render_failover_table(rows: Iterable[FailoverRow], lang: str) -> str:
     """The failover table; what no user notices stands in one line below it."""
-    known = lines(rows)
-    quiet = [faults_of(each, lang) for each in known if each.rows[0].quiet]
-    heads = "".join(f"<th>{escape(say(f'weak.table.{key}', lang))}</th>" for key in ("fault", "end"))
-    body = "".join(_rows((each for each in known if not each.rows[0].quiet), lang))
-    below = say("check.quiet", lang, faults=say("check.semicolon", lang).join(quiet)) if quiet else ""
-    title = escape(say("weak.table.caption", lang))
+    known = group_rows(rows)
+    quiet = [describe_faults(each, lang) for each in known if each.rows[0].is_harmless]
+    heads = "".join(f"<th>{escape(translate(f'weak.table.{key}', lang))}</th>" for key in ("fault", "end"))
+    body = "".join(_render_rows((each for each in known if not each.rows[0].is_harmless), lang))
+    below = translate("check.quiet", lang, faults=translate("check.semicolon", lang).join(quiet)) if quiet else ""
+    title = escape(translate("weak.table.caption", lang))
     return f'<table lang="{lang}"><caption>{title}</caption><tr>{heads}</tr>{body}</table><p>{escape(below)}</p>'
 
 
-def _rows(known: Iterable[Line], lang: str) -> Iterator[str]:
+def _render_rows(known: Iterable[FailoverRowGroup], lang: str) -> Iterator[str]:
     for each in known:
-        bad = any(one.verdict.lost for one in each.outcomes)
+        bad = any(one.verdict.is_outage for one in each.outcomes)
         mark = ' class="hasim-weak-lost"' if bad else ""
-        end = escape(ends_of(each.outcomes, lang, named=False))
-        yield f"<tr{mark}><td>{escape(faults_of(each, lang))}</td><td>{end}</td></tr>"
+        end = escape(describe_outcomes(each.outcomes, lang, named=False))
+        yield f"<tr{mark}><td>{escape(describe_faults(each, lang))}</td><td>{end}</td></tr>"

@@ -12,7 +12,7 @@ from hasim.lab.styles import load_css
 STATIC = Path(__file__).parents[1] / "static"
 
 
-class Terminal(anywidget.AnyWidget):
+class TerminalWidget(anywidget.AnyWidget):
     """Shows `screen` above `prompt`; the arrow keys walk through `history`, oldest first.
 
     `run` is called with the typed text, `complete` with the text and the cursor position when Tab is pressed, `clear`
@@ -42,6 +42,6 @@ class Terminal(anywidget.AnyWidget):
         elif "clear" in content:
             self._clear()
 
-    def put(self, line: str, at: int | None = None) -> None:
+    def set_input(self, line: str, at: int | None = None) -> None:
         """Replace the text on the input line and place the cursor, by default at its end."""
         self.send({"line": line, "at": len(line) if at is None else at})

@@ -10,7 +10,7 @@ from hasim.views.palette import LIGHT
 
 CONTEXT = 2
 """The number of unchanged lines that are shown before and after a change."""
-MONO = "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-size:12.5px;line-height:1.4"
+MONOSPACE_STYLE = "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-size:12.5px;line-height:1.4"
 COLOURS = {
     "+": (LIGHT.accent_surface, LIGHT.accent),
     "-": (LIGHT.error_surface, LIGHT.error),
@@ -20,7 +20,7 @@ COLOURS = {
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class DiffLine:
     """A line: ``+`` added, ``-`` removed, a space for unchanged. `marks` are the (begin, end) ranges that differ."""
 
     sign: str
@@ -28,45 +28,45 @@ class Line:
     marks: tuple[tuple[int, int], ...] = ()
 
 
-def difference(before: str, after: str) -> list[Line]:
+def diff_lines(before: str, after: str) -> list[DiffLine]:
     """All lines of both texts. A line that was changed is a removed and an added one, with what differs marked."""
     old, new = before.splitlines(), after.splitlines()
-    lines: list[Line] = []
+    lines: list[DiffLine] = []
     for kind, a, b, c, d in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
         if kind == "equal":
-            lines += [Line(" ", text) for text in old[a:b]]
+            lines += [DiffLine(" ", text) for text in old[a:b]]
         elif kind == "replace" and b - a == d - c:
-            lines += [line for pair in zip(old[a:b], new[c:d], strict=True) for line in _changed(*pair)]
+            lines += [line for pair in zip(old[a:b], new[c:d], strict=True) for line in _diff_line(*pair)]
         else:
-            lines += [Line("-", text) for text in old[a:b]] + [Line("+", text) for text in new[c:d]]
+            lines += [DiffLine("-", text) for text in old[a:b]] + [DiffLine("+", text) for text in new[c:d]]
     return lines
 
 
-def _changed(old: str, new: str) -> list[Line]:
+def _diff_line(old: str, new: str) -> list[DiffLine]:
     steps = [each for each in SequenceMatcher(None, old, new, autojunk=False).get_opcodes() if each[0] != "equal"]
     gone = tuple((a, b) for _, a, b, _, _ in steps if b > a)
     come = tuple((c, d) for _, _, _, c, d in steps if d > c)
-    return [Line("-", old, gone), Line("+", new, come)]
+    return [DiffLine("-", old, gone), DiffLine("+", new, come)]
 
 
-def html(lines: list[Line]) -> str:
+def render_diff(lines: list[DiffLine]) -> str:
     """The changes with `CONTEXT` lines around each, as HTML; dots mark what is left out. "" if there are no changes."""
     near = {
         index + step for index, line in enumerate(lines) if line.sign != " " for step in range(-CONTEXT, CONTEXT + 1)
     }
     parts: list[str] = []
     for shown, group in groupby(enumerate(lines), lambda pair: pair[0] in near):
-        parts += [_row(line) for _, line in group] if shown else ['<div aria-hidden="true">⋮</div>']
-    return f'<div class="hasim-difference" style="{MONO}">{"".join(parts)}</div>' if near else ""
+        parts += [_render_line(line) for _, line in group] if shown else ['<div aria-hidden="true">⋮</div>']
+    return f'<div class="hasim-difference" style="{MONOSPACE_STYLE}">{"".join(parts)}</div>' if near else ""
 
 
-def _row(line: Line) -> str:
+def _render_line(line: DiffLine) -> str:
     back, ink = COLOURS[line.sign]
     style = f"background:{back};color:{ink};white-space:pre-wrap;overflow-wrap:anywhere"
-    return f'<div style="{style}">{line.sign} {"".join(_pieces(line))}</div>'
+    return f'<div style="{style}">{line.sign} {"".join(_iter_fragments(line))}</div>'
 
 
-def _pieces(line: Line) -> Iterator[str]:
+def _iter_fragments(line: DiffLine) -> Iterator[str]:
     """The text with what is new or gone in bold."""
     at = 0
     for begin, end in line.marks:

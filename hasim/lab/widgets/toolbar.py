@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING
 import ipywidgets as widgets
 
 from hasim.cib import INFINITY
-from hasim.i18n import say
-from hasim.lab.model.context_menu import outermost
-from hasim.lab.model.resource_choices import choose_resource, find_kill_node, movable
-from hasim.lab.widgets.base import button, change
+from hasim.i18n import translate
+from hasim.lab.model.context_menu import find_top_level_id
+from hasim.lab.model.resource_choices import choose_resource, find_kill_node, list_movable
+from hasim.lab.widgets.base import create_button, update_traits
 from hasim.session import SessionError
 from hasim.session.verbs import read_resources
 from hasim.views.scheduler_input import find_scheduler_input
@@ -23,23 +23,25 @@ if TYPE_CHECKING:
     from hasim.lab.board import Board
 
 
-class Actions:
+class Toolbar:
     """Buttons that kill, clean up or move the selected resource, and that undo the last step."""
 
     def __init__(self, board: Board) -> None:
         self._board, lang = board, board.lang
         slim = widgets.Layout(width="auto", margin="2px")
         self._resource = widgets.Dropdown(options=[], layout=widgets.Layout(width="8em", margin="2px"))
-        self._resource.observe(lambda _: self._follow(), "value")
+        self._resource.observe(lambda _: self._update_buttons(), "value")
         self._node = widgets.Dropdown(options=list(board.session.nodes), layout=slim)
-        self._kill = button(say("live.kill", lang), self._do_kill, style="danger", icon="bolt")
-        self._cleanup = button(
-            say("live.cleanup", lang), lambda: board.click(board.cleanup, self._chosen), icon="eraser"
+        self._kill = create_button(translate("live.kill", lang), self._on_kill, style="danger", icon="bolt")
+        self._cleanup = create_button(
+            translate("live.cleanup", lang),
+            lambda: board.call_from_widget(board.cleanup, self._selected),
+            icon="eraser",
         )
-        self._move = button(say("live.move", lang), self._do_move, icon="arrow-right")
-        self._undo = button(say("board.undo", lang), board.undo, icon="undo")
-        self._more = widgets.ToggleButton(description=say("live.more", lang), icon="ellipsis-h", layout=slim)
-        self._more.observe(lambda event: board.rest.open(event["new"]), "value")
+        self._move = create_button(translate("live.move", lang), self._on_move, icon="arrow-right")
+        self._undo = create_button(translate("board.undo", lang), board.undo, icon="undo")
+        self._more = widgets.ToggleButton(description=translate("live.more", lang), icon="ellipsis-h", layout=slim)
+        self._more.observe(lambda event: board.advanced_controls.open(event["new"]), "value")
         for made, key in (
             (self._resource, "resource"), (self._kill, "kill"), (self._cleanup, "cleanup"), (self._move, "move"),
             (self._node, "target"), (self._undo, "undo"), (self._more, "more"),
@@ -47,21 +49,23 @@ class Actions:
             made.add_class(f"hasim-act-{key}")
         move = widgets.HBox([self._move, self._node])
         self._verbs = widgets.HBox([self._resource, self._kill, self._cleanup, move])
-        self.widget = widgets.HBox([self._undo, self._verbs, self._more, board.finder.button])
+        self.widget = widgets.HBox([self._undo, self._verbs, self._more, board.outage_search.button])
         self.widget.add_class("hasim-actions")
 
     @property
-    def _chosen(self) -> str:
+    def _selected(self) -> str:
         return str(self._resource.value or "")
 
-    def _do_kill(self) -> None:
-        self._board.click(self._board.kill, self._chosen, find_kill_node(self._board.session, self._chosen))
+    def _on_kill(self) -> None:
+        self._board.call_from_widget(
+            self._board.kill, self._selected, find_kill_node(self._board.session, self._selected)
+        )
 
-    def _do_move(self) -> None:
+    def _on_move(self) -> None:
         cib = self._board.session.cib()
-        whole = outermost(cib, self._chosen) if cib is not None else self._chosen
+        whole = find_top_level_id(cib, self._selected) if cib is not None else self._selected
         node = str(self._node.value)
-        self._board.click(self._board.move, whole, node, self._needs_force(whole, node))
+        self._board.call_from_widget(self._board.move, whole, node, self._needs_force(whole, node))
 
     def _needs_force(self, name: str, node: str) -> bool:
         """Return whether stickiness would defeat a plain move, and a forced one (which leaves a ban) would succeed."""
@@ -79,27 +83,27 @@ class Actions:
         moved = scheduled.decision.cluster.resource(name) if scheduled else None
         return moved is not None and any(assigned.name == node for assigned in moved.assigned_nodes)
 
-    def _follow(self) -> None:
+    def _update_buttons(self) -> None:
         """Adapt the buttons to the selected resource, unless the picture is hidden: they would reveal the outcome."""
         if self._board.hidden:
             return
         session = self._board.session
-        change(self._kill, disabled=find_kill_node(session, self._chosen) is None)
-        here = {node for nodes in (session.running().get(self._chosen, ()),) for node in nodes}
+        update_traits(self._kill, disabled=find_kill_node(session, self._selected) is None)
+        here = {node for nodes in (session.running().get(self._selected, ()),) for node in nodes}
         target = next((node for node in session.nodes if node not in here), session.nodes[0])
-        change(self._node, value=target)
+        update_traits(self._node, value=target)
 
     def refresh(self, *, hidden: bool = False) -> None:
         """Update the row from the session; with `hidden`, whatever would reveal the outcome stays as it is."""
         session = self._board.session
-        change(self._undo, disabled=not session.can_undo)
-        change(self._more, value=self._board.rest.opened)
+        update_traits(self._undo, disabled=not session.can_undo)
+        update_traits(self._more, value=self._board.advanced_controls.opened)
         if hidden:
             return
-        resources = movable(session)
+        resources = list_movable(session)
         if tuple(self._resource.options) != resources:
-            chosen = choose_resource(session, self._chosen)
+            chosen = choose_resource(session, self._selected)
             self._resource.options = resources
             self._resource.value = chosen
-        change(self._verbs.layout, display=None if resources else "none")
-        self._follow()
+        update_traits(self._verbs.layout, display=None if resources else "none")
+        self._update_buttons()

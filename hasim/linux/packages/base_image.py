@@ -7,14 +7,14 @@ from functools import lru_cache
 
 from hasim.cib import Dialect
 from hasim.linux.fast_replace import replace
-from hasim.linux.filesystem import File, FileSystem, Kind
-from hasim.linux.machine import Address, Interface, Machine, SELinux, UnitState
+from hasim.linux.filesystem import FileEntry, FileSystem, FileType
+from hasim.linux.machine import InterfaceAddress, Machine, NetworkInterface, SELinuxMode, UnitState
 from hasim.linux.packages import config_files, manager
-from hasim.linux.packages.catalog import CLUSTER_PACKAGES, PCS, REPOSITORY_PACKAGE, SBD, catalog, repository_file
-from hasim.linux.packages.manager import Package
+from hasim.linux.packages.catalog import CLUSTER_PACKAGES, PCS, REPOSITORY_PACKAGE, SBD, get_catalog, get_repository_rpm
+from hasim.linux.packages.manager import RpmPackage
 from hasim.linux.power import with_kernel
 from hasim.linux.process import Process
-from hasim.linux.services.unitfile import wanted_at_boot
+from hasim.linux.services.unitfile import list_boot_units
 from hasim.linux.storage.disks import DISKS, PARTITIONS
 
 SECOND_INTERFACE = "ens34"
@@ -28,7 +28,7 @@ _LINKS = {"/bin": "usr/bin", "/sbin": "usr/sbin", "/lib": "usr/lib", "/lib64": "
 _DEVICES = ("/dev/null", "/dev/zero", "/dev/tty", "/dev/console", "/dev/urandom", "/dev/random")
 
 
-def bare_server(
+def create_bare_server(
     name: str,
     address: str,
     dialect: Dialect,
@@ -52,23 +52,23 @@ def bare_server(
     interfaces = _interfaces(name, address, interface, prefix)
     if second:
         interfaces = (*interfaces, _interfaces(name, second, SECOND_INTERFACE, prefix)[1])
-    return booted(replace(system, name=name, files=files, gateway=gateway, interfaces=interfaces))
+    return boot_machine(replace(system, name=name, files=files, gateway=gateway, interfaces=interfaces))
 
 
 @lru_cache(maxsize=8)
 def _base_system(dialect: Dialect, now: float) -> Machine:
     """The part that is the same on all servers of a generation; it is cached because installing it takes time."""
-    machine = Machine("", dialect, files=_skeleton(now), selinux=SELinux.DISABLED)
-    for package in catalog(dialect):
+    machine = Machine("", dialect, files=_skeleton(now), selinux=SELinuxMode.DISABLED)
+    for package in get_catalog(dialect):
         if package.repository == "base" and package.name not in _optional(dialect):
-            machine = manager.add(machine, package, now)
-    rpm_name, rpm_text = repository_file(dialect)
+            machine = manager.add_package(machine, package, now)
+    rpm_name, rpm_text = get_repository_rpm(dialect)
     return machine.with_file(f"/root/{rpm_name}", rpm_text, now=now)
 
 
 def _optional(dialect: Dialect) -> set[str]:
     """The distribution's packages that are not installed at first: the cluster software."""
-    ours = {each.name for each in catalog(dialect) if each.repository == "pacemaker"}
+    ours = {each.name for each in get_catalog(dialect) if each.repository == "pacemaker"}
     return ours | {PCS, SBD}
 
 
@@ -80,9 +80,9 @@ def _skeleton(now: float) -> FileSystem:
     for path, target in _LINKS.items():
         files = files.link(path, target, now=now)
     for path in _DEVICES:
-        files = files.put(path, File(Kind.DEVICE, mode=0o666, mtime=now))
+        files = files.put(path, FileEntry(FileType.DEVICE, mode=0o666, mtime=now))
     for path in (*DISKS, *PARTITIONS):
-        files = files.put(path, File(Kind.DEVICE, mode=0o660, group="disk", mtime=now))
+        files = files.put(path, FileEntry(FileType.DEVICE, mode=0o660, group="disk", mtime=now))
     texts = {
         "/etc/hostname": "",
         "/etc/hosts": "",
@@ -96,13 +96,15 @@ def _skeleton(now: float) -> FileSystem:
     return files
 
 
-def _interfaces(name: str, address: str, interface: str, prefix: int) -> tuple[Interface, ...]:
+def _interfaces(name: str, address: str, interface: str, prefix: int) -> tuple[NetworkInterface, ...]:
     numbers = [int(part) for part in address.split(".")]
     mac = "52:54:" + ":".join(f"{number:02x}" for number in numbers)
     broadcast = ".".join(map(str, _broadcast(numbers, prefix)))
-    loopback = Interface("lo", "00:00:00:00:00:00", (Address("127.0.0.1", 8, label="lo", permanent=True),))
-    own = Address(address, prefix, broadcast, interface, permanent=True)
-    return loopback, Interface(interface, mac, (own,))
+    loopback = NetworkInterface(
+        "lo", "00:00:00:00:00:00", (InterfaceAddress("127.0.0.1", 8, label="lo", permanent=True),)
+    )
+    own = InterfaceAddress(address, prefix, broadcast, interface, permanent=True)
+    return loopback, NetworkInterface(interface, mac, (own,))
 
 
 def _broadcast(numbers: Sequence[int], prefix: int) -> list[int]:
@@ -110,12 +112,12 @@ def _broadcast(numbers: Sequence[int], prefix: int) -> list[int]:
     return list(value.to_bytes(4, "big"))
 
 
-def booted(machine: Machine) -> Machine:
+def boot_machine(machine: Machine) -> Machine:
     """The machine an hour after a boot, with its enabled units active, but without simulating the boot."""
     machine = replace(with_kernel(machine), booted=_BOOTED)
-    for name in wanted_at_boot(machine.files):
+    for name in list_boot_units(machine.files):
         unit = machine.loaded[name]
-        words = unit.commands("ExecStart")[0].words
+        words = unit.get_commands("ExecStart")[0].words
         stem = words[0].rpartition("/")[2]
         process = Process(machine.processes.next_pid, 1, stem, " ".join(words), started=_BOOTED, unit=name)
         machine = replace(
@@ -133,18 +135,18 @@ def install(
 
     pcs and sbd are installed from the distribution, since the cluster's repository does not have them.
     """
-    everything = catalog(machine.dialect)
+    everything = get_catalog(machine.dialect)
     for name in names:
         if name == REPOSITORY_PACKAGE:
-            machine = manager.add(_without_distribution(machine), _find(everything, name), now)
+            machine = manager.add_package(_without_distribution(machine), _find(everything, name), now)
         elif name in (PCS, SBD):
-            machine = manager.add(machine, _find(everything, name), now)
+            machine = manager.add_package(machine, _find(everything, name), now)
         else:
             machine = manager.install(machine, everything, [name], now)
     return machine
 
 
-def _find(everything: Sequence[Package], name: str) -> Package:
+def _find(everything: Sequence[RpmPackage], name: str) -> RpmPackage:
     return next(each for each in everything if each.name == name)
 
 

@@ -7,7 +7,7 @@ from functools import cache
 from hasim.cib import Dialect
 from hasim.linux.packages import config_files, unit_files
 from hasim.linux.packages.executables import AGENTS, BASE_PROGRAMS, CLUSTER_PROGRAMS, DAEMONS
-from hasim.linux.packages.manager import Package, rpm_text
+from hasim.linux.packages.manager import RpmPackage, format_rpm
 from hasim.linux.packages.server_packages import SERVERS
 
 _UNITS = "/usr/lib/systemd/system"
@@ -57,7 +57,7 @@ CLUSTER_PACKAGES = ("pacemaker-all",)
 
 
 @cache
-def catalog(dialect: Dialect) -> tuple[Package, ...]:
+def get_catalog(dialect: Dialect) -> tuple[RpmPackage, ...]:
     """All packages of a generation, installed or not."""
     cluster = [
         p for column, repository in enumerate(("base", "pacemaker")) for p in _cluster(dialect, column, repository)
@@ -65,9 +65,9 @@ def catalog(dialect: Dialect) -> tuple[Package, ...]:
     return (*_base_system(dialect), _httpd(dialect), *cluster, *_repository(dialect), *SERVERS)
 
 
-def named(dialect: Dialect, name: str, version: str) -> Package | None:
+def find_package(dialect: Dialect, name: str, version: str) -> RpmPackage | None:
     """The package with a name and version, such as those that a machine's `packages` holds; None if there is none."""
-    return next((each for each in catalog(dialect) if (each.name, each.version) == (name, version)), None)
+    return next((each for each in get_catalog(dialect) if (each.name, each.version) == (name, version)), None)
 
 
 # -- the base system -----------------------------------------------------------------------------------------------
@@ -81,10 +81,10 @@ def _daemon(
     arguments: str = "",
     enabled: bool = True,
     clients: tuple[str, ...] = (),
-) -> Package:
+) -> RpmPackage:
     service = f"{unit}.service"
-    text = unit_files.plain(description, f"{path}{arguments}")
-    return Package(
+    text = unit_files.render_daemon(description, f"{path}{arguments}")
+    return RpmPackage(
         name,
         "1-1",
         summary=description,
@@ -94,15 +94,15 @@ def _daemon(
     )
 
 
-def _base_system(dialect: Dialect) -> list[Package]:
+def _base_system(dialect: Dialect) -> list[RpmPackage]:
     targets = {
         "network.target": "Network",
         "network-online.target": "Network is Online",
         "multi-user.target": "Multi-User System",
         "time-sync.target": "System Time Synchronized",
     }
-    files = {f"{_UNITS}/{name}": unit_files.target(text) for name, text in targets.items()}
-    base = Package(
+    files = {f"{_UNITS}/{name}": unit_files.render_target(text) for name, text in targets.items()}
+    base = RpmPackage(
         "centos-release",
         _BASE[dialect],
         files={
@@ -110,12 +110,12 @@ def _base_system(dialect: Dialect) -> list[Package]:
             f"{_UNITS}/systemd-modules-load.service": unit_files.MODULES_LOAD,
             "/etc/yum.repos.d/CentOS-Base.repo": config_files.CENTOS_BASE_REPO,
             "/etc/redhat-release": f"{config_files.RELEASES[dialect]}\n",
-            "/etc/os-release": config_files.os_release(config_files.RELEASES[dialect]),
+            "/etc/os-release": config_files.render_os_release(config_files.RELEASES[dialect]),
         },
         summary="Release files",
     )
     programs = [
-        Package(
+        RpmPackage(
             name,
             "1-1",
             programs=tuple(paths),
@@ -143,7 +143,7 @@ def _base_system(dialect: Dialect) -> list[Package]:
     return [base, *programs, *daemons]
 
 
-def _firewalld() -> Package:
+def _firewalld() -> RpmPackage:
     return _daemon(
         "firewalld",
         "firewalld",
@@ -155,14 +155,14 @@ def _firewalld() -> Package:
     )
 
 
-def _httpd(dialect: Dialect) -> Package:
+def _httpd(dialect: Dialect) -> RpmPackage:
     modules = {
-        f"/etc/httpd/conf.modules.d/{name}": config_files.load_modules(names)
+        f"/etc/httpd/conf.modules.d/{name}": config_files.render_load_modules(names)
         for name, names in config_files.HTTPD_MODULES.items()
     }
     processing = "mpm_prefork" if dialect.has_centos_7_programs else "mpm_event"
-    modules["/etc/httpd/conf.modules.d/00-mpm.conf"] = config_files.load_modules(processing)
-    return Package(
+    modules["/etc/httpd/conf.modules.d/00-mpm.conf"] = config_files.render_load_modules(processing)
+    return RpmPackage(
         "httpd",
         _HTTPD[dialect],
         summary="Apache HTTP Server",
@@ -188,7 +188,7 @@ def _httpd(dialect: Dialect) -> Package:
 # -- the cluster software ------------------------------------------------------------------------------------------
 
 
-def _cluster(dialect: Dialect, column: int, repository: str) -> list[Package]:
+def _cluster(dialect: Dialect, column: int, repository: str) -> list[RpmPackage]:
     """The cluster packages of the distribution (``column`` 0) or of the cluster's repository (``column`` 1)."""
     builders = {
         "pacemaker": _pacemaker,
@@ -209,12 +209,12 @@ def _cluster(dialect: Dialect, column: int, repository: str) -> list[Package]:
     ]
 
 
-def _pacemaker(dialect: Dialect, version: str, repository: str) -> list[Package]:
+def _pacemaker(dialect: Dialect, version: str, repository: str) -> list[RpmPackage]:
     daemons = tuple(f"{dialect.daemon_directory}/{name}" for name in DAEMONS[dialect])
     agents = tuple(f"/usr/lib/ocf/resource.d/pacemaker/{name}" for name in AGENTS["pacemaker"])
     state = ("cib", "pengine", "cores", "blackbox")
     logs = () if dialect.logs_with_corosync else ("/var/log/pacemaker",)
-    main = Package(
+    main = RpmPackage(
         "pacemaker",
         version,
         repository,
@@ -223,8 +223,8 @@ def _pacemaker(dialect: Dialect, version: str, repository: str) -> list[Package]
         requires=("corosync", "pacemaker-cli", "pacemaker-cluster-libs", "pacemaker-libs", "resource-agents"),
         programs=("/usr/sbin/pacemakerd", *CLUSTER_PROGRAMS["pacemaker"], *daemons, *agents),
         files={
-            "/etc/sysconfig/pacemaker": config_files.pacemaker_sysconfig(dialect),
-            f"{_UNITS}/pacemaker.service": unit_files.pacemaker(dialect),
+            "/etc/sysconfig/pacemaker": config_files.render_pacemaker_sysconfig(dialect),
+            f"{_UNITS}/pacemaker.service": unit_files.render_pacemaker(dialect),
             f"{config_files.ALERTS}/alert_file.sh.sample": config_files.ALERT_FILE,
             f"{config_files.ALERTS}/alert_smtp.sh.sample": config_files.ALERT_SMTP,
         },
@@ -232,7 +232,7 @@ def _pacemaker(dialect: Dialect, version: str, repository: str) -> list[Package]
         users=("hacluster:x:189:189:cluster user:/home/hacluster:/sbin/nologin",),
     )
     program = "pacemaker_remoted" if dialect.has_early_daemons else "pacemaker-remoted"
-    remote = Package(
+    remote = RpmPackage(
         "pacemaker-remote",
         version,
         repository,
@@ -241,13 +241,13 @@ def _pacemaker(dialect: Dialect, version: str, repository: str) -> list[Package]
         requires=("pacemaker-cli", "pacemaker-libs", "resource-agents"),
         programs=(f"/usr/sbin/{program}", *CLUSTER_PROGRAMS["pacemaker"], *agents),
         files={
-            "/etc/sysconfig/pacemaker": config_files.pacemaker_sysconfig(dialect),
-            f"{_UNITS}/pacemaker_remote.service": unit_files.pacemaker_remote(program),
+            "/etc/sysconfig/pacemaker": config_files.render_pacemaker_sysconfig(dialect),
+            f"{_UNITS}/pacemaker_remote.service": unit_files.render_pacemaker_remote(program),
         },
         directories=("/etc/pacemaker", *logs),
         users=("hacluster:x:189:189:cluster user:/home/hacluster:/sbin/nologin",),
     )
-    tools = Package(
+    tools = RpmPackage(
         "pacemaker-cli",
         version,
         repository,
@@ -256,19 +256,19 @@ def _pacemaker(dialect: Dialect, version: str, repository: str) -> list[Package]
         requires=("pacemaker-libs",),
         programs=CLUSTER_PROGRAMS["pacemaker-cli"],
     )
-    libs = Package(
+    libs = RpmPackage(
         "pacemaker-libs", version, repository, size=630_000, summary="Core Pacemaker libraries", requires=("libqb",)
     )
-    cluster_libs = Package(
+    cluster_libs = RpmPackage(
         "pacemaker-cluster-libs", version, repository, size=160_000, summary="Cluster Libraries used by Pacemaker",
         requires=("corosynclib",),
     )  # fmt: skip
     return [main, remote, tools, libs, cluster_libs]
 
 
-def _corosync(dialect: Dialect, version: str, repository: str) -> list[Package]:
+def _corosync(dialect: Dialect, version: str, repository: str) -> list[RpmPackage]:
     script = ("/usr/share/corosync/corosync",) if dialect.has_corosync_2 else ()
-    main = Package(
+    main = RpmPackage(
         "corosync",
         version,
         repository,
@@ -279,11 +279,11 @@ def _corosync(dialect: Dialect, version: str, repository: str) -> list[Package]:
         files={
             "/etc/corosync/corosync.conf.example": config_files.COROSYNC_EXAMPLE,
             "/etc/sysconfig/corosync": config_files.COROSYNC_SYSCONFIG,
-            f"{_UNITS}/corosync.service": unit_files.corosync(dialect),
+            f"{_UNITS}/corosync.service": unit_files.render_corosync(dialect),
         },
         directories=("/etc/corosync", "/var/lib/corosync", "/var/log/cluster"),
     )
-    libs = Package(
+    libs = RpmPackage(
         "corosynclib",
         version,
         repository,
@@ -294,35 +294,37 @@ def _corosync(dialect: Dialect, version: str, repository: str) -> list[Package]:
     return [main, libs]
 
 
-def _resource_agents(dialect: Dialect, version: str, repository: str) -> list[Package]:
+def _resource_agents(dialect: Dialect, version: str, repository: str) -> list[RpmPackage]:
     agents = tuple(f"/usr/lib/ocf/resource.d/heartbeat/{name}" for name in AGENTS["heartbeat"])
     summary = "Open Source HA Reusable Cluster Resource Scripts"
-    target = {f"{_UNITS}/resource-agents-deps.target": unit_files.target("resource-agents dependencies")}
+    target = {f"{_UNITS}/resource-agents-deps.target": unit_files.render_target("resource-agents dependencies")}
     return [
-        Package("resource-agents", version, repository, size=460_000, summary=summary, programs=agents, files=target)
+        RpmPackage("resource-agents", version, repository, size=460_000, summary=summary, programs=agents, files=target)
     ]
 
 
-def _libqb(dialect: Dialect, version: str, repository: str) -> list[Package]:
+def _libqb(dialect: Dialect, version: str, repository: str) -> list[RpmPackage]:
     return [
-        Package("libqb", version, repository, size=96_000, summary="Library providing high performance logging and IPC")
+        RpmPackage(
+            "libqb", version, repository, size=96_000, summary="Library providing high performance logging and IPC"
+        )
     ]
 
 
-def _crmsh(dialect: Dialect, version: str, repository: str) -> list[Package]:
+def _crmsh(dialect: Dialect, version: str, repository: str) -> list[RpmPackage]:
     programs = ("/usr/sbin/crm",)
     summary = "High Availability cluster command-line interface"
-    return [Package("crmsh", version, repository, "noarch", 740_000, summary, ("pacemaker-cli",), programs)]
+    return [RpmPackage("crmsh", version, repository, "noarch", 740_000, summary, ("pacemaker-cli",), programs)]
 
 
-def _cluster_glue(dialect: Dialect, version: str, repository: str) -> list[Package]:
-    return [Package("cluster-glue", version, repository, size=240_000, summary="Reusable cluster components")]
+def _cluster_glue(dialect: Dialect, version: str, repository: str) -> list[RpmPackage]:
+    return [RpmPackage("cluster-glue", version, repository, size=240_000, summary="Reusable cluster components")]
 
 
-def _drbd_utils(dialect: Dialect, version: str, repository: str) -> list[Package]:
+def _drbd_utils(dialect: Dialect, version: str, repository: str) -> list[RpmPackage]:
     agents = tuple(f"/usr/lib/ocf/resource.d/linbit/{name}" for name in AGENTS["linbit"])
     return [
-        Package(
+        RpmPackage(
             "drbd-utils",
             version,
             repository,
@@ -334,12 +336,12 @@ def _drbd_utils(dialect: Dialect, version: str, repository: str) -> list[Package
     ]
 
 
-def _pcs(dialect: Dialect, version: str, repository: str) -> list[Package]:
+def _pcs(dialect: Dialect, version: str, repository: str) -> list[RpmPackage]:
     requires = ("corosync", "pacemaker", "pacemaker-cli")
     programs = ("/usr/sbin/pcs", "/usr/sbin/pcsd")
-    daemon = unit_files.plain("PCS GUI and remote configuration interface", "/usr/sbin/pcsd")
+    daemon = unit_files.render_daemon("PCS GUI and remote configuration interface", "/usr/sbin/pcsd")
     return [
-        Package(
+        RpmPackage(
             "pcs",
             version,
             repository,
@@ -352,9 +354,9 @@ def _pcs(dialect: Dialect, version: str, repository: str) -> list[Package]:
     ]
 
 
-def _sbd(dialect: Dialect, version: str, repository: str) -> list[Package]:
+def _sbd(dialect: Dialect, version: str, repository: str) -> list[RpmPackage]:
     return [
-        Package(
+        RpmPackage(
             "sbd",
             version,
             repository,
@@ -366,11 +368,11 @@ def _sbd(dialect: Dialect, version: str, repository: str) -> list[Package]:
     ]
 
 
-def _repository(dialect: Dialect) -> list[Package]:
+def _repository(dialect: Dialect) -> list[RpmPackage]:
     """The package that installs the cluster's repository, and the one that requires all packages in it."""
     release, _, system = _VERSIONS[dialect]["pacemaker"][1].rpartition(".")
     version = f"{release}.1.{system}"
-    repo = Package(
+    repo = RpmPackage(
         REPOSITORY_PACKAGE,
         version,
         "file",
@@ -379,7 +381,7 @@ def _repository(dialect: Dialect) -> list[Package]:
         files={"/etc/yum.repos.d/pacemaker.repo": config_files.PACEMAKER_REPO},
         directories=("/opt/linux-ha/pacemaker/rpm",),
     )
-    everything = Package(
+    everything = RpmPackage(
         "pacemaker-all",
         version,
         "pacemaker",
@@ -391,7 +393,7 @@ def _repository(dialect: Dialect) -> list[Package]:
     return [repo, everything]
 
 
-def repository_file(dialect: Dialect) -> tuple[str, str]:
+def get_repository_rpm(dialect: Dialect) -> tuple[str, str]:
     """The file name and the text of the repository package's RPM file."""
-    package = next(each for each in catalog(dialect) if each.name == REPOSITORY_PACKAGE)
-    return f"{package.full_name}.rpm", rpm_text(package)
+    package = next(each for each in get_catalog(dialect) if each.name == REPOSITORY_PACKAGE)
+    return f"{package.full_name}.rpm", format_rpm(package)

@@ -35,7 +35,7 @@ RELEASES = {
 """The release names of the distribution, by generation."""
 
 
-def os_release(release: str) -> str:
+def render_os_release(release: str) -> str:
     """The text of /etc/os-release for a release name."""
     name, _, rest = release.partition(" release ")
     number, _, nick = rest.partition(" ")
@@ -122,7 +122,7 @@ HTTPD_MODULES = {
 """The files in conf.modules.d and the modules that each loads."""
 
 
-def load_modules(names: str) -> str:
+def render_load_modules(names: str) -> str:
     """The LoadModule lines for a list of module names."""
     return "".join(f"LoadModule {name}_module modules/mod_{name}.so\n" for name in names.split())
 
@@ -130,7 +130,7 @@ def load_modules(names: str) -> str:
 HTTPD_SYSCONFIG = "# Options for httpd, for example OPTIONS=-DMY_SETTING\nLANG=C\n"
 
 
-def pacemaker_sysconfig(dialect: Dialect) -> str:
+def render_pacemaker_sysconfig(dialect: Dialect) -> str:
     """The text of /etc/sysconfig/pacemaker, with every setting commented out."""
     log = "/var/log/pacemaker.log" if dialect.logs_with_corosync else "/var/log/pacemaker/pacemaker.log"
     return f"""\

@@ -14,7 +14,7 @@ from fnmatch import fnmatchcase
 from functools import lru_cache
 
 from hasim.linux.fast_replace import replace
-from hasim.linux.filesystem import File, FileSystem
+from hasim.linux.filesystem import FileEntry, FileSystem
 from hasim.linux.machine import Machine
 
 REPOS = "/etc/yum.repos.d"
@@ -23,7 +23,7 @@ RPM_MARK = "\u00ed\u00ab\u00ee\u00db"
 
 
 @dataclass(frozen=True, slots=True)
-class Package:
+class RpmPackage:
     """A package and everything that its installation adds to a machine.
 
     ``programs`` are the paths of executable files; ``files`` maps paths to texts, ``links`` paths to targets.
@@ -52,28 +52,28 @@ class Package:
         return f"{self.name}-{self.version}.{self.arch}"
 
 
-class NoPackage(LookupError):
+class PackageNotFoundError(LookupError):
     """No repository offers a package of that name (``str()`` is the name)."""
 
 
-class MissingDependency(LookupError):
+class MissingDependencyError(LookupError):
     """A package requires another that no repository offers: ``wanting`` requires ``needed``."""
 
-    def __init__(self, wanting: Package, needed: str) -> None:
+    def __init__(self, wanting: RpmPackage, needed: str) -> None:
         super().__init__(needed)
         self.wanting = wanting
         self.needed = needed
 
 
 @dataclass(frozen=True, slots=True)
-class Transaction:
+class InstallTransaction:
     """The packages that an installation would add: those asked for, and those they require, sorted by name."""
 
-    wanted: tuple[Package, ...]
-    needed: tuple[Package, ...]
+    wanted: tuple[RpmPackage, ...]
+    needed: tuple[RpmPackage, ...]
 
     @property
-    def all(self) -> tuple[Package, ...]:
+    def all(self) -> tuple[RpmPackage, ...]:
         """All packages, those that others require first."""
         return (*self.needed, *self.wanted)
 
@@ -85,21 +85,21 @@ def version_key(version: str) -> tuple[tuple[int, int | str], ...]:
 
 
 @dataclass(frozen=True, slots=True)
-class Repository:
+class YumRepository:
     """A repository: a section of a file in /etc/yum.repos.d."""
 
     name: str
     enabled: bool = True
     exclude: tuple[str, ...] = ()
 
-    def offers(self, package: Package) -> bool:
+    def has_package(self, package: RpmPackage) -> bool:
         """Whether the repository has the package and does not exclude it."""
         return package.repository == self.name and not any(fnmatchcase(package.name, each) for each in self.exclude)
 
 
-def repositories(files: FileSystem) -> list[Repository]:
+def list_repositories(files: FileSystem) -> list[YumRepository]:
     """The repositories in the machine's files; raises ValueError, with yum's message, for an unreadable file."""
-    found: list[Repository] = []
+    found: list[YumRepository] = []
     for name in files.listdir(REPOS) if files.is_dir(REPOS) else []:
         if name.endswith(".repo"):
             found += _sections(name, files.read(f"{REPOS}/{name}"))
@@ -107,7 +107,7 @@ def repositories(files: FileSystem) -> list[Repository]:
 
 
 @lru_cache(maxsize=64)
-def _sections(name: str, text: str) -> tuple[Repository, ...]:
+def _sections(name: str, text: str) -> tuple[YumRepository, ...]:
     parser = ConfigParser(interpolation=None, strict=False, allow_no_value=True)
     try:
         parser.read_string(text, name)
@@ -117,44 +117,44 @@ def _sections(name: str, text: str) -> tuple[Repository, ...]:
     return tuple(_section(parser, each) for each in parser.sections())
 
 
-def _section(parser: ConfigParser, name: str) -> Repository:
+def _section(parser: ConfigParser, name: str) -> YumRepository:
     enabled = (parser.get(name, "enabled", fallback="1") or "1").strip().lower() in ("1", "yes", "true", "on")
     exclude = (parser.get(name, "exclude", fallback="") or "").replace(",", " ").split()
-    return Repository(name, enabled, tuple(exclude))
+    return YumRepository(name, enabled, tuple(exclude))
 
 
-def candidates(machine: Machine, catalog: Sequence[Package], name: str) -> list[Package]:
+def find_candidates(machine: Machine, catalog: Sequence[RpmPackage], name: str) -> list[RpmPackage]:
     """The packages of that name (or full name) that an enabled repository offers, newest first."""
-    enabled = [each for each in repositories(machine.files) if each.enabled]
+    enabled = [each for each in list_repositories(machine.files) if each.enabled]
     known = (
         package for package in catalog if name in (package.name, f"{package.name}.{package.arch}", package.full_name)
     )
-    offered = [package for package in known if any(each.offers(package) for each in enabled)]
+    offered = [package for package in known if any(each.has_package(package) for each in enabled)]
     return sorted(offered, key=lambda package: version_key(package.version), reverse=True)
 
 
-def resolve(machine: Machine, catalog: Sequence[Package], wanted: Sequence[Package]) -> Transaction:
+def resolve(machine: Machine, catalog: Sequence[RpmPackage], wanted: Sequence[RpmPackage]) -> InstallTransaction:
     """These packages and the newest ones that they require; raises MissingDependency."""
     chosen = {package.name: package for package in wanted}
     queue = list(wanted)
-    needed: dict[str, Package] = {}
+    needed: dict[str, RpmPackage] = {}
     while queue:
         package = queue.pop(0)
         for name in package.requires:
             if name in machine.packages or name in chosen:
                 continue
-            offered = candidates(machine, catalog, name)
+            offered = find_candidates(machine, catalog, name)
             if not offered:
-                raise MissingDependency(package, name)
+                raise MissingDependencyError(package, name)
             chosen[name] = needed[name] = offered[0]
             queue.append(offered[0])
-    return Transaction(tuple(wanted), tuple(needed[name] for name in sorted(needed)))
+    return InstallTransaction(tuple(wanted), tuple(needed[name] for name in sorted(needed)))
 
 
 # -- installing ----------------------------------------------------------------------------------------------------
 
 
-def add(machine: Machine, package: Package, now: float = 0.0) -> Machine:
+def add_package(machine: Machine, package: RpmPackage, now: float = 0.0) -> Machine:
     """The machine with a package's files, links, users and enabled units added. Existing settings files are kept."""
     files = machine.files
     for directory in package.directories:
@@ -163,7 +163,7 @@ def add(machine: Machine, package: Package, now: float = 0.0) -> Machine:
         if not files.exists(path):
             files = _folder(files, path, now).write(path, text, now=now)
     for path in package.programs:
-        files = _folder(files, path, now).put(path, File(mode=0o755, mtime=now))
+        files = _folder(files, path, now).put(path, FileEntry(mode=0o755, mtime=now))
     for path, goal in package.links.items():
         if files.find(path, follow=False) is None:
             files = _folder(files, path, now).link(path, goal, now=now)
@@ -183,7 +183,7 @@ def _folder(files: FileSystem, path: str, now: float) -> FileSystem:
     return files if files.is_dir(folder) else files.mkdir(folder, now=now, parents=True)
 
 
-def drop(machine: Machine, package: Package) -> Machine:
+def remove_package(machine: Machine, package: RpmPackage) -> Machine:
     """The machine without a package. Edited settings files are renamed to ``.rpmsave``."""
     files = machine.files
     for path in (*package.programs, *package.links):
@@ -202,7 +202,7 @@ def drop(machine: Machine, package: Package) -> Machine:
     return replace(machine, files=files, packages=packages, tmpfiles=tmpfiles)
 
 
-def read_rpm(text: str, catalog: Sequence[Package]) -> Package | None:
+def read_rpm(text: str, catalog: Sequence[RpmPackage]) -> RpmPackage | None:
     """The package in an RPM file; None if the text is not an RPM file or the package is unknown."""
     if not text.startswith(RPM_MARK):
         return None
@@ -210,22 +210,22 @@ def read_rpm(text: str, catalog: Sequence[Package]) -> Package | None:
     return next((package for package in catalog if package.full_name == name), None)
 
 
-def rpm_text(package: Package) -> str:
+def format_rpm(package: RpmPackage) -> str:
     """The text of a package's simulated RPM file."""
     return f"{RPM_MARK}{package.full_name}\n"
 
 
-def install(machine: Machine, catalog: Sequence[Package], names: Sequence[str], now: float = 0.0) -> Machine:
+def install(machine: Machine, catalog: Sequence[RpmPackage], names: Sequence[str], now: float = 0.0) -> Machine:
     """Install packages by name with all that they require, as ``yum -y install`` does.
 
     Raises NoPackage or MissingDependency.
     """
     wanted = []
     for name in names:
-        offered = candidates(machine, catalog, name)
+        offered = find_candidates(machine, catalog, name)
         if not offered:
-            raise NoPackage(name)
+            raise PackageNotFoundError(name)
         wanted.append(offered[0])
     for package in resolve(machine, catalog, wanted).all:
-        machine = add(machine, package, now)
+        machine = add_package(machine, package, now)
     return machine

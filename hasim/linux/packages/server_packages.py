@@ -6,7 +6,7 @@ The NFS server is part of the base system; the others are in the repository ``ex
 from __future__ import annotations
 
 from hasim.linux.packages import unit_files
-from hasim.linux.packages.manager import Package
+from hasim.linux.packages.manager import RpmPackage
 
 _UNITS = "/usr/lib/systemd/system"
 _AGENTS = "/usr/lib/ocf/resource.d"
@@ -15,14 +15,16 @@ _AGENTS = "/usr/lib/ocf/resource.d"
 def _units(**commands: tuple[str, str]) -> dict[str, str]:
     """Unit files by path, from names (with ``_`` for ``-``), descriptions and commands."""
     named = {name.replace("_", "-"): pair for name, pair in commands.items()}
-    return {f"{_UNITS}/{name}.service": unit_files.plain(text, command) for name, (text, command) in named.items()}
+    return {
+        f"{_UNITS}/{name}.service": unit_files.render_daemon(text, command) for name, (text, command) in named.items()
+    }
 
 
 def _programs(names: str, folder: str = "/usr/sbin") -> tuple[str, ...]:
     return tuple(f"{folder}/{name}" for name in names.split())
 
 
-NFS = Package(
+NFS = RpmPackage(
     "nfs-utils",
     "2.5.4-20",
     size=1_200_000,
@@ -42,7 +44,7 @@ NFS = Package(
 )
 
 _LIBVIRT = [
-    Package(
+    RpmPackage(
         "libvirt",
         "9.5.0-7",
         "extras",
@@ -53,7 +55,7 @@ _LIBVIRT = [
         programs=_programs("libvirtd"),
         directories=("/etc/libvirt/qemu", "/var/lib/libvirt/images"),
     ),
-    Package(
+    RpmPackage(
         "libvirt-client",
         "9.5.0-7",
         "extras",
@@ -61,7 +63,7 @@ _LIBVIRT = [
         summary="Client side utilities of the libvirt library",
         programs=_programs("virsh", "/usr/bin"),
     ),
-    Package(
+    RpmPackage(
         "qemu-kvm",
         "8.0.0-16",
         "extras",
@@ -72,10 +74,10 @@ _LIBVIRT = [
 ]
 
 _LOCKS = [
-    Package(
+    RpmPackage(
         "dlm", "4.2.0-1", "extras", summary="Distributed Lock Manager", programs=_programs("dlm_controld dlm_tool")
     ),
-    Package(
+    RpmPackage(
         "lvm2-lockd",
         "2.03.17-7",
         "extras",
@@ -83,7 +85,7 @@ _LOCKS = [
         requires=("dlm",),
         programs=_programs("lvmlockd lvmlockctl"),
     ),
-    Package(
+    RpmPackage(
         "gfs2-utils",
         "3.5.0-1",
         "extras",
@@ -91,7 +93,7 @@ _LOCKS = [
         programs=_programs("mkfs.gfs2 gfs2_jadd fsck.gfs2 tunegfs2"),
     ),
 ]
-_ISCSI = Package(
+_ISCSI = RpmPackage(
     "targetcli",
     "2.1.53-8",
     "extras",
@@ -102,9 +104,9 @@ _ISCSI = Package(
 _POSTGRES = "initdb pg_basebackup pg_controldata pg_ctl pg_isready postgres psql"
 
 
-def _postgres(name: str, version: str, bindir: str, data: str, unit: str, setup: str) -> Package:
+def _postgres(name: str, version: str, bindir: str, data: str, unit: str, setup: str) -> RpmPackage:
     """A PostgreSQL server: the distribution's, or one of those that lie beside it with their version in all names."""
-    return Package(
+    return RpmPackage(
         name,
         version,
         "extras",
@@ -123,15 +125,15 @@ _DATABASES = [
         *("postgresql12-server", "12.15-1", "/usr/pgsql-12/bin", "/var/lib/pgsql/12/data"),
         *("postgresql_12", "postgresql-12-setup"),
     ),
-    Package(
+    RpmPackage(
         "postgresql12",
         "12.15-1",
         "extras",
         summary="PostgreSQL client programs and libraries",
         programs=_programs("pg_basebackup psql", "/usr/bin"),
     ),
-    Package("postgresql12-contrib", "12.15-1", "extras", summary="Contributed source and binaries of PostgreSQL"),
-    Package(
+    RpmPackage("postgresql12-contrib", "12.15-1", "extras", summary="Contributed source and binaries of PostgreSQL"),
+    RpmPackage(
         "resource-agents-paf",
         "2.3.0-1",
         "extras",
@@ -142,7 +144,7 @@ _DATABASES = [
 ]
 
 _SAP = [
-    Package(
+    RpmPackage(
         name,
         version,
         "extras",

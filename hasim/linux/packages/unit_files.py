@@ -19,7 +19,7 @@ StandardError=null
 }
 
 
-def corosync(dialect: Dialect) -> str:
+def render_corosync(dialect: Dialect) -> str:
     """corosync.service, with the three lines for a watchdog commented out."""
     start = _COROSYNC_START.get(dialect, _COROSYNC_START[Dialect.V2_1])
     return f"""\
@@ -42,7 +42,7 @@ WantedBy=multi-user.target
 """
 
 
-def pacemaker(dialect: Dialect) -> str:
+def render_pacemaker(dialect: Dialect) -> str:
     """pacemaker.service, which requires Corosync and may take half an hour to stop."""
     controller = "crmd" if dialect.has_early_daemons else "pacemaker-controld"
     foreground = " -f" if dialect.has_early_daemons else ""
@@ -116,7 +116,7 @@ RequiredBy=dlm.service
 """
 
 
-def pacemaker_remote(program: str) -> str:
+def render_pacemaker_remote(program: str) -> str:
     """pacemaker_remote.service, which needs no Corosync and waits for the cluster when it is stopped."""
     return f"""\
 [Unit]
@@ -168,7 +168,7 @@ WantedBy=multi-user.target
 """
 
 
-def plain(description: str, command: str, *, before: str = "", after: str = "network.target") -> str:
+def render_daemon(description: str, command: str, *, before: str = "", after: str = "network.target") -> str:
     """A unit file for a daemon of the base system that does nothing in the simulation."""
     order = f"Before={before}\n" if before else ""
     return f"""\
@@ -186,6 +186,6 @@ WantedBy=multi-user.target
 """
 
 
-def target(description: str) -> str:
+def render_target(description: str) -> str:
     """A unit file for a target, which has only a description."""
     return f"[Unit]\nDescription={description}\n"

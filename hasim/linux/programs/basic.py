@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 
 from hasim.cib import Unsupported
-from hasim.linux.programs.command import UsageFault, command, getopt, lines_of, path_of, whole_number
+from hasim.linux.programs.command import CommandUsageError, command, getopt, parse_integer, resolve_operand, split_lines
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.programs.printf import unescaped
-from hasim.linux.shell.state import Input, Streams
+from hasim.linux.programs.printf import unescape
+from hasim.linux.shell.state import CommandStreams, InputStream
 
 
 @command("echo")
@@ -23,7 +23,7 @@ def echo(context: MachineContext, arguments: list[str]) -> int:
     if escapes:
         match = re.match(r"((?:[^\\]|\\[^c])*)\\c", text, re.DOTALL)
         newline = newline and match is None
-        text = unescaped(match[1] if match else text)
+        text = unescape(match[1] if match else text)
     context.out(text + ("\n" if newline else ""))
     return 0
 
@@ -59,11 +59,11 @@ def sleep(context: MachineContext, arguments: list[str]) -> int:
     """sleep NUMBER[smhd]...: lets simulated time pass."""
     seconds = 0.0
     if not arguments:
-        raise UsageFault("sleep: missing operand\nTry 'sleep --help' for more information.")
+        raise CommandUsageError("sleep: missing operand\nTry 'sleep --help' for more information.")
     for each in arguments:
         match = re.fullmatch(r"(\d+(?:\.\d+)?)([smhd]?)", each)
         if match is None:
-            raise UsageFault(f"sleep: invalid time interval '{each}'\nTry 'sleep --help' for more information.")
+            raise CommandUsageError(f"sleep: invalid time interval '{each}'\nTry 'sleep --help' for more information.")
         seconds += float(match[1]) * {"": 1, "s": 1, "m": 60, "h": 3600, "d": 86400}[match[2]]
     context.wait(seconds)
     return 0
@@ -88,7 +88,7 @@ def sudo(context: MachineContext, arguments: list[str]) -> int:
     """sudo COMMAND...: only runs the command, since every user is root already."""
     given = getopt("sudo", arguments, "", idle="E H n", permute=False)
     if not given.operands:
-        raise UsageFault("usage: sudo [-EHn] command")
+        raise CommandUsageError("usage: sudo [-EHn] command")
     return context.execute(given.operands, context.stdin)
 
 
@@ -108,7 +108,7 @@ def passwd(context: MachineContext, arguments: list[str]) -> int:
 def su(context: MachineContext, arguments: list[str]) -> int:
     """su [-] [USER] [-c COMMAND]: runs the command, or goes on as before, since every user is root here."""
     given = getopt("su", [word for word in arguments if word != "-"], "c:", ("command=",), idle="l login s= m p")
-    text = given.value("c") or given.value("command")
+    text = given.get("c") or given.get("command")
     return context.execute(["sh", "-c", text], context.stdin) if text else 0
 
 
@@ -116,7 +116,9 @@ def su(context: MachineContext, arguments: list[str]) -> int:
 def service(context: MachineContext, arguments: list[str]) -> int:
     """service NAME VERB: the same as systemctl VERB NAME."""
     if len(arguments) != 2:
-        raise UsageFault("Usage: service < option > | --status-all | [ service_name [ command | --full-restart ] ]", 2)
+        raise CommandUsageError(
+            "Usage: service < option > | --status-all | [ service_name [ command | --full-restart ] ]", 2
+        )
     name, verb = arguments
     context.err(f"Redirecting to /bin/systemctl {verb} {name}.service\n")
     return context.execute(["systemctl", verb, f"{name}.service"], "")
@@ -142,7 +144,7 @@ def timeout(context: MachineContext, arguments: list[str]) -> int:
         return 125
     limit = _seconds(given.operands[0])
     if limit is None:
-        raise UsageFault(f"timeout: invalid time interval '{given.operands[0]}'", 125)
+        raise CommandUsageError(f"timeout: invalid time interval '{given.operands[0]}'", 125)
     begin = context.stage.time
     status = context.execute(given.operands[1:], context.stdin)
     if limit and context.stage.time - begin > limit * 1000:
@@ -176,17 +178,17 @@ def xargs(context: MachineContext, arguments: list[str]) -> int:
     """xargs [-n NUMBER] [-L LINES] [-r] [-0] [-d SEPARATOR] [-I NAME] COMMAND..."""
     given = getopt("xargs", arguments, "n:rI:0td:L:", permute=False)
     words, fault = given.operands or ["echo"], ""
-    if given.value("I"):
-        runs = [[word.replace(given.value("I"), line) for word in words] for line in lines_of(context.stdin) if line]
+    if given.get("I"):
+        runs = [[word.replace(given.get("I"), line) for word in words] for line in split_lines(context.stdin) if line]
     else:
-        separator = "\0" if "0" in given else unescaped(given.value("d"))
+        separator = "\0" if "0" in given else unescape(given.get("d"))
         if separator:
             items = context.stdin.removesuffix(separator).split(separator) if context.stdin else []
         else:
             items, fault = _items(context.stdin)
         if "L" in given:
             raise Unsupported("xargs -L")
-        size = whole_number("xargs", given.value("n") or str(len(items) or 1), "invalid number for -n option") or 1
+        size = parse_integer("xargs", given.get("n") or str(len(items) or 1), "invalid number for -n option") or 1
         groups = [items[i : i + size] for i in range(0, len(items), size)] or ([] if "r" in given or fault else [[]])
         groups = groups[: len(items) // size] if fault else groups
         runs = [[*words, *group] for group in groups]
@@ -208,11 +210,11 @@ def bash(context: MachineContext, arguments: list[str]) -> int:
     state.cwd, state.aliases = context.cwd, {}
     operands = list(given.operands)
     if "c" in given:
-        text, state.name = given.value("c"), operands.pop(0) if operands else "bash"
+        text, state.name = given.get("c"), operands.pop(0) if operands else "bash"
     elif operands and "s" not in given:
         state.name = operands.pop(0)
         try:
-            text = context.tree.read(path_of(context, state.name))
+            text = context.tree.read(resolve_operand(context, state.name))
         except OSError as error:
             return context.fail(f"bash: {state.name}: {error.strerror}", 127)
     else:
@@ -220,4 +222,6 @@ def bash(context: MachineContext, arguments: list[str]) -> int:
     state.positional = operands
     state.options |= {name for letter, name in (("e", "errexit"), ("x", "xtrace"), ("u", "nounset")) if letter in given}
     stdin = context.stdin if "c" in given or (given.operands and "s" not in given) else ""
-    return context.run_text(context.node, text, state, Streams(Input(stdin), {1: context.out, 2: context.err}))
+    return context.run_text(
+        context.node, text, state, CommandStreams(InputStream(stdin), {1: context.out, 2: context.err})
+    )

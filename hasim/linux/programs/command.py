@@ -9,10 +9,10 @@ from functools import wraps
 
 from hasim.cib import Unsupported
 from hasim.linux.execution_budget import spend
-from hasim.linux.filesystem import normal
-from hasim.linux.programs.context import Context
+from hasim.linux.filesystem import normalize_path
+from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.programs.options import OptionError, Takes, read_options
+from hasim.linux.programs.options import OptionArity, OptionError, read_options
 from hasim.linux.programs.registry import program
 
 _LETTERS = re.compile("(.)(:?)")
@@ -31,7 +31,7 @@ _UNREADABLE = {
 UnixProgram = Callable[[MachineContext, list[str]], int]
 
 
-class UsageFault(Exception):
+class CommandUsageError(Exception):
     """An invalid command line; ``str()`` is the message that the program prints, ``status`` its exit status."""
 
     def __init__(self, text: str, status: int = 1) -> None:
@@ -47,13 +47,13 @@ def command(*names: str) -> Callable[[UnixProgram], UnixProgram]:
 
     def register(function: UnixProgram) -> UnixProgram:
         @wraps(function)
-        def run(context: Context, arguments: list[str]) -> int:
+        def run(context: ProgramContext, arguments: list[str]) -> int:
             if not isinstance(context, MachineContext):
                 return context.fail(f"{names[0]}: works only on a simulated node", 3)
             machine = context
             try:
                 return function(machine, arguments)
-            except UsageFault as fault:
+            except CommandUsageError as fault:
                 context.err(f"{fault}\n")
                 return fault.status
             except OSError as error:
@@ -67,7 +67,7 @@ def command(*names: str) -> Callable[[UnixProgram], UnixProgram]:
 
 
 @dataclass(slots=True)
-class Given:
+class ParsedOptions:
     """The options on a command line, as pairs of name without dashes and value, and the operands."""
 
     options: list[tuple[str, str]] = field(default_factory=list)
@@ -80,11 +80,11 @@ class Given:
         """Whether any of these options was given."""
         return any(name in self for name in names)
 
-    def value(self, name: str, default: str = "") -> str:
+    def get(self, name: str, default: str = "") -> str:
         """The last value of an option, or the default if it was not given."""
         return next((value for each, value in reversed(self.options) if each == name), default)
 
-    def values(self, name: str) -> list[str]:
+    def get_all(self, name: str) -> list[str]:
         """All values of an option, in order."""
         return [value for each, value in self.options if each == name]
 
@@ -99,7 +99,7 @@ def getopt(
     refused: str = "",
     status: int = 1,
     permute: bool = True,
-) -> Given:
+) -> ParsedOptions:
     """Parse options as GNU getopt does.
 
     In ``short``, a letter followed by ``:`` takes a value. In ``long``, a name followed by ``=`` takes a value, and one
@@ -107,34 +107,37 @@ def getopt(
     marked by ``=`` and ``?``: options in ``idle`` are accepted without effect, those in ``refused`` raise Unsupported.
     ``status`` is the exit status for a UsageFault. Without ``permute`` the options end at the first operand.
     """
-    marks = {"=": Takes.VALUE, "?": Takes.ATTACHED}
-    known = {f"-{letter}": (letter, Takes.VALUE if mark else Takes.NOTHING) for letter, mark in _LETTERS.findall(short)}
+    marks = {"=": OptionArity.VALUE, "?": OptionArity.ATTACHED}
+    known = {
+        f"-{letter}": (letter, OptionArity.VALUE if mark else OptionArity.NOTHING)
+        for letter, mark in _LETTERS.findall(short)
+    }
     for each in (*long, *idle.split(), *refused.split()):
         option = each.rstrip("=?")
-        known[f"-{option}" if len(option) == 1 else f"--{option}"] = option, marks.get(each[-1], Takes.NOTHING)
+        known[f"-{option}" if len(option) == 1 else f"--{option}"] = option, marks.get(each[-1], OptionArity.NOTHING)
     try:
         options, operands = read_options(known, arguments, getopt=True, permute=permute)
     except OptionError as error:
-        raise UsageFault(f"{name}: {error.getopt}{_try(name)}", status) from None
+        raise CommandUsageError(f"{name}: {error.getopt}{_try(name)}", status) from None
     strange = {each.rstrip("=?") for each in refused.split()}
     for option, _ in options:
         if option in strange:
             raise Unsupported(f"{name} {'-' if len(option) == 1 else '--'}{option}")
-    return Given([(option, value or "") for option, value in options], operands)
+    return ParsedOptions([(option, value or "") for option, value in options], operands)
 
 
 def _try(name: str) -> str:
     return f"\nTry '{name} --help' for more information."
 
 
-def whole_number(name: str, text: str, what: str, status: int = 1) -> int:
+def parse_integer(name: str, text: str, what: str, status: int = 1) -> int:
     """An integer from the command line; raises UsageFault with the message ``what`` if it is not one."""
     if not text.lstrip("-").isdigit():
-        raise UsageFault(f"{name}: {what}: '{text}'", status)
+        raise CommandUsageError(f"{name}: {what}: '{text}'", status)
     return int(text)
 
 
-def inputs(context: MachineContext, name: str, operands: Sequence[str]) -> tuple[list[tuple[str, str]], int]:
+def read_inputs(context: MachineContext, name: str, operands: Sequence[str]) -> tuple[list[tuple[str, str]], int]:
     """The names and texts of the files in operands, and exit status 1 if one could not be read, else 0.
 
     ``-``, or no operand, is standard input.
@@ -145,24 +148,24 @@ def inputs(context: MachineContext, name: str, operands: Sequence[str]) -> tuple
             texts.append((operand, context.stdin if operand == "-" else read(context, operand)))
             spend(len(texts[-1][1]) // _CHARACTERS)
         except OSError as error:
-            form = _UNREADABLE.get((name, context.tree.is_dir(path_of(context, operand))), "{0}: {1}")
+            form = _UNREADABLE.get((name, context.tree.is_dir(resolve_operand(context, operand))), "{0}: {1}")
             context.err(f"{name}: {form.format(operand, error.strerror)}\n")
             status = 1
     return texts, status
 
 
-def path_of(context: Context, operand: str) -> str:
+def resolve_operand(context: ProgramContext, operand: str) -> str:
     """An operand as an absolute path. A slash at its end is kept, since it requires a directory."""
-    path = normal(operand, context.cwd)
+    path = normalize_path(operand, context.cwd)
     return path + "/" if operand.endswith("/") and path != "/" else path
 
 
 def read(context: MachineContext, operand: str) -> str:
     """The text of the file that an operand names."""
-    return context.tree.read(path_of(context, operand))
+    return context.tree.read(resolve_operand(context, operand))
 
 
-def lines_of(text: str) -> list[str]:
+def split_lines(text: str) -> list[str]:
     """The lines of a text, without their line ends."""
     lines = text.split("\n")
     return lines[:-1] if lines[-1] == "" else lines

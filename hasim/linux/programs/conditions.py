@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 
-from hasim.linux.programs.command import UsageFault, command
+from hasim.linux.programs.command import CommandUsageError, command
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.shell.conditions import BINARY, UNARY, NotANumber, binary, unary
+from hasim.linux.shell.conditions import BINARY, UNARY, NotAnIntegerError, evaluate_binary, evaluate_unary
 
 
 @command("test")
@@ -19,7 +19,7 @@ def test(context: MachineContext, arguments: list[str]) -> int:
 def bracket(context: MachineContext, arguments: list[str]) -> int:
     """[ EXPRESSION ]"""
     if not arguments or arguments[-1] != "]":
-        raise UsageFault("-bash: [: missing `]'", 2)
+        raise CommandUsageError("-bash: [: missing `]'", 2)
     return _test(context, "[", list(arguments[:-1]))
 
 
@@ -31,7 +31,7 @@ def _test(context: MachineContext, name: str, words: list[str]) -> int:
     expression = _Expression(context, name, words)
     value = expression.either()
     if expression.words:
-        raise UsageFault(f"-bash: {name}: too many arguments", 2)
+        raise CommandUsageError(f"-bash: {name}: too many arguments", 2)
     return int(not value)
 
 
@@ -41,9 +41,9 @@ def _check_short(name: str, words: list[str]) -> None:
         return
     rest = words[1:] if words[0] == "!" else words
     if len(rest) == 3:
-        raise UsageFault(f"-bash: {name}: {rest[1]}: binary operator expected", 2)
+        raise CommandUsageError(f"-bash: {name}: {rest[1]}: binary operator expected", 2)
     if len(rest) == 2 and rest[0] not in UNARY and rest[0] != "!":
-        raise UsageFault(f"-bash: {name}: {rest[0]}: unary operator expected", 2)
+        raise CommandUsageError(f"-bash: {name}: {rest[0]}: unary operator expected", 2)
 
 
 class _Expression:
@@ -86,18 +86,18 @@ class _Expression:
             del words[:2]
             return self._unary(operator, operand)
         if not words:
-            raise UsageFault(f"-bash: {self.name}: argument expected", 2)
+            raise CommandUsageError(f"-bash: {self.name}: argument expected", 2)
         return words.pop(0) != ""
 
     def _unary(self, operator: str, operand: str) -> bool:
         if operator == "-v":
             return operand in self.context.shell.variables
         if operator not in UNARY:
-            raise UsageFault(f"-bash: {self.name}: {operator}: unary operator expected", 2)
-        return unary(self.context.tree, self.context.cwd, operator, operand)
+            raise CommandUsageError(f"-bash: {self.name}: {operator}: unary operator expected", 2)
+        return evaluate_unary(self.context.tree, self.context.cwd, operator, operand)
 
     def _binary(self, left: str, operator: str, right: str) -> bool:
         try:
-            return binary(self.context.tree, self.context.cwd, left, operator, right)
-        except NotANumber as fault:
-            raise UsageFault(f"-bash: {self.name}: {fault}: integer expression expected", 2) from None
+            return evaluate_binary(self.context.tree, self.context.cwd, left, operator, right)
+        except NotAnIntegerError as fault:
+            raise CommandUsageError(f"-bash: {self.name}: {fault}: integer expression expected", 2) from None

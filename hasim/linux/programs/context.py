@@ -1,7 +1,7 @@
 """The interface between a program and its surroundings: its streams, its node's files, its cluster, and the time.
 
 A program is the same whether it runs on a simulated node or, with `CIB_file`, on a file on the learner's own machine.
-Only the `Files` and the `ClusterAccess` in its `Context` are different.
+Only the `FileAccess` and the `ClusterConnection` in its `ProgramContext` are different.
 """
 
 from __future__ import annotations
@@ -14,16 +14,16 @@ from datetime import UTC, datetime, tzinfo
 from typing import Protocol
 
 from hasim.cib import Dialect
-from hasim.cib.connection import ClusterAccess
+from hasim.cib.connection import ClusterConnection
 from hasim.linux.fast_replace import replace
 
-__all__ = ["Context", "Files", "calendar_time", "date_text"]
+__all__ = ["FileAccess", "ProgramContext", "format_ctime", "format_iso_date"]
 
 _DAYS = ("Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun")
 _MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
 
 
-class Files(Protocol):
+class FileAccess(Protocol):
     """The files of one node. Paths are absolute; a missing file raises FileNotFoundError."""
 
     def read(self, path: str) -> str:
@@ -48,14 +48,14 @@ class Files(Protocol):
         """Delete a file."""
 
 
-def calendar_time(epoch: float, zone: tzinfo) -> str:
+def format_ctime(epoch: float, zone: tzinfo) -> str:
     """A time as C's ctime() writes it, without the newline: `Sun May 3 09:46:48 2020`."""
     moment = datetime.fromtimestamp(int(epoch), zone)
     day = f"{_DAYS[moment.weekday()]} {_MONTHS[moment.month - 1]} {moment.day:2d}"
     return f"{day} {moment:%H:%M:%S} {moment.year}"
 
 
-def date_text(epoch: float, zone: tzinfo) -> str:
+def format_iso_date(epoch: float, zone: tzinfo) -> str:
     """A time as an ISO date: `2026-11-22 10:53:48Z`, or outside UTC `2020-05-03 10:53:48 +09:00`."""
     moment = datetime.fromtimestamp(int(epoch), zone)
     offset = moment.strftime("%z")
@@ -68,13 +68,13 @@ def _no_pause(seconds: float) -> None:
 
 
 @dataclass
-class Context:
+class ProgramContext:
     """The streams, files, cluster, time and environment for one run of a program."""
 
     out: Callable[[str], None]
     err: Callable[[str], None]
-    files: Files
-    cluster: ClusterAccess
+    files: FileAccess
+    cluster: ClusterConnection
     clock: Callable[[], float]
     """Returns the time in epoch seconds."""
     dialect: Dialect = Dialect.V2_1
@@ -96,26 +96,26 @@ class Context:
         """Let simulated time pass, with everything that happens in it."""
         self.pause(seconds)
 
-    def path(self, name: str) -> str:
+    def resolve_path(self, name: str) -> str:
         """A file name as typed, as an absolute path."""
         if not self.cwd.startswith("/"):  # The program runs on a file on a Windows host.
             return ntpath.normpath(ntpath.join(self.cwd, name))
         return posixpath.normpath(posixpath.join(self.cwd, name))
 
-    def calendar_time(self, epoch: float) -> str:
+    def format_ctime(self, epoch: float) -> str:
         """A time in epoch seconds, in this node's time zone, as ctime() writes it."""
-        return calendar_time(epoch, self.timezone)
+        return format_ctime(epoch, self.timezone)
 
-    def date_text(self, epoch: float) -> str:
+    def format_iso_date(self, epoch: float) -> str:
         """A time in epoch seconds, in this node's time zone, as an ISO date."""
-        return date_text(epoch, self.timezone)
+        return format_iso_date(epoch, self.timezone)
 
     def fail(self, line: str, status: int = 1) -> int:
         """Write one line to standard error and return the exit status, for `return context.fail(...)`."""
         self.err(line + "\n")
         return status
 
-    def quiet(self) -> tuple[Context, list[str], list[str]]:
+    def capture_output(self) -> tuple[ProgramContext, list[str], list[str]]:
         """A copy of this context that collects its output: (context, pieces of stdout, pieces of stderr)."""
         out: list[str] = []
         err: list[str] = []

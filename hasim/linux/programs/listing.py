@@ -6,17 +6,25 @@ import hashlib
 import sys
 from collections.abc import Callable
 
-from hasim.linux.filesystem import File, Kind, normal
-from hasim.linux.programs.command import Given, UsageFault, command, getopt, inputs, path_of, whole_number
+from hasim.linux.filesystem import FileEntry, FileType, normalize_path
+from hasim.linux.programs.command import (
+    CommandUsageError,
+    ParsedOptions,
+    command,
+    getopt,
+    parse_integer,
+    read_inputs,
+    resolve_operand,
+)
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.shell import globbing
-from hasim.linux.time_formats import MONTHS, local
+from hasim.linux.time_formats import MONTHS, to_local_time
 
 _HALF_YEAR = 15_778_476
-_LETTERS = {Kind.FILE: "-", Kind.DIRECTORY: "d", Kind.LINK: "l", Kind.DEVICE: "c"}
+_LETTERS = {FileType.FILE: "-", FileType.DIRECTORY: "d", FileType.LINK: "l", FileType.DEVICE: "c"}
 
 
-def mode_text(entry: File) -> str:
+def format_mode(entry: FileEntry) -> str:
     """The type and permission bits as ``ls -l`` shows them, such as ``-rw-r--r--``."""
     bits = "".join(letter if entry.mode >> (8 - place) & 1 else "-" for place, letter in enumerate("rwxrwxrwx"))
     if entry.mode & 0o1000:
@@ -26,7 +34,7 @@ def mode_text(entry: File) -> str:
 
 def _date(context: MachineContext, mtime: float) -> str:
     """The modification time as ``ls -l`` shows it: with the time of day for a recent file, else with the year."""
-    moment = local(mtime, context.stage.timezone)
+    moment = to_local_time(mtime, context.stage.timezone)
     day = f"{MONTHS[moment.month - 1]} {moment.day:2d}"
     recent = context.now - _HALF_YEAR < mtime <= context.now
     return f"{day} {moment:%H:%M}" if recent else f"{day}  {moment.year}"
@@ -43,7 +51,7 @@ def ls(context: MachineContext, arguments: list[str]) -> int:
 
 
 class _Listing:
-    def __init__(self, context: MachineContext, given: Given) -> None:
+    def __init__(self, context: MachineContext, given: ParsedOptions) -> None:
         self.context = context
         self.given = given
         self.long = "l" in given
@@ -61,7 +69,7 @@ class _Listing:
                     else f"ls: cannot access '{operand}': No such file or directory\n"
                 )
                 status = 2
-            elif entry.kind is Kind.DIRECTORY and "d" not in self.given:
+            elif entry.kind is FileType.DIRECTORY and "d" not in self.given:
                 folders.append(operand)
             else:
                 files.append((operand, entry))
@@ -71,31 +79,31 @@ class _Listing:
             self._folder(folder, len(operands) > 1 or self.given.has("R", "recursive"))
         return status
 
-    def _entry(self, operand: str) -> File | None:
-        path = path_of(self.context, operand)
+    def _entry(self, operand: str) -> FileEntry | None:
+        path = resolve_operand(self.context, operand)
         follow = not (self.long or "d" in self.given) or operand.endswith("/")
         tree = self.context.tree
         return tree.find(path, follow=follow) or tree.find(path, follow=False)
 
     def _folder(self, folder: str, heading: bool) -> None:
-        tree, path = self.context.tree, path_of(self.context, folder)
+        tree, path = self.context.tree, resolve_operand(self.context, folder)
         if heading:
             self.context.out(f"{chr(10) if self.printed else ''}{folder}:\n")
         names = [n for n in tree.listdir(path) if self.given.has("a", "A", "all") or not n.startswith(".")]
-        entries = [(name, tree.entry(f"{path.rstrip('/')}/{name}", follow=False)) for name in names]
+        entries = [(name, tree.get_entry(f"{path.rstrip('/')}/{name}", follow=False)) for name in names]
         if self.given.has("a", "all"):
-            entries = [(".", tree.entry(path)), ("..", tree.entry(normal(path + "/.."))), *entries]
+            entries = [(".", tree.get_entry(path)), ("..", tree.get_entry(normalize_path(path + "/.."))), *entries]
         if self.long:
-            blocks = sum(4 * -(-entry.size // 4096) for _, entry in entries if entry.kind is not Kind.LINK)
+            blocks = sum(4 * -(-entry.size // 4096) for _, entry in entries if entry.kind is not FileType.LINK)
             self.context.out(f"total {blocks}\n")
         self._print(entries)
         self.printed = True
         if self.given.has("R", "recursive"):
             for name, entry in entries:
-                if entry.kind is Kind.DIRECTORY and name not in (".", ".."):
+                if entry.kind is FileType.DIRECTORY and name not in (".", ".."):
                     self._folder(f"{folder.rstrip('/')}/{name}", True)
 
-    def _print(self, entries: list[tuple[str, File]]) -> None:
+    def _print(self, entries: list[tuple[str, FileEntry]]) -> None:
         if "t" in self.given:
             entries = sorted(entries, key=lambda item: -item[1].mtime)
         if "S" in self.given:
@@ -109,22 +117,22 @@ class _Listing:
                 self.context.out(name + self._mark(entry) + "\n")
         self.printed = True
 
-    def _print_long(self, entries: list[tuple[str, File]]) -> None:
+    def _print_long(self, entries: list[tuple[str, FileEntry]]) -> None:
         rows = [(name, entry, self._size(entry)) for name, entry in entries]
         sizes = max((len(size) for _, _, size in rows), default=0)
         links = max((len(str(self._links(entry))) for _, entry in entries), default=1)
         owners = max((len(entry.owner) for _, entry in entries), default=0)
         groups = max((len(entry.group) for _, entry in entries), default=0)
         for name, entry, size in rows:
-            arrow = f" -> {entry.target}" if entry.kind is Kind.LINK else self._mark(entry)
+            arrow = f" -> {entry.target}" if entry.kind is FileType.LINK else self._mark(entry)
             owner = f"{entry.owner:<{owners}} {entry.group:<{groups}}"
-            head = f"{mode_text(entry)} {self._links(entry):>{links}} {owner} {size:>{sizes}}"
+            head = f"{format_mode(entry)} {self._links(entry):>{links}} {owner} {size:>{sizes}}"
             self.context.out(f"{head} {_date(self.context, entry.mtime)} {name}{arrow}\n")
 
-    def _links(self, entry: File) -> int:
-        return 2 if entry.kind is Kind.DIRECTORY else 1
+    def _links(self, entry: FileEntry) -> int:
+        return 2 if entry.kind is FileType.DIRECTORY else 1
 
-    def _size(self, entry: File) -> str:
+    def _size(self, entry: FileEntry) -> str:
         if "h" not in self.given or entry.size < 1024:
             return str(entry.size)
         size, unit = float(entry.size), 0
@@ -132,14 +140,14 @@ class _Listing:
             size, unit = size / 1024, unit + 1
         return f"{size:.1f}{' KMGT'[unit]}" if size < 10 else f"{size:.0f}{' KMGT'[unit]}"
 
-    def _mark(self, entry: File) -> str:
-        if "p" in self.given and entry.kind is Kind.DIRECTORY:
+    def _mark(self, entry: FileEntry) -> str:
+        if "p" in self.given and entry.kind is FileType.DIRECTORY:
             return "/"
         if "F" not in self.given:
             return ""
-        if entry.kind is Kind.FILE:
+        if entry.kind is FileType.FILE:
             return "*" if entry.mode & 0o111 else ""
-        return {Kind.DIRECTORY: "/", Kind.LINK: "@"}.get(entry.kind, "")
+        return {FileType.DIRECTORY: "/", FileType.LINK: "@"}.get(entry.kind, "")
 
 
 @command("stat")
@@ -148,19 +156,19 @@ def stat(context: MachineContext, arguments: list[str]) -> int:
     given = getopt("stat", arguments, "Lc:", ("format=",))
     status = 0
     for operand in given.operands:
-        entry = context.tree.find(path_of(context, operand), follow="L" in given)
+        entry = context.tree.find(resolve_operand(context, operand), follow="L" in given)
         if entry is None:
             context.err(f"stat: cannot stat '{operand}': No such file or directory\n")
             status = 1
             continue
-        kind = {Kind.FILE: "regular file", Kind.DIRECTORY: "directory", Kind.LINK: "symbolic link"}.get(
+        kind = {FileType.FILE: "regular file", FileType.DIRECTORY: "directory", FileType.LINK: "symbolic link"}.get(
             entry.kind, "device"
         )
         values = {
-            "n": operand, "s": str(entry.size), "a": f"{entry.mode:o}", "A": mode_text(entry), "U": entry.owner,
+            "n": operand, "s": str(entry.size), "a": f"{entry.mode:o}", "A": format_mode(entry), "U": entry.owner,
             "G": entry.group, "F": kind, "Y": str(int(entry.mtime)),
         }  # fmt: skip
-        form = given.value("c") or given.value("format")
+        form = given.get("c") or given.get("format")
         form = form or "  File: %n\n  Size: %s\t%F\nAccess: (%a/%A)  Uid: %U  Gid: %G"
         context.out(_formatted(form, values) + "\n")
     return status
@@ -177,11 +185,11 @@ def readlink(context: MachineContext, arguments: list[str]) -> int:
     given = getopt("readlink", arguments, "fe", ("canonicalize",))
     status = 0
     for operand in given.operands:
-        path = normal(operand, context.cwd)
+        path = normalize_path(operand, context.cwd)
         entry = context.tree.find(path, follow=False)
         if given.has("f", "e", "canonicalize"):
             context.out(context.tree.resolve(path) + "\n")
-        elif entry is not None and entry.kind is Kind.LINK:
+        elif entry is not None and entry.kind is FileType.LINK:
             context.out(entry.target + "\n")
         else:
             status = 1
@@ -192,7 +200,7 @@ def readlink(context: MachineContext, arguments: list[str]) -> int:
 def basename(context: MachineContext, arguments: list[str]) -> int:
     """basename NAME [SUFFIX]"""
     if not arguments:
-        raise UsageFault("basename: missing operand\nTry 'basename --help' for more information.")
+        raise CommandUsageError("basename: missing operand\nTry 'basename --help' for more information.")
     name = arguments[0].rstrip("/").rpartition("/")[2] or "/"
     suffix = arguments[1] if len(arguments) > 1 else ""
     context.out((name.removesuffix(suffix) if name != suffix else name) + "\n")
@@ -211,7 +219,7 @@ def dirname(context: MachineContext, arguments: list[str]) -> int:
 @command("md5sum")
 def md5sum(context: MachineContext, arguments: list[str]) -> int:
     """md5sum [FILE...]"""
-    texts, status = inputs(context, "md5sum", arguments)
+    texts, status = read_inputs(context, "md5sum", arguments)
     for name, text in texts:
         context.out(f"{hashlib.md5(text.encode(), usedforsecurity=False).hexdigest()}  {name}\n")
     return status
@@ -219,7 +227,7 @@ def md5sum(context: MachineContext, arguments: list[str]) -> int:
 
 # -- find ----------------------------------------------------------------------------------------------------------
 
-_Test = Callable[[str, File], bool]
+_Test = Callable[[str, FileEntry], bool]
 
 
 @command("find")
@@ -231,7 +239,7 @@ def find(context: MachineContext, arguments: list[str]) -> int:
         places.append(words.pop(0))
     search = _Search(context, words)
     for place in places or ["."]:
-        if context.tree.find(path_of(context, place), follow=place.endswith("/")):
+        if context.tree.find(resolve_operand(context, place), follow=place.endswith("/")):
             search.run(place)
         else:
             context.err(f"find: '{place}': No such file or directory\n")
@@ -257,7 +265,7 @@ class _Search:
                 negate = not negate
             elif word == "-maxdepth":
                 wrong = "Expected a positive decimal integer argument to -maxdepth"
-                self.depth = whole_number("find", _value(word, words), wrong)
+                self.depth = parse_integer("find", _value(word, words), wrong)
             elif word != "-a":
                 step = actions.get(word) or _test(word, words)
                 self.steps.append(_negated(step) if negate else step)
@@ -267,8 +275,8 @@ class _Search:
     def run(self, place: str) -> None:
         """Go through a file or directory; with -delete, what is in a directory comes before it."""
         tree = self.context.tree
-        base = tree.resolve(normal(path_of(self.context, place)), follow=place.endswith("/"))
-        paths = tree.below(base)
+        base = tree.resolve(normalize_path(resolve_operand(self.context, place)), follow=place.endswith("/"))
+        paths = tree.list_tree(base)
         if self.inside_first:
             paths.sort(key=lambda path: (*path.rstrip("/").split("/"), chr(sys.maxunicode)))
         for each in paths:
@@ -277,14 +285,14 @@ class _Search:
             if inside.count("/") <= self.depth:
                 all(step(shown, tree.entries[each]) for step in self.steps)
 
-    def _print(self, path: str, entry: File) -> bool:
+    def _print(self, path: str, entry: FileEntry) -> bool:
         self.context.out(path + "\n")
         return True
 
-    def _delete(self, path: str, entry: File) -> bool:
+    def _delete(self, path: str, entry: FileEntry) -> bool:
         try:
             if path != ".":
-                self.context.disk.remove(normal(path, self.context.cwd))
+                self.context.disk.remove(normalize_path(path, self.context.cwd))
         except OSError as error:
             self.context.err(f"find: cannot delete '{path}': {error.strerror}\n")
             self.status = 1
@@ -294,23 +302,23 @@ class _Search:
 
 def _value(word: str, words: list[str]) -> str:
     if not words:
-        raise UsageFault(f"find: missing argument to `{word}'")
+        raise CommandUsageError(f"find: missing argument to `{word}'")
     return words.pop(0)
 
 
 def _test(word: str, words: list[str]) -> _Test:
     """The test that a word names, with its argument taken from the words after it."""
     if word not in ("-name", "-iname", "-path", "-type"):
-        raise UsageFault(f"find: hasim does not model '{word}'", 3)
+        raise CommandUsageError(f"find: hasim does not model '{word}'", 3)
     value = _value(word, words)
     if word == "-type":
-        kinds = {"f": Kind.FILE, "d": Kind.DIRECTORY, "l": Kind.LINK, "c": Kind.DEVICE}
+        kinds = {"f": FileType.FILE, "d": FileType.DIRECTORY, "l": FileType.LINK, "c": FileType.DEVICE}
         return lambda path, entry: entry.kind is kinds.get(value)
     if word == "-path":
-        return lambda path, entry: globbing.matches(value, path)
+        return lambda path, entry: globbing.is_match(value, path)
     if word == "-name":
-        return lambda path, entry: globbing.matches(value, path.rpartition("/")[2])
-    return lambda path, entry: globbing.matches(value.lower(), path.rpartition("/")[2].lower())
+        return lambda path, entry: globbing.is_match(value, path.rpartition("/")[2])
+    return lambda path, entry: globbing.is_match(value.lower(), path.rpartition("/")[2].lower())
 
 
 def _negated(test: _Test) -> _Test:

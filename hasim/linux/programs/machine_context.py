@@ -6,14 +6,14 @@ import errno
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
-from hasim.linux.execution_budget import remembered, spend
+from hasim.linux.execution_budget import get_cached, spend
 from hasim.linux.fast_replace import replace
-from hasim.linux.filesystem import FileSystem, file_error
+from hasim.linux.filesystem import FileSystem, make_file_error
 from hasim.linux.machine import Machine
-from hasim.linux.mutable_world import Stage
-from hasim.linux.programs.context import Context
-from hasim.linux.shell.state import State, Streams
-from hasim.linux.storage.mounting import spread
+from hasim.linux.mutable_world import MutableWorld
+from hasim.linux.programs.context import ProgramContext
+from hasim.linux.shell.state import CommandStreams, ShellState
+from hasim.linux.storage.mounting import propagate_changes
 
 _DISK = 50_000_000
 """The most characters that the files of a machine may hold together."""
@@ -21,18 +21,18 @@ _ENTRIES = 100
 """The number of entries of a file system whose copying counts as one step."""
 
 
-class MachineGone(Exception):
+class PowerLostError(Exception):
     """The machine lost its power while a command was running on it."""
 
 
 @dataclass
 class MachineFiles:
-    """A machine's files as :class:`hasim.linux.programs.context.Files`.
+    """A machine's files as :class:`hasim.linux.programs.context.FileAccess`.
 
     ``tree`` offers the other operations of a file system.
     """
 
-    stage: Stage
+    stage: MutableWorld
     node: str
 
     @property
@@ -52,7 +52,7 @@ class MachineFiles:
         if tree is not before:
             self.stage.machines[self.node] = replace(self.machine, files=tree)
             if self.stage.storage.attached:
-                spread(self.stage, self.node, before)
+                propagate_changes(self.stage, self.node, before)
 
     def read(self, path: str) -> str:
         """The file's text."""
@@ -71,12 +71,12 @@ class MachineFiles:
     def _need_room(self, path: str, size: int) -> None:
         """Raise OSError if a text of this size would not fit on the disk."""
         spend(1, size)
-        used = remembered(("disk", self.node), lambda: [self._used()])
+        used = get_cached(("disk", self.node), lambda: [self._used()])
         used[0] += size
         if used[0] > _DISK:
             used[0] = self._used() + size
             if used[0] > _DISK:
-                raise file_error(errno.ENOSPC, path)
+                raise make_file_error(errno.ENOSPC, path)
 
     def _used(self) -> int:
         return sum(len(entry.content) for entry in self.tree.entries.values())
@@ -99,11 +99,11 @@ class MachineFiles:
 
 
 Execute = Callable[[Sequence[str], str], int]
-RunText = Callable[[str, str, State, Streams], int]
+RunText = Callable[[str, str, ShellState, CommandStreams], int]
 
 
 @dataclass(kw_only=True)
-class MachineContext(Context):
+class MachineContext(ProgramContext):
     """A context on a simulated machine, with access to the stage.
 
     ``execute`` runs another command (words, standard input) with the same output streams and ``environment``. ``shell``
@@ -111,11 +111,11 @@ class MachineContext(Context):
     on a machine; ``run_text`` runs a text on a machine in a shell with that state and streams.
     """
 
-    stage: Stage
+    stage: MutableWorld
     disk: MachineFiles
-    shell: State
+    shell: ShellState
     execute: Execute
-    fresh_state: Callable[[str], State]
+    fresh_state: Callable[[str], ShellState]
     run_text: RunText
 
     @property
@@ -128,14 +128,14 @@ class MachineContext(Context):
         """The local machine's file system as a frozen value."""
         return self.disk.tree
 
-    def let_pass(self, condition: Callable[[], bool], limit: float) -> None:
+    def wait_until(self, condition: Callable[[], bool], limit: float) -> None:
         """Let events happen until a condition holds or ``limit`` seconds have passed.
 
         Raises MachineGone if the machine loses its power.
         """
         end = self.stage.time + round(limit * 1000)
         while not condition():
-            due = self.stage.next_time()
+            due = self.stage.peek_time()
             if due is None or due > end:
                 self.stage.run_until(end)
                 break
@@ -145,4 +145,4 @@ class MachineContext(Context):
     def check_power(self) -> None:
         """Raise MachineGone if the machine is not on."""
         if not self.machine.on:
-            raise MachineGone(self.node)
+            raise PowerLostError(self.node)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.linux.programs.registry import provide
+from hasim.linux.programs.registry import register_module
 
 _MODULES = {
     "text.awk": "awk gawk",
@@ -45,4 +45,4 @@ _MODULES = {
 }
 
 for _module, _names in _MODULES.items():
-    provide(f"hasim.linux.programs.{_module}", _names.split())
+    register_module(f"hasim.linux.programs.{_module}", _names.split())

@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from enum import Enum
 
 
-class Takes(Enum):
+class OptionArity(Enum):
     """Whether an option has a value."""
 
     NOTHING = "nothing"
@@ -33,7 +33,7 @@ class OptionError(UsageError):
         self.getopt = getopt
 
 
-Known = Mapping[str, tuple[str, Takes]]
+Known = Mapping[str, tuple[str, OptionArity]]
 """The name of each option and whether it has a value, by its spellings with their dashes."""
 
 
@@ -70,7 +70,7 @@ def _long(known: Known, word: str, rest: list[str], getopt: bool) -> tuple[str, 
     if spelling not in known:
         raise OptionError(f"Unknown option {word}", f"unrecognized option '{word}'")
     name, takes = known[spelling]
-    if takes is Takes.NOTHING:
+    if takes is OptionArity.NOTHING:
         if equals and getopt:
             raise OptionError(f"Unknown option {word}", f"option '{spelling}' doesn't allow an argument")
         return name, None
@@ -84,16 +84,16 @@ def _short(known: Known, letters: str, rest: list[str]) -> list[tuple[str, str |
         if spelling not in known:
             raise OptionError(f"Unknown option {spelling}", f"invalid option -- '{spelling[1]}'")
         name, takes = known[spelling]
-        if takes is not Takes.NOTHING:
+        if takes is not OptionArity.NOTHING:
             return [*given, (name, letters or _next_value(takes, spelling, rest))]
         given.append((name, None))
     return given
 
 
-def _next_value(takes: Takes, spelling: str, rest: list[str]) -> str | None:
-    if rest and (takes is Takes.VALUE or (takes is Takes.MAYBE and not rest[0].startswith("-"))):
+def _next_value(takes: OptionArity, spelling: str, rest: list[str]) -> str | None:
+    if rest and (takes is OptionArity.VALUE or (takes is OptionArity.MAYBE and not rest[0].startswith("-"))):
         return rest.pop(0)
-    if takes is Takes.VALUE:
+    if takes is OptionArity.VALUE:
         long = spelling.startswith("--")
         what = (
             f"option '{spelling}' requires an argument" if long else f"option requires an argument -- '{spelling[1]}'"

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 
-from hasim.linux.execution_budget import measure, spend
-from hasim.linux.programs.command import UsageFault, command
+from hasim.linux.execution_budget import measure_format, spend
+from hasim.linux.programs.command import CommandUsageError, command
 from hasim.linux.programs.machine_context import MachineContext
 
 _ESCAPES = {"n": "\n", "t": "\t", "r": "\r", "a": "\a", "b": "\b", "f": "\f", "v": "\v", "\\": "\\", "e": "\x1b",
@@ -18,7 +18,7 @@ _WHOLE = re.compile(r"\s*([-+]?)(0[xX][0-9a-fA-F]+|\d+)")
 _FLOAT = re.compile(r"\s*[-+]?(?:0[xX][0-9a-fA-F]+|(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?|inf|nan)", re.IGNORECASE)
 
 
-def unescaped(text: str) -> str:
+def unescape(text: str) -> str:
     """The text with C's escapes replaced, as by ``echo -e`` and printf."""
 
     def replaced(match: re.Match[str]) -> str:
@@ -40,8 +40,8 @@ def printf(context: MachineContext, arguments: list[str]) -> int:
         name, words = words[1], words[2:]
     words = words[1:] if words[:1] == ["--"] else words
     if not words:
-        raise UsageFault("printf: usage: printf [-v var] format [arguments]", 2)
-    job = _Printing(context, words[1:])
+        raise CommandUsageError("printf: usage: printf [-v var] format [arguments]", 2)
+    job = _Formatter(context, words[1:])
     text = job.text(words[0])
     if name:
         context.shell.variables[name] = text
@@ -57,7 +57,7 @@ class _Stop(Exception):
     """
 
 
-class _Printing:
+class _Formatter:
     """One run of printf: the remaining arguments, and the exit status, which is 1 after an invalid number."""
 
     def __init__(self, context: MachineContext, words: list[str]) -> None:
@@ -83,7 +83,7 @@ class _Printing:
     def _piece(self, match: re.Match[str]) -> str:
         if match[0] == "%%":
             return "%"
-        return unescaped(match[0]) if match[5] is None else self._conversion(match)
+        return unescape(match[0]) if match[5] is None else self._conversion(match)
 
     def _word(self) -> str:
         return self.words.pop(0) if self.words else ""
@@ -100,7 +100,7 @@ class _Printing:
             raise _Stop
         width = str(self._whole(self._word())) if width == "*" else width
         precision = str(self._whole(self._word())) if precision == "*" else precision
-        spend(1, measure(width, precision))
+        spend(1, measure_format(width, precision))
         spec = f"%{flags}{width}{f'.{precision}' if point and not (precision or '').startswith('-') else ''}"
         value = self._word()
         if letter in "diouxX":
@@ -113,12 +113,12 @@ class _Printing:
         if letter == "c":
             return f"{spec}s" % (value[:1] or "\0")
         if letter == "q":
-            return f"{spec}s" % quoted(value)
+            return f"{spec}s" % quote(value)
         if letter == "b":
             ended = re.match(r"((?:[^\\]|\\[^c])*)\\c", value, re.DOTALL)
             if ended:
-                raise _Stop(f"{spec}s" % unescaped(ended[1]))
-            value = unescaped(value)
+                raise _Stop(f"{spec}s" % unescape(ended[1]))
+            value = unescape(value)
         return f"{spec}s" % value
 
     def _integer(self, spec: str, flags: str, letter: str, value: int) -> str:
@@ -163,7 +163,7 @@ class _Printing:
         return float(int(match[0], 16)) if "x" in match[0].lower() else float(match[0])
 
 
-def quoted(text: str) -> str:
+def quote(text: str) -> str:
     """A text quoted as bash does it, so that it can be used as input again."""
     if not text:
         return "''"

@@ -12,11 +12,11 @@ from importlib import import_module
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from hasim.linux.programs.context import Context
+    from hasim.linux.programs.context import ProgramContext
 
-__all__ = ["Program", "lookup", "names", "program", "provide", "run_program"]
+__all__ = ["Program", "list_programs", "lookup", "program", "register_module", "run_program"]
 
-Program = Callable[["Context", list[str]], int]
+Program = Callable[["ProgramContext", list[str]], int]
 
 _modules: dict[str, str] = {}
 _programs: dict[str, Program] = {}
@@ -33,7 +33,7 @@ def program(*program_names: str) -> Callable[[Program], Program]:
     return register
 
 
-def provide(module: str, program_names: Iterable[str]) -> None:
+def register_module(module: str, program_names: Iterable[str]) -> None:
     """Register which module (a full dotted name) has these programs; it is imported when one of them is looked up."""
     for name in program_names:
         _modules[name] = module
@@ -46,7 +46,7 @@ def lookup(name: str) -> Program | None:
     return _programs.get(name)
 
 
-def run_program(context: Context, name: str, arguments: list[str]) -> int:
+def run_program(context: ProgramContext, name: str, arguments: list[str]) -> int:
     """Run a program in a context and return its exit status; 127 if there is no such program."""
     found = lookup(name)
     if found is None:
@@ -54,6 +54,6 @@ def run_program(context: Context, name: str, arguments: list[str]) -> int:
     return found(context, arguments)
 
 
-def names() -> list[str]:
+def list_programs() -> list[str]:
     """All known program names, sorted."""
     return sorted(_modules.keys() | _programs.keys())

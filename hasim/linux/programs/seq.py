@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from decimal import Decimal, InvalidOperation
 
-from hasim.linux.execution_budget import measure, spend
-from hasim.linux.programs.command import UsageFault, command, getopt
+from hasim.linux.execution_budget import measure_format, spend
+from hasim.linux.programs.command import CommandUsageError, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
 
 _MOST, _PLACES = Decimal("1e30"), 30
@@ -21,22 +21,24 @@ def seq(context: MachineContext, arguments: list[str]) -> int:
     words = given.operands + arguments[begin:]
     numbers = [_number(word) for word in words]
     if not 1 <= len(numbers) <= 3:
-        raise UsageFault(f"seq: extra operand '{words[3]}'{_TRY}" if numbers else f"seq: missing operand{_TRY}")
+        raise CommandUsageError(f"seq: extra operand '{words[3]}'{_TRY}" if numbers else f"seq: missing operand{_TRY}")
     first = numbers[0] if len(numbers) > 1 else Decimal(1)
     step = numbers[1] if len(numbers) > 2 else Decimal(1)
     last = numbers[-1]
     if not step:
-        raise UsageFault(f"seq: invalid Zero increment value: '{words[1]}'{_TRY}")
+        raise CommandUsageError(f"seq: invalid Zero increment value: '{words[1]}'{_TRY}")
     count = max(int((last - first) / step) + 1, 0) if (last - first) / step >= 0 else 0
     places = max(_places(first), _places(step))
     width = max(len(f"{each:.{places}f}") for each in (first, last)) if given.has("w", "equal-width") else 0
-    form = given.value("f") or given.value("format")
+    form = given.get("f") or given.get("format")
     if form and not re.fullmatch(r"(?:[^%]|%%)*%[-+ 0#]*\d*(?:\.\d*)?[aefgAEFG](?:[^%]|%%)*", form):
-        raise UsageFault(f"seq: format '{form}' has no % directive" if "%" not in form else f"seq: format '{form}'")
-    spend(count, count * measure(*re.findall(r"\d+", form)))
+        raise CommandUsageError(
+            f"seq: format '{form}' has no % directive" if "%" not in form else f"seq: format '{form}'"
+        )
+    spend(count, count * measure_format(*re.findall(r"\d+", form)))
     numbers = [first + step * number for number in range(count)]
     found = [form % each if form else f"{each:.{places}f}".zfill(width) for each in numbers]
-    separator = given.value("s") or given.value("separator", "\n")
+    separator = given.get("s") or given.get("separator", "\n")
     context.out(separator.join(found) + "\n" if found else "")
     return 0
 
@@ -47,7 +49,7 @@ def _number(text: str) -> Decimal:
     except InvalidOperation:
         number = Decimal("nan")
     if not number.is_finite() or abs(number) > _MOST or _places(number) > _PLACES:
-        raise UsageFault(f"seq: invalid floating point argument: '{text}'{_TRY}")
+        raise CommandUsageError(f"seq: invalid floating point argument: '{text}'{_TRY}")
     return number
 
 

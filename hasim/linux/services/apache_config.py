@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from functools import lru_cache
 
-from hasim.linux.filesystem import FileSystem, normal
+from hasim.linux.filesystem import FileSystem, normalize_path
 from hasim.linux.services.apache_directives import CORE, MODULES, SECTIONS
 
 _LOCAL_ONLY = frozenset({"order", "allow", "deny", "require", "satisfy"})
@@ -16,12 +16,12 @@ _ORDERS = frozenset({"deny,allow", "allow,deny", "mutual-failure"})
 _TRANSPARENT = frozenset({"ifmodule", "ifdefine", "ifversion"})
 
 
-class ConfigError(Exception):
+class ApacheConfigError(Exception):
     """The server does not start with this configuration; ``str()`` is its error message without the final newline."""
 
 
 @dataclass(slots=True)
-class Section:
+class ApacheSection:
     """A section such as <Directory> or <Location>: its path, its handler, and its access rules in order."""
 
     kind: str
@@ -32,7 +32,7 @@ class Section:
 
 
 @dataclass(slots=True)
-class Configuration:
+class ApacheConfig:
     """The settings that the simulated server uses. Paths are absolute; ``listen`` holds pairs of address and port."""
 
     server_root: str = "/etc/httpd"
@@ -45,42 +45,42 @@ class Configuration:
     index: tuple[str, ...] = ("index.html",)
     listen: list[tuple[str, int]] = field(default_factory=list)
     modules: set[str] = field(default_factory=set)
-    sections: list[Section] = field(default_factory=list)
+    sections: list[ApacheSection] = field(default_factory=list)
 
     @property
     def workers(self) -> int:
         """How many worker processes the parent starts."""
         return self.start_servers or (5 if "mpm_prefork" in self.modules else 3)
 
-    def absolute(self, path: str) -> str:
+    def resolve_path(self, path: str) -> str:
         """A path from the configuration as an absolute path; relative ones start at the server root."""
-        return normal(path, self.server_root)
+        return normalize_path(path, self.server_root)
 
 
 @dataclass(slots=True)
-class _Place:
+class _SourcePosition:
     """The current position of the parser, for error messages."""
 
     path: str
     line: int = 0
 
-    def error(self, text: str) -> ConfigError:
-        return ConfigError(f"AH00526: Syntax error on line {self.line} of {self.path}:\n{text}")
+    def error(self, text: str) -> ApacheConfigError:
+        return ApacheConfigError(f"AH00526: Syntax error on line {self.line} of {self.path}:\n{text}")
 
 
-def parse(files: FileSystem, path: str, extra: Sequence[str] = (), defines: Sequence[str] = ()) -> Configuration:
+def parse(files: FileSystem, path: str, extra: Sequence[str] = (), defines: Sequence[str] = ()) -> ApacheConfig:
     """Read a configuration; raises ConfigError.
 
     ``extra`` are directives given with ``-c``, ``defines`` names given with ``-D``.
     """
     reader = _Reader(files, frozenset(defines))
     if not files.is_file(path):
-        raise ConfigError(f"httpd: Could not open configuration file {path}: No such file or directory")
+        raise ApacheConfigError(f"httpd: Could not open configuration file {path}: No such file or directory")
     reader.read(path)
     for line in extra:
-        reader.directive(line, _Place("command line", 1), [])
+        reader.directive(line, _SourcePosition("command line", 1), [])
     if not reader.configuration.listen:
-        raise ConfigError("no listening sockets available, shutting down\nAH00015: Unable to open logs")
+        raise ApacheConfigError("no listening sockets available, shutting down\nAH00015: Unable to open logs")
     return reader.configuration
 
 
@@ -88,7 +88,7 @@ class _Reader:
     def __init__(self, files: FileSystem, defines: frozenset[str]) -> None:
         self.files = files
         self.defines = defines
-        self.configuration = Configuration()
+        self.configuration = ApacheConfig()
         self.directives = set(CORE)
         """Those that the server knows, in lower case; each module that is loaded adds its own."""
         self.depth = 0
@@ -97,9 +97,9 @@ class _Reader:
         """Read one file. A section must end in the file in which it begins."""
         self.depth += 1
         if self.depth > 20:
-            raise ConfigError(f"AH00526: Syntax error: Include nests too deeply at {path}")
-        stack: list[tuple[str, Section | None, bool]] = []
-        place = _Place(path)
+            raise ApacheConfigError(f"AH00526: Syntax error: Include nests too deeply at {path}")
+        stack: list[tuple[str, ApacheSection | None, bool]] = []
+        place = _SourcePosition(path)
         for place.line, line in _lines(self.files.read(path)):
             if line.startswith("</"):
                 self._close(line, stack, place)
@@ -111,7 +111,7 @@ class _Reader:
             raise place.error(f"<{stack[-1][0]}> was not closed.")
         self.depth -= 1
 
-    def _close(self, line: str, stack: list[tuple[str, Section | None, bool]], place: _Place) -> None:
+    def _close(self, line: str, stack: list[tuple[str, ApacheSection | None, bool]], place: _SourcePosition) -> None:
         name = line[2:].rstrip("> \t")
         if not stack:
             raise place.error(f"</{name}> without matching <{name}> section")
@@ -119,7 +119,7 @@ class _Reader:
             raise place.error(f"Expected </{stack[-1][0]}> but saw </{name}>")
         stack.pop()
 
-    def _open(self, line: str, stack: list[tuple[str, Section | None, bool]], place: _Place) -> None:
+    def _open(self, line: str, stack: list[tuple[str, ApacheSection | None, bool]], place: _SourcePosition) -> None:
         name, *arguments = _words(line[1:].removesuffix(">"))
         kind = name.lower()
         if kind not in SECTIONS:
@@ -132,7 +132,7 @@ class _Reader:
         if kind in _TRANSPARENT:
             stack.append((name, None, self._condition(kind, arguments)))
             return
-        section = Section(kind, arguments[0] if arguments else "")
+        section = ApacheSection(kind, arguments[0] if arguments else "")
         if all(active for _, _, active in stack):
             self.configuration.sections.append(section)
         stack.append((name, section, True))
@@ -145,7 +145,7 @@ class _Reader:
         held = module in self.configuration.modules if kind == "ifmodule" else name in self.defines
         return held != negated
 
-    def directive(self, line: str, place: _Place, sections: list[Section]) -> None:
+    def directive(self, line: str, place: _SourcePosition, sections: list[ApacheSection]) -> None:
         """Read one directive; ``sections`` are those that surround it, the innermost last."""
         name, *arguments = _words(line)
         key = name.lower()
@@ -158,7 +158,9 @@ class _Reader:
         else:
             self._apply(key, arguments, place)
 
-    def _check(self, name: str, key: str, arguments: list[str], place: _Place, sections: list[Section]) -> None:
+    def _check(
+        self, name: str, key: str, arguments: list[str], place: _SourcePosition, sections: list[ApacheSection]
+    ) -> None:
         if key not in self.directives:
             raise place.error(
                 f"Invalid command '{name}', perhaps misspelled or defined by a module not included in the server"
@@ -174,8 +176,8 @@ class _Reader:
         if key in ("allow", "deny") and arguments[0].lower() != "from":
             raise place.error("allow and deny must be followed by 'from'")
 
-    def _included(self, pattern: str, place: _Place, optional: bool) -> list[str]:
-        path = self.configuration.absolute(pattern)
+    def _included(self, pattern: str, place: _SourcePosition, optional: bool) -> list[str]:
+        path = self.configuration.resolve_path(pattern)
         folder, _, last = path.rpartition("/")
         if "*" in last or "?" in last:
             names = self.files.listdir(folder) if self.files.is_dir(folder) else []
@@ -190,16 +192,16 @@ class _Reader:
             return []
         raise place.error(f"Could not open configuration file {path}: No such file or directory")
 
-    def _apply(self, key: str, arguments: list[str], place: _Place) -> None:
+    def _apply(self, key: str, arguments: list[str], place: _SourcePosition) -> None:
         configuration, first = self.configuration, arguments[0]
         if key == "serverroot":
             configuration.server_root = first
         elif key == "documentroot":
-            configuration.document_root = configuration.absolute(first)
+            configuration.document_root = configuration.resolve_path(first)
         elif key == "pidfile":
-            configuration.pid_file = configuration.absolute(first)
+            configuration.pid_file = configuration.resolve_path(first)
         elif key == "errorlog":
-            configuration.error_log = configuration.absolute(first)
+            configuration.error_log = configuration.resolve_path(first)
         elif key == "loadmodule":
             module = first.removesuffix("_module")
             configuration.modules.add(module)
@@ -216,14 +218,14 @@ class _Reader:
             configuration.index = tuple(arguments)
 
 
-def _listen(text: str, place: _Place) -> tuple[str, int]:
+def _listen(text: str, place: _SourcePosition) -> tuple[str, int]:
     address, _, port = text.rpartition(":")
     if not port.isdigit() or not 1 <= int(port) <= 65535:
         raise place.error("Port must be specified")
     return ("" if address in ("*", "0.0.0.0") else address), int(port)
 
 
-def _into_section(section: Section, key: str, arguments: list[str]) -> None:
+def _into_section(section: ApacheSection, key: str, arguments: list[str]) -> None:
     if key == "sethandler":
         section.handler = arguments[0]
     elif key == "order":
@@ -254,7 +256,7 @@ def _words(line: str) -> tuple[str, ...]:
     return tuple((double or single).replace('\\"', '"') or bare for double, single, bare in found)
 
 
-def allowed(sections: Sequence[Section], source: str) -> bool:
+def is_allowed(sections: Sequence[ApacheSection], source: str) -> bool:
     """Whether a client with the address ``source`` may read what is in all of these sections."""
     verdict = True
     for section in sections:
@@ -275,7 +277,7 @@ def _required(value: str, source: str) -> bool:
     return kind in ("ip", "host") and any(_from(each, source) for each in rest.split())
 
 
-def _compatible(section: Section, source: str) -> bool:
+def _compatible(section: ApacheSection, source: str) -> bool:
     """Whether Apache 2.2's Order, Allow and Deny let a client in; mod_access_compat still supports them."""
     permits = any(kind == "allow" and _from(value, source) for kind, value in section.rules)
     forbids = any(kind == "deny" and _from(value, source) for kind, value in section.rules)

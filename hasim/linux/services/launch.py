@@ -14,14 +14,14 @@ from hasim.linux.process import spawn
 from hasim.linux.services.unitfile import UnitFile
 
 if TYPE_CHECKING:
-    from hasim.linux.mutable_world import Stage
+    from hasim.linux.mutable_world import MutableWorld
 
 EXEC_FAILED = 203
 """The exit status that systemd reports for a command that it cannot execute."""
 
 
 @dataclass(frozen=True, slots=True)
-class Launched:
+class LaunchResult:
     """The result of an ExecStart: the main process (0: none), whether it is ready, and the exit status if it failed."""
 
     pid: int = 0
@@ -30,7 +30,7 @@ class Launched:
 
 
 @dataclass(frozen=True, slots=True)
-class Launch:
+class LaunchRequest:
     """An ExecStart to be run: its unit, its words with variables expanded, and its environment."""
 
     unit: UnitFile
@@ -38,7 +38,7 @@ class Launch:
     environment: Mapping[str, str]
 
 
-Daemon = Callable[["Stage", str, Launch], Launched]
+Daemon = Callable[["MutableWorld", str, LaunchRequest], LaunchResult]
 Runner = Callable[[Any, str, tuple[str, ...], Mapping[str, str]], int]
 """A function ``(stage, node, words, environment)`` that returns the exit status."""
 _daemons: dict[str, Daemon] = {}
@@ -60,30 +60,30 @@ def set_runner(runner: Runner) -> None:
     _runners[:] = [runner]
 
 
-def run_command(stage: Stage, node: str, words: tuple[str, ...], environment: Mapping[str, str]) -> int:
+def run_command(stage: MutableWorld, node: str, words: tuple[str, ...], environment: Mapping[str, str]) -> int:
     """Run a short command and return its exit status."""
     if not stage.machines[node].files.is_file(words[0]) or not _runners:
         return EXEC_FAILED
     return _runners[0](stage, node, words, environment)
 
 
-def launch(stage: Stage, node: str, request: Launch) -> Launched:
+def launch(stage: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
     """Start the main process of a unit. A program without a registered function becomes a process that does nothing."""
     path = request.words[0]
     if not stage.machines[node].files.is_file(path):
-        return Launched(status=EXEC_FAILED)
+        return LaunchResult(status=EXEC_FAILED)
     if path in _daemons:
         return _daemons[path](stage, node, request)
     return _plain(stage, node, request)
 
 
-def _plain(stage: Stage, node: str, request: Launch) -> Launched:
+def _plain(stage: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
     name = request.words[0].rpartition("/")[2]
-    user = request.unit.value("Service", "User", "root")
-    return Launched(spawn(stage, node, name, " ".join(request.words), user=user, unit=request.unit.name))
+    user = request.unit.get("Service", "User", "root")
+    return LaunchResult(spawn(stage, node, name, " ".join(request.words), user=user, unit=request.unit.name))
 
 
 @daemon("/usr/sbin/corosync", "/usr/share/corosync/corosync")
-def _corosync(stage: Stage, node: str, request: Launch) -> Launched:
+def _corosync(stage: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
     """Start Corosync, directly or by the start script of Corosync 2; it announces later that it is ready."""
-    return Launched(spawn(stage, node, "corosync", "corosync -f", unit=request.unit.name), ready=False)
+    return LaunchResult(spawn(stage, node, "corosync", "corosync -f", unit=request.unit.name), ready=False)

@@ -15,12 +15,12 @@ from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileSystem
 from hasim.linux.log import syslog
 from hasim.linux.machine import UnitState
-from hasim.linux.process import KILL, SIGNALS, Exit, Process, kill
-from hasim.linux.services.launch import EXEC_FAILED, Launch, Launched, launch, run_command
+from hasim.linux.process import KILL, SIGNALS, ExitStatus, Process, kill
+from hasim.linux.services.launch import EXEC_FAILED, LaunchRequest, LaunchResult, launch, run_command
 from hasim.linux.services.unitfile import UnitFile
 
 if TYPE_CHECKING:
-    from hasim.linux.mutable_world import Stage
+    from hasim.linux.mutable_world import MutableWorld
 
 _TIMEOUT = 90_000
 _RESTART_DELAY = 100
@@ -36,41 +36,41 @@ _STATUS_NAMES = {**dict(enumerate(_STATUS_WORDS.split())), EXEC_FAILED: "EXEC"}
 _SIGNAL_NAMES = {number: name for name, number in SIGNALS.items()}
 
 
-def note(stage: Stage, node: str, text: str) -> None:
+def log_message(stage: MutableWorld, node: str, text: str) -> None:
     """Write a message of systemd itself to the journal."""
     syslog(stage, node, "systemd", text, 1)
 
 
-def _state(stage: Stage, node: str, name: str) -> UnitState:
+def _state(stage: MutableWorld, node: str, name: str) -> UnitState:
     return stage.machines[node].units.get(name, UnitState())
 
 
-def _set(stage: Stage, node: str, name: str, **changes: Any) -> None:
+def _set(stage: MutableWorld, node: str, name: str, **changes: Any) -> None:
     machine = stage.machines[node]
     old = machine.units.get(name, UnitState())
     if "active" in changes and changes["active"] != old.active:
         changes.setdefault("since", stage.time)
     stage.machines[node] = replace(machine, units={**machine.units, name: replace(old, **changes)})
     if changes.get("active", old.active) != old.active:
-        stage.tell("unit-changed", node, unit=name)
+        stage.emit("unit-changed", node, unit=name)
 
 
-def _stop_timer(stage: Stage, node: str, name: str) -> None:
+def _stop_timer(stage: MutableWorld, node: str, name: str) -> None:
     if timer := _state(stage, node, name).timer:
         stage.cancel(timer)
         _set(stage, node, name, timer=0)
 
 
-def _set_timer(stage: Stage, node: str, name: str, kind: str, milliseconds: int | None) -> None:
+def _set_timer(stage: MutableWorld, node: str, name: str, kind: str, milliseconds: int | None) -> None:
     _stop_timer(stage, node, name)
     if milliseconds is not None:
-        _set(stage, node, name, timer=stage.after(milliseconds, kind, node, unit=name))
+        _set(stage, node, name, timer=stage.schedule(milliseconds, kind, node, unit=name))
 
 
 # -- starting ------------------------------------------------------------------------------------------------------
 
 
-def begin_start(stage: Stage, node: str, unit: UnitFile) -> None:
+def begin_start(stage: MutableWorld, node: str, unit: UnitFile) -> None:
     """Run ExecStartPre and ExecStart.
 
     Afterwards the unit is active, activating or failed; a oneshot unit may be inactive again.
@@ -83,58 +83,58 @@ def begin_start(stage: Stage, node: str, unit: UnitFile) -> None:
     burst, window = unit.start_limit
     recent = tuple(t for t in _state(stage, node, name).starts if window is None or t > stage.time - window)
     if len(recent) >= burst > 0:
-        note(stage, node, f"{name}: Start request repeated too quickly.")
+        log_message(stage, node, f"{name}: Start request repeated too quickly.")
         _set(stage, node, name, active="failed", sub="failed", result="start-limit-hit")
         return
-    note(stage, node, f"Starting {unit.description}...")
+    log_message(stage, node, f"Starting {unit.description}...")
     _set(stage, node, name, active="activating", sub="start-pre", result="success", main_pid=0, status=0, signal=0)
     _set(stage, node, name, starts=(*recent, stage.time))
     environment = _environment(stage.machines[node].files, unit)
     if (status := _run_all(stage, node, unit, "ExecStartPre", environment)) == 0:
         _exec_start(stage, node, unit, environment)
     else:
-        _failed(stage, node, unit, Exit(status))
+        _failed(stage, node, unit, ExitStatus(status))
 
 
-def _exec_start(stage: Stage, node: str, unit: UnitFile, environment: Mapping[str, str]) -> None:
-    commands = unit.commands("ExecStart")
+def _exec_start(stage: MutableWorld, node: str, unit: UnitFile, environment: Mapping[str, str]) -> None:
+    commands = unit.get_commands("ExecStart")
     if unit.type == "oneshot" or not commands:
         _oneshot(stage, node, unit, environment)
         return
     _set(stage, node, unit.name, sub="start")
     words = _words(commands[0].words, environment, 0)
-    launched = launch(stage, node, Launch(unit, words, environment))
+    launched = launch(stage, node, LaunchRequest(unit, words, environment))
     if _state(stage, node, unit.name).sub != "start":
         return  # the process has already ended, and its end has been handled
-    if launched.pid and stage.machines[node].process(launched.pid):
+    if launched.pid and stage.machines[node].find_process(launched.pid):
         _set(stage, node, unit.name, main_pid=launched.pid)
         _await_readiness(stage, node, unit, launched)
     else:
-        _failed(stage, node, unit, Exit(launched.status))
+        _failed(stage, node, unit, ExitStatus(launched.status))
 
 
-def _await_readiness(stage: Stage, node: str, unit: UnitFile, launched: Launched) -> None:
+def _await_readiness(stage: MutableWorld, node: str, unit: UnitFile, launched: LaunchResult) -> None:
     if launched.ready or unit.type not in ("notify", "forking"):
         _started(stage, node, unit)
     else:
-        _set_timer(stage, node, unit.name, "unit-timeout", unit.limit("TimeoutStartSec", _TIMEOUT))
+        _set_timer(stage, node, unit.name, "unit-timeout", unit.get_timeout("TimeoutStartSec", _TIMEOUT))
 
 
-def _oneshot(stage: Stage, node: str, unit: UnitFile, environment: Mapping[str, str]) -> None:
+def _oneshot(stage: MutableWorld, node: str, unit: UnitFile, environment: Mapping[str, str]) -> None:
     status = _run_all(stage, node, unit, "ExecStart", environment)
     if status := status or _run_all(stage, node, unit, "ExecStartPost", environment):
-        _failed(stage, node, unit, Exit(status))
-    elif unit.flag("RemainAfterExit"):
-        note(stage, node, f"Started {unit.description}.")
+        _failed(stage, node, unit, ExitStatus(status))
+    elif unit.get_boolean("RemainAfterExit"):
+        log_message(stage, node, f"Started {unit.description}.")
         _set(stage, node, unit.name, active="active", sub="exited")
     else:
         _set(stage, node, unit.name, active="inactive", sub="dead")
         _clean_up(stage, node, unit)
 
 
-def _run_all(stage: Stage, node: str, unit: UnitFile, key: str, environment: Mapping[str, str]) -> int:
+def _run_all(stage: MutableWorld, node: str, unit: UnitFile, key: str, environment: Mapping[str, str]) -> int:
     """Run a unit's short commands of one kind until one fails; returns its exit status, or 0."""
-    for command in unit.commands(key):
+    for command in unit.get_commands(key):
         words = _words(command.words, environment, _state(stage, node, unit.name).main_pid)
         status = run_command(stage, node, words, environment)
         if status and not command.ignore:
@@ -144,9 +144,9 @@ def _run_all(stage: Stage, node: str, unit: UnitFile, key: str, environment: Map
 
 def _environment(files: FileSystem, unit: UnitFile) -> dict[str, str]:
     """The variables from Environment and EnvironmentFile of a service; a missing file counts as empty."""
-    settings = " ".join(unit.values("Service", "Environment"))
+    settings = " ".join(unit.get_all("Service", "Environment"))
     pairs = re.findall(r"[^\s\"]+=[^\s\"]*", settings)
-    for path in unit.values("Service", "EnvironmentFile"):
+    for path in unit.get_all("Service", "EnvironmentFile"):
         path = path.removeprefix("-")
         lines = files.read(path).splitlines() if files.is_file(path) else []
         pairs += [line.strip() for line in lines if "=" in line and not line.lstrip().startswith("#")]
@@ -165,16 +165,16 @@ def _words(words: tuple[str, ...], environment: Mapping[str, str], main_pid: int
     return tuple(result)
 
 
-def _started(stage: Stage, node: str, unit: UnitFile) -> None:
+def _started(stage: MutableWorld, node: str, unit: UnitFile) -> None:
     _stop_timer(stage, node, unit.name)
     if status := _run_all(stage, node, unit, "ExecStartPost", _environment(stage.machines[node].files, unit)):
-        _failed(stage, node, unit, Exit(status))
+        _failed(stage, node, unit, ExitStatus(status))
         return
     _set(stage, node, unit.name, active="active", sub="running")
-    note(stage, node, f"Started {unit.description}.")
+    log_message(stage, node, f"Started {unit.description}.")
 
 
-def became_ready(stage: Stage, node: str, process: Process) -> None:
+def mark_ready(stage: MutableWorld, node: str, process: Process) -> None:
     """Set a starting service to active, because its main process is ready."""
     state = _state(stage, node, process.unit)
     if state.active == "activating" and state.main_pid == process.pid:
@@ -184,7 +184,7 @@ def became_ready(stage: Stage, node: str, process: Process) -> None:
 # -- stopping ------------------------------------------------------------------------------------------------------
 
 
-def begin_stop(stage: Stage, node: str, unit: UnitFile) -> None:
+def begin_stop(stage: MutableWorld, node: str, unit: UnitFile) -> None:
     """Run ExecStop, then signal the remaining processes. Afterwards the unit is inactive or still deactivating."""
     name = unit.name
     main = _state(stage, node, name).main_pid
@@ -195,36 +195,36 @@ def begin_stop(stage: Stage, node: str, unit: UnitFile) -> None:
         _set(stage, node, name, active="inactive", sub="dead")
         return
     others = [process.pid for process in _members(stage, node, name) if process.pid != main]
-    note(stage, node, f"Stopping {unit.description}...")
+    log_message(stage, node, f"Stopping {unit.description}...")
     _set(stage, node, name, active="deactivating", sub="stop-sigterm")
-    _set_timer(stage, node, name, "unit-timeout", unit.limit("TimeoutStopSec", _TIMEOUT))
+    _set_timer(stage, node, name, "unit-timeout", unit.get_timeout("TimeoutStopSec", _TIMEOUT))
     _run_all(stage, node, unit, "ExecStop", _environment(stage.machines[node].files, unit))
     mode = _kill_mode(unit)
     if mode == "none" and _members(stage, node, name):
-        _stopped(stage, node, unit, Exit())
+        _stopped(stage, node, unit, ExitStatus())
     for pid in [main] * (mode != "none") + others * (mode == "control-group"):
         _signal(stage, node, pid, unit.kill_signal)
 
 
-def _members(stage: Stage, node: str, name: str) -> list[Process]:
+def _members(stage: MutableWorld, node: str, name: str) -> list[Process]:
     return [process for process in stage.machines[node].processes.by_pid.values() if process.unit == name]
 
 
-def _signal(stage: Stage, node: str, pid: int, number: int) -> None:
-    if stage.machines[node].process(pid):
+def _signal(stage: MutableWorld, node: str, pid: int, number: int) -> None:
+    if stage.machines[node].find_process(pid):
         kill(stage, node, pid, number)
 
 
 def _kill_mode(unit: UnitFile) -> str:
-    return unit.value("Service", "KillMode", "control-group")
+    return unit.get("Service", "KillMode", "control-group")
 
 
-def _clean_up(stage: Stage, node: str, unit: UnitFile) -> None:
+def _clean_up(stage: MutableWorld, node: str, unit: UnitFile) -> None:
     """End the processes that remain after a service's main process, as far as its settings allow; run ExecStopPost.
 
     systemd.kill(5): all get SIGKILL in the end; with SendSIGKILL=no they get at most KillSignal.
     """
-    mode, last = _kill_mode(unit), unit.flag("SendSIGKILL", True)
+    mode, last = _kill_mode(unit), unit.get_boolean("SendSIGKILL", True)
     if mode == "control-group" or (mode == "mixed" and last):
         for process in _members(stage, node, unit.name):
             _signal(stage, node, process.pid, KILL if last else unit.kill_signal)
@@ -234,7 +234,7 @@ def _clean_up(stage: Stage, node: str, unit: UnitFile) -> None:
 # -- endings -------------------------------------------------------------------------------------------------------
 
 
-def process_ended(stage: Stage, node: str, process: Process, outcome: Exit) -> bool:
+def handle_process_exit(stage: MutableWorld, node: str, process: Process, outcome: ExitStatus) -> bool:
     """Update a unit after one of its processes has ended.
 
     Returns whether the state of the unit has changed, which is so if it was the main process.
@@ -256,42 +256,42 @@ def process_ended(stage: Stage, node: str, process: Process, outcome: Exit) -> b
     return True
 
 
-def _stopped(stage: Stage, node: str, unit: UnitFile, outcome: Exit) -> None:
+def _stopped(stage: MutableWorld, node: str, unit: UnitFile, outcome: ExitStatus) -> None:
     _stop_timer(stage, node, unit.name)
     _set(stage, node, unit.name, active="inactive", sub="dead", status=outcome.status, signal=outcome.signal)
     _clean_up(stage, node, unit)
-    note(stage, node, f"Stopped {unit.description}.")
+    log_message(stage, node, f"Stopped {unit.description}.")
 
 
-def _ended_well(stage: Stage, node: str, unit: UnitFile, outcome: Exit) -> None:
+def _ended_well(stage: MutableWorld, node: str, unit: UnitFile, outcome: ExitStatus) -> None:
     _stop_timer(stage, node, unit.name)
     _set(stage, node, unit.name, active="inactive", sub="dead", status=outcome.status, signal=outcome.signal)
     _clean_up(stage, node, unit)
     _maybe_restart(stage, node, unit, "success")
 
 
-def _failed(stage: Stage, node: str, unit: UnitFile, outcome: Exit, result: str = "") -> None:
+def _failed(stage: MutableWorld, node: str, unit: UnitFile, outcome: ExitStatus, result: str = "") -> None:
     _stop_timer(stage, node, unit.name)
     result = result or ("signal" if outcome.signal else "exit-code")
     state = {"active": "failed", "sub": "failed", "result": result}
     _set(stage, node, unit.name, **state, status=outcome.status, signal=outcome.signal)
     _clean_up(stage, node, unit)
-    code = f"killed, status={outcome.signal}/{signal_name(outcome.signal)}" if outcome.signal else ""
-    code = code or f"exited, status={outcome.status}/{status_name(outcome.status)}"
+    code = f"killed, status={outcome.signal}/{get_signal_name(outcome.signal)}" if outcome.signal else ""
+    code = code or f"exited, status={outcome.status}/{get_status_name(outcome.status)}"
     if not outcome.clean:
-        note(stage, node, f"{unit.name}: Main process exited, code={code}")
-    note(stage, node, f"{unit.name}: Failed with result '{result}'.")
+        log_message(stage, node, f"{unit.name}: Main process exited, code={code}")
+    log_message(stage, node, f"{unit.name}: Failed with result '{result}'.")
     _maybe_restart(stage, node, unit, result)
 
 
-def _maybe_restart(stage: Stage, node: str, unit: UnitFile, result: str) -> None:
-    if result not in _RESTARTS.get(unit.value("Service", "Restart", "no"), frozenset()):
+def _maybe_restart(stage: MutableWorld, node: str, unit: UnitFile, result: str) -> None:
+    if result not in _RESTARTS.get(unit.get("Service", "Restart", "no"), frozenset()):
         return
     _set(stage, node, unit.name, active="activating", sub="auto-restart")
-    _set_timer(stage, node, unit.name, "unit-restart", unit.span("RestartSec", _RESTART_DELAY))
+    _set_timer(stage, node, unit.name, "unit-restart", unit.get_time_span("RestartSec", _RESTART_DELAY))
 
 
-def forget_restart(stage: Stage, node: str, name: str) -> None:
+def cancel_restart(stage: MutableWorld, node: str, name: str) -> None:
     """Cancel the planned restart of a unit, which is then inactive or failed."""
     state = _state(stage, node, name)
     if state.sub == "auto-restart":
@@ -300,29 +300,29 @@ def forget_restart(stage: Stage, node: str, name: str) -> None:
         _set(stage, node, name, active="inactive" if good else "failed", sub="dead" if good else "failed")
 
 
-def time_is_up(stage: Stage, node: str, unit: UnitFile) -> None:
+def handle_timeout(stage: MutableWorld, node: str, unit: UnitFile) -> None:
     """Fail a unit whose start or stop took too long, and kill its main process unless its settings forbid it.
 
     After a stop that was asked for, the unit is not restarted.
     """
     state = _state(stage, node, unit.name)
-    killing = unit.flag("SendSIGKILL", True) and _kill_mode(unit) != "none"
+    killing = unit.get_boolean("SendSIGKILL", True) and _kill_mode(unit) != "none"
     if state.active == "deactivating":
         what = f"State 'stop-sigterm' timed out. {'Killing' if killing else 'Skipping SIGKILL'}."
         unit = replace(unit, text=f"{unit.text}\n[Service]\nRestart=no\n")
     else:
         what = "start operation timed out. Terminating."
-    note(stage, node, f"{unit.name}: {what}")
-    _failed(stage, node, unit, Exit(signal=KILL) if killing else Exit(), "timeout")
+    log_message(stage, node, f"{unit.name}: {what}")
+    _failed(stage, node, unit, ExitStatus(signal=KILL) if killing else ExitStatus(), "timeout")
     if killing:
         _signal(stage, node, state.main_pid, KILL)
 
 
-def signal_name(number: int) -> str:
+def get_signal_name(number: int) -> str:
     """The name of a signal, such as ``KILL`` for 9."""
     return _SIGNAL_NAMES.get(number, str(number))
 
 
-def status_name(status: int) -> str:
+def get_status_name(status: int) -> str:
     """systemd's name for an exit status, such as SUCCESS, FAILURE or EXEC; n/a if it has none."""
     return _STATUS_NAMES.get(status, "n/a")

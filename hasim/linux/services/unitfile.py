@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from functools import lru_cache
 
-from hasim.linux.filesystem import FileSystem, Kind
+from hasim.linux.filesystem import FileSystem, FileType
 from hasim.linux.process import SIGNALS
 
 LOCAL = "/etc/systemd/system"
@@ -29,13 +29,13 @@ _START_LIMITS = ("StartLimitBurst", "StartLimitIntervalSec", "StartLimitInterval
 _TRUE = frozenset({"1", "yes", "true", "on"})
 
 
-def full_name(unit: str) -> str:
+def normalize_unit_name(unit: str) -> str:
     """The unit's name with its suffix, ``.service`` if none is given: ``pacemaker`` -> ``pacemaker.service``."""
     suffixes = (".service", ".target", ".socket", ".timer", ".mount", ".path", ".slice", ".scope", ".device", ".swap")
     return unit if unit.endswith(suffixes) else unit + ".service"
 
 
-def time_span(text: str) -> int | None:
+def parse_time_span(text: str) -> int | None:
     """A time span as in systemd.time(7), in ms, or None for ``infinity``; a number without a unit is in seconds."""
     if text.strip() == "infinity":
         return None
@@ -44,7 +44,7 @@ def time_span(text: str) -> int | None:
 
 
 @dataclass(frozen=True, slots=True)
-class Command:
+class ExecCommand:
     """The command of an Exec line. ``ignore`` is set by a leading ``-``: a failure then counts as success."""
 
     words: tuple[str, ...]
@@ -65,72 +65,72 @@ class UnitFile:
     text: str
     drop_ins: tuple[str, ...] = ()
 
-    def values(self, section: str, key: str) -> tuple[str, ...]:
+    def get_all(self, section: str, key: str) -> tuple[str, ...]:
         """All values of a setting, in order; an empty value clears those before it."""
         return _parse(self.text).get((section, key), ())
 
-    def value(self, section: str, key: str, default: str = "") -> str:
+    def get(self, section: str, key: str, default: str = "") -> str:
         """The last value of a setting."""
-        found = self.values(section, key)
+        found = self.get_all(section, key)
         return found[-1] if found else default
 
-    def names(self, key: str, section: str = "Unit") -> tuple[str, ...]:
+    def get_unit_names(self, key: str, section: str = "Unit") -> tuple[str, ...]:
         """The names in a setting that lists units, such as Requires or After."""
-        return tuple(name for value in self.values(section, key) for name in value.split())
+        return tuple(name for value in self.get_all(section, key) for name in value.split())
 
     @property
     def description(self) -> str:
         """The Description of the unit, or its name without one."""
-        return self.value("Unit", "Description", self.name)
+        return self.get("Unit", "Description", self.name)
 
     @property
     def type(self) -> str:
         """The type of the service: simple, forking, notify, oneshot and so on."""
-        return self.value("Service", "Type", "simple")
+        return self.get("Service", "Type", "simple")
 
-    def commands(self, key: str) -> tuple[Command, ...]:
+    def get_commands(self, key: str) -> tuple[ExecCommand, ...]:
         """The commands of one kind: ExecStartPre, ExecStart, ExecStop and so on."""
-        return tuple(_command(value) for value in self.values("Service", key))
+        return tuple(_command(value) for value in self.get_all("Service", key))
 
-    def span(self, key: str, default: int | None) -> int | None:
+    def get_time_span(self, key: str, default: int | None) -> int | None:
         """A time setting of the service in ms; None for ``infinity``."""
-        given = self.value("Service", key)
-        return time_span(given) if given else default
+        given = self.get("Service", key)
+        return parse_time_span(given) if given else default
 
-    def limit(self, key: str, default: int) -> int | None:
+    def get_timeout(self, key: str, default: int) -> int | None:
         """A time limit of the service in ms, by its own setting or by TimeoutSec; None for no limit (0 or infinity)."""
-        return self.span(key, self.span("TimeoutSec", default)) or None
+        return self.get_time_span(key, self.get_time_span("TimeoutSec", default)) or None
 
-    def flag(self, key: str, default: bool = False) -> bool:
+    def get_boolean(self, key: str, default: bool = False) -> bool:
         """A yes/no setting of the service."""
-        given = self.value("Service", key)
+        given = self.get("Service", key)
         return given.lower() in _TRUE if given else default
 
     @property
     def start_limit(self) -> tuple[int, int | None]:
         """How many starts are allowed in how many ms: by default 5 in 10 s. 0 is no limit; systemd.unit(5)."""
-        known = {key: self.value("Unit", key) or self.value("Service", key) for key in _START_LIMITS}
+        known = {key: self.get("Unit", key) or self.get("Service", key) for key in _START_LIMITS}
         burst, span = known["StartLimitBurst"], known["StartLimitIntervalSec"] or known["StartLimitInterval"]
-        return int(burst) if burst.isdigit() else 5, time_span(span) if span else 10_000
+        return int(burst) if burst.isdigit() else 5, parse_time_span(span) if span else 10_000
 
     @property
     def kill_signal(self) -> int:
         """The signal that systemd sends to stop the service."""
-        return SIGNALS.get(self.value("Service", "KillSignal", "SIGTERM").removeprefix("SIG"), 15)
+        return SIGNALS.get(self.get("Service", "KillSignal", "SIGTERM").removeprefix("SIG"), 15)
 
     @property
     def success_statuses(self) -> frozenset[int]:
         """The exit statuses that count as success in addition to 0."""
-        words = " ".join(self.values("Service", "SuccessExitStatus")).split()
+        words = " ".join(self.get_all("Service", "SuccessExitStatus")).split()
         return frozenset(int(word) for word in words if word.isdigit())
 
 
-def _command(value: str) -> Command:
+def _command(value: str) -> ExecCommand:
     prefix = re.match(r"[-@:+!]*", value)
     marks = prefix.group() if prefix else ""
     found = re.findall(r"'[^']*'|\"[^\"]*\"|\S+", value[len(marks) :])
     words = tuple(re.sub(r"^(['\"])(.*)\1$", r"\2", word) for word in found)
-    return Command(words or ("",), "-" in marks)
+    return ExecCommand(words or ("",), "-" in marks)
 
 
 @lru_cache(maxsize=256)
@@ -174,7 +174,7 @@ def read_unit(files: FileSystem, name: str) -> UnitFile | None:
         entry = files.find(path, follow=False)
         if entry is None:
             continue
-        if entry.kind is Kind.LINK and files.resolve(path) == "/dev/null":
+        if entry.kind is FileType.LINK and files.resolve(path) == "/dev/null":
             return UnitFile(name, "/dev/null", "")
         if not files.is_file(path):
             continue
@@ -199,7 +199,7 @@ def _enabled_for(files: FileSystem, name: str) -> Iterator[str]:
             yield f"[Unit]\n{key}={' '.join(others)}"
 
 
-def unit_names(files: FileSystem) -> list[str]:
+def list_units(files: FileSystem) -> list[str]:
     """The names of all units that have a file, sorted."""
     found: set[str] = set()
     for directory in (LOCAL, VENDOR):
@@ -208,24 +208,24 @@ def unit_names(files: FileSystem) -> list[str]:
     return sorted(found)
 
 
-def enablement_links(unit: UnitFile) -> list[str]:
+def list_enablement_links(unit: UnitFile) -> list[str]:
     """The symbolic links that ``systemctl enable`` creates; none for a unit without an [Install] section."""
-    wanted = [f"{LOCAL}/{target}.wants/{unit.name}" for target in unit.names("WantedBy", "Install")]
-    required = [f"{LOCAL}/{target}.requires/{unit.name}" for target in unit.names("RequiredBy", "Install")]
-    return wanted + required + [f"{LOCAL}/{alias}" for alias in unit.names("Alias", "Install")]
+    wanted = [f"{LOCAL}/{target}.wants/{unit.name}" for target in unit.get_unit_names("WantedBy", "Install")]
+    required = [f"{LOCAL}/{target}.requires/{unit.name}" for target in unit.get_unit_names("RequiredBy", "Install")]
+    return wanted + required + [f"{LOCAL}/{alias}" for alias in unit.get_unit_names("Alias", "Install")]
 
 
-def enablement(files: FileSystem, unit: UnitFile) -> str:
+def get_enablement(files: FileSystem, unit: UnitFile) -> str:
     """What ``systemctl is-enabled`` prints: enabled, disabled, static or masked."""
     if unit.path == "/dev/null":
         return "masked"
-    links = enablement_links(unit)
+    links = list_enablement_links(unit)
     if not links:
         return "static"
     return "enabled" if any(files.find(link, follow=False) for link in links) else "disabled"
 
 
-def wanted_at_boot(files: FileSystem) -> list[str]:
+def list_boot_units(files: FileSystem) -> list[str]:
     """The units that the multi-user target requires, then those that it wants."""
     folders = [f"{LOCAL}/multi-user.target.{kind}" for kind in ("requires", "wants")]
     return [name for folder in folders if files.is_dir(folder) for name in files.listdir(folder)]

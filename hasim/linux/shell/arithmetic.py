@@ -21,12 +21,12 @@ _DEPTH = 500
 """The greatest nesting of parentheses and of variables whose values are expressions; bash allows 1024."""
 
 
-class ArithmeticFault(ValueError):
+class ShellArithmeticError(ValueError):
     """An expression that cannot be evaluated; ``str()`` is bash's message without the program's name."""
 
 
 def _no_assignment(name: str, value: str) -> None:
-    raise ArithmeticFault(f"{name}: cannot be assigned to here")
+    raise ShellArithmeticError(f"{name}: cannot be assigned to here")
 
 
 def evaluate(text: str, variable: Callable[[str], str], assign: Callable[[str, str], None] = _no_assignment) -> int:
@@ -38,7 +38,7 @@ def evaluate(text: str, variable: Callable[[str], str], assign: Callable[[str, s
     return _Evaluator(text, variable, assign, 0).value()
 
 
-def wrapped(number: int) -> int:
+def wrap_int64(number: int) -> int:
     """A number reduced to a signed 64-bit integer, as an overflow does."""
     return (number + 2**63) % 2**64 - 2**63
 
@@ -70,12 +70,12 @@ class _Evaluator:
             self.tokens.append(rest)
             self.starts.append(self.text.index(rest, place))
 
-    def _fault(self, reason: str, back: int = 0, *, ended: bool = False) -> ArithmeticFault:
+    def _fault(self, reason: str, back: int = 0, *, ended: bool = False) -> ShellArithmeticError:
         """The error at the current token, or `back` tokens before it; `ended`: show the text only up to there."""
         number = min(max(self.place - back, 0), len(self.starts) - 1)
         start = self.starts[number]
         text = self.text[: start + len(self.tokens[number])] if ended else self.text
-        return ArithmeticFault(f'{text.lstrip()}: {reason} (error token is "{text[start:]}")')
+        return ShellArithmeticError(f'{text.lstrip()}: {reason} (error token is "{text[start:]}")')
 
     def _peek(self) -> str:
         return self.tokens[self.place] if self.place < len(self.tokens) else ""
@@ -179,7 +179,7 @@ class _Evaluator:
                 return 0
             raise self._fault("division by 0", 1)
         if operator == "/":
-            return wrapped(abs(left) // abs(right) * (1 if (left < 0) == (right < 0) else -1))
+            return wrap_int64(abs(left) // abs(right) * (1 if (left < 0) == (right < 0) else -1))
         if operator == "%":
             return abs(left) % abs(right) * (-1 if left < 0 else 1)
         results: dict[str, Callable[[], int]] = {
@@ -189,7 +189,7 @@ class _Evaluator:
             "!=": lambda: int(left != right), "<": lambda: int(left < right), ">": lambda: int(left > right),
             "<=": lambda: int(left <= right), ">=": lambda: int(left >= right),
         }  # fmt: skip
-        return wrapped(results[operator]())
+        return wrap_int64(results[operator]())
 
     def _power(self) -> int:
         base = self._unary()
@@ -202,7 +202,7 @@ class _Evaluator:
             if self.idle:
                 return 0
             raise self._fault("exponent less than 0", 1)
-        return wrapped(pow(base, exponent, 2**64))
+        return wrap_int64(pow(base, exponent, 2**64))
 
     def _unary(self) -> int:
         token = self._peek()
@@ -216,12 +216,12 @@ class _Evaluator:
             self._deeper()
             value = self._unary()
             self.depth -= 1
-            return wrapped({"-": -value, "!": int(not value), "~": ~value}.get(token, value))
+            return wrap_int64({"-": -value, "!": int(not value), "~": ~value}.get(token, value))
         return self._primary(token)
 
     def _step(self, name: str, operator: str, *, before: bool) -> int:
         old = self._value_of(name)
-        new = wrapped(old + (1 if operator == "++" else -1))
+        new = wrap_int64(old + (1 if operator == "++" else -1))
         self._set(name, new)
         return new if before else old
 
@@ -234,7 +234,7 @@ class _Evaluator:
                 raise self._fault("syntax error: missing `)'")
             return value
         if token[:1].isdigit():
-            return wrapped(self._number(token))
+            return wrap_int64(self._number(token))
         if _is_name(token):
             if operator := self._take("++", "--"):
                 return self._step(token, operator, before=False)

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import re
 
-from hasim.linux.filesystem import normal
-from hasim.linux.shell.arithmetic import ArithmeticFault, evaluate
-from hasim.linux.shell.expansion import ExpansionError, separators
-from hasim.linux.shell.interpreter import BUILTINS, Interpreter, builtin
-from hasim.linux.shell.state import FunctionReturn, LoopJump, ShellExit, Streams
+from hasim.linux.filesystem import normalize_path
+from hasim.linux.shell.arithmetic import ShellArithmeticError, evaluate
+from hasim.linux.shell.expansion import ExpansionError, compile_separators
+from hasim.linux.shell.interpreter import BUILTINS, ShellInterpreter, builtin
+from hasim.linux.shell.state import CommandStreams, FunctionReturn, LoopJump, ShellExit
 from hasim.linux.shell.tokens import RESERVED
-from hasim.linux.shell.word_parser import Unmodelled
+from hasim.linux.shell.word_parser import UnsupportedSyntaxError
 
 _OPTIONS = {"e": "errexit", "u": "nounset", "x": "xtrace", "f": "noglob"}
 _ALSO_BUILT_IN = frozenset({"echo", "printf", "test", "[", "pwd", "true", "false", "kill"})
@@ -18,18 +18,18 @@ _ALSO_BUILT_IN = frozenset({"echo", "printf", "test", "[", "pwd", "true", "false
 _NAME = re.compile(r"[A-Za-z_]\w*")
 
 
-def _complain(shell: Interpreter, streams: Streams, text: str, status: int = 1) -> int:
+def _complain(shell: ShellInterpreter, streams: CommandStreams, text: str, status: int = 1) -> int:
     streams.err(f"{shell.state.name}: {text}\n")
     return status
 
 
 @builtin(":")
-def _nothing(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _nothing(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     return 0
 
 
 @builtin("cd")
-def _cd(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _cd(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     state = shell.state
     target = arguments[1] if len(arguments) > 1 else state.variables.get("HOME", "/root")
     if len(arguments) > 2:
@@ -39,7 +39,7 @@ def _cd(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
             return _complain(shell, streams, "cd: OLDPWD not set")
         target = state.previous
         streams.out(target + "\n")
-    path = normal(target, state.cwd)
+    path = normalize_path(target, state.cwd)
     if not shell.host.tree.is_dir(path):
         reason = "Not a directory" if shell.host.tree.exists(path) else "No such file or directory"
         return _complain(shell, streams, f"cd: {target}: {reason}")
@@ -48,10 +48,10 @@ def _cd(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
 
 
 @builtin("export", "declare", "typeset")
-def _export(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _export(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     state, status = shell.state, 0
     if any(re.fullmatch(r"-\w*[^xpn\W]\w*", each) for each in arguments[1:]):
-        raise Unmodelled(" ".join(arguments[:2]))
+        raise UnsupportedSyntaxError(" ".join(arguments[:2]))
     names = [each for each in arguments[1:] if not each.startswith("-")]
     if not names:
         for name in sorted(state.exported & state.variables.keys()):
@@ -69,7 +69,7 @@ def _export(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
 
 
 @builtin("local")
-def _local(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _local(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     if not shell.saved:
         return _complain(shell, streams, "local: can only be used in a function")
     for each in arguments[1:]:
@@ -80,7 +80,7 @@ def _local(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
 
 
 @builtin("unset")
-def _unset(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _unset(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     for name in arguments[1:]:
         if name == "-f" or name == "-v":
             continue
@@ -93,7 +93,7 @@ def _unset(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
 
 
 @builtin("set")
-def _set(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _set(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     state = shell.state
     if len(arguments) == 1:
         for name in sorted(state.variables):
@@ -120,7 +120,7 @@ def _switch(options: set[str], sign: str, name: str) -> None:
 
 
 @builtin("exit", "logout")
-def _exit(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _exit(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     if len(arguments) > 1 and not re.fullmatch(r"-?\d+", arguments[1]):
         _complain(shell, streams, f"exit: {arguments[1]}: numeric argument required")
         raise ShellExit(2)
@@ -137,14 +137,14 @@ def _count(arguments: list[str], default: int) -> int:
 
 
 @builtin("return")
-def _return(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _return(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     if not shell.saved and not shell.sourced:
         return _complain(shell, streams, "return: can only `return' from a function or sourced script", 2)
     raise FunctionReturn(_count(arguments, shell.state.status) & 255)
 
 
 @builtin("break", "continue")
-def _jump(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _jump(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     if not shell.loops:
         only = "only meaningful in a `for', `while', or `until' loop"
         return _complain(shell, streams, f"{arguments[0]}: {only}", 0)
@@ -152,7 +152,7 @@ def _jump(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
 
 
 @builtin("shift")
-def _shift(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _shift(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     count = _count(arguments, 1)
     if count > len(shell.state.positional):
         return 1
@@ -161,16 +161,16 @@ def _shift(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
 
 
 @builtin("eval")
-def _eval(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _eval(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     return shell.run_text(" ".join(arguments[1:]), streams) if arguments[1:] else 0
 
 
 @builtin("source", ".")
-def _source(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _source(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     if len(arguments) < 2:
         return _complain(shell, streams, f"{arguments[0]}: filename argument required", 2)
     name, state = arguments[1], shell.state
-    path = shell.find_program(name, executable=False) or normal(name, state.cwd)
+    path = shell.find_program(name, executable=False) or normalize_path(name, state.cwd)
     if shell.host.tree.is_dir(path):
         return _complain(shell, streams, f"{arguments[0]}: {name}: is a directory")
     try:
@@ -192,7 +192,7 @@ def _source(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
 
 
 @builtin("alias")
-def _alias(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _alias(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     status, aliases = 0, shell.state.aliases
     for each in arguments[1:] or sorted(aliases):
         name, equals, value = each.partition("=")
@@ -206,7 +206,7 @@ def _alias(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
 
 
 @builtin("unalias")
-def _unalias(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _unalias(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     for name in arguments[1:]:
         if shell.state.aliases.pop(name, None) is None:
             return _complain(shell, streams, f"unalias: {name}: not found")
@@ -214,9 +214,9 @@ def _unalias(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
 
 
 @builtin("read")
-def _read(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _read(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     names = [each for each in arguments[1:] if not each.startswith("-")] or ["REPLY"]
-    line = streams.stdin.line()
+    line = streams.stdin.read_line()
     raw = any(each.startswith("-") and "r" in each for each in arguments[1:])
     text = line or "" if raw else re.sub(r"\\(.)", r"\1", line or "")
     fields = _fields(text, shell.state.variables.get("IFS", " \t\n"), len(names))
@@ -228,11 +228,11 @@ def _read(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
 def _fields(text: str, marks: str, count: int) -> list[str]:
     """A line split into at most ``count`` fields, as by ``read``: the last one gets the rest of the line."""
     text = text.strip("".join(each for each in marks if each in " \t\n"))
-    return re.split(separators(marks), text, maxsplit=count - 1) if count > 1 else [text]
+    return re.split(compile_separators(marks), text, maxsplit=count - 1) if count > 1 else [text]
 
 
 @builtin("history")
-def _history(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _history(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     lines = list(enumerate(shell.state.history, 1))
     count = int(arguments[1]) if len(arguments) > 1 and arguments[1].isdigit() else len(lines)
     for number, line in lines[max(len(lines) - count, 0) :]:
@@ -240,7 +240,7 @@ def _history(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
     return 0
 
 
-def _kind(shell: Interpreter, name: str) -> str:
+def _kind(shell: ShellInterpreter, name: str) -> str:
     """What a name stands for as the first word of a command, in the words of ``type -t``; "" if it is not found."""
     if name in shell.state.aliases:
         return "alias"
@@ -254,7 +254,7 @@ def _kind(shell: Interpreter, name: str) -> str:
 
 
 @builtin("type")
-def _type(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _type(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     status, short = 0, arguments[1:2] == ["-t"]
     for name in arguments[2 if short else 1 :]:
         kind = _kind(shell, name)
@@ -272,7 +272,7 @@ def _type(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
 
 
 @builtin("command")
-def _command(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _command(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     words = arguments[1:]
     if words[:1] == ["-V"]:
         return _type(shell, ["command", *words[1:]], streams)
@@ -286,35 +286,35 @@ def _command(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
         return int(not any(kind for _, kind in found))
     if not words:
         return 0
-    return BUILTINS[words[0]](shell, words, streams) if words[0] in BUILTINS else shell.external(words, streams)
+    return BUILTINS[words[0]](shell, words, streams) if words[0] in BUILTINS else shell.run_external(words, streams)
 
 
 @builtin("exec")
-def _exec(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _exec(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     if len(arguments) > 1:
-        raise ShellExit(shell.external(arguments[1:], streams))
-    raise Unmodelled("exec without a command")
+        raise ShellExit(shell.run_external(arguments[1:], streams))
+    raise UnsupportedSyntaxError("exec without a command")
 
 
 @builtin("let")
-def _let(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _let(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     value, variables = 0, shell.state.variables
     try:
         for each in arguments[1:]:
             value = evaluate(each, lambda name: variables.get(name, ""), variables.__setitem__)
-    except ArithmeticFault as fault:
+    except ShellArithmeticError as fault:
         return _complain(shell, streams, f"let: {fault}")
     return int(value == 0)
 
 
 @builtin("trap", "readonly", "mapfile", "readarray", "getopts", "select", "coproc", "times", "pushd", "popd", "dirs")
 @builtin("bg", "fg", "disown", "suspend", "fc", "bind", "caller", "compgen", "complete", "compopt", "enable", "builtin")
-def _refused(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
-    raise Unmodelled(f"the shell's {arguments[0]}")
+def _refused(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
+    raise UnsupportedSyntaxError(f"the shell's {arguments[0]}")
 
 
 @builtin("umask", "wait", "jobs", "hash", "shopt", "ulimit")
-def _ignored(shell: Interpreter, arguments: list[str], streams: Streams) -> int:
+def _ignored(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     """Run builtins that have no visible effect on a simulated machine, which has no background jobs or limits."""
     if arguments[0] == "umask" and len(arguments) == 1:
         streams.out("0022\n")

@@ -2,28 +2,28 @@
 
 from __future__ import annotations
 
-from hasim.linux.execution_budget import nested
+from hasim.linux.execution_budget import enter_nested
 from hasim.linux.shell.conditions import BINARY, UNARY
-from hasim.linux.shell.syntax_tree import Condition, Joined, Literal, Test, Word
-from hasim.linux.shell.tokens import TokenReader
+from hasim.linux.shell.syntax_tree import CompoundCondition, Condition, LiteralText, SimpleCondition, Word
+from hasim.linux.shell.tokens import ShellTokenReader
 from hasim.linux.shell.word_parser import WordReader
 
 
-class ConditionReader(TokenReader):
+class ConditionParser(ShellTokenReader):
     """Parses conditions by recursive descent, beginning with the operator of the lowest precedence."""
 
-    def either(self) -> Condition:
+    def parse_or(self) -> Condition:
         """Parse a whole condition: parts joined by ``||``."""
         parts = [self._both()]
         while self._operator("||"):
             parts.append(self._both())
-        return parts[0] if len(parts) == 1 else Joined("||", tuple(parts))
+        return parts[0] if len(parts) == 1 else CompoundCondition("||", tuple(parts))
 
     def _both(self) -> Condition:
         parts = [self._negation()]
         while self._operator("&&"):
             parts.append(self._negation())
-        return parts[0] if len(parts) == 1 else Joined("&&", tuple(parts))
+        return parts[0] if len(parts) == 1 else CompoundCondition("&&", tuple(parts))
 
     def _operator(self, text: str) -> bool:
         found = self.token.word is None and self.token.text == text
@@ -33,17 +33,17 @@ class ConditionReader(TokenReader):
         return found
 
     def _negation(self) -> Condition:
-        with nested():
+        with enter_nested():
             return self._one()
 
     def _one(self) -> Condition:
         if self.token.reserved == "!":
             self.advance()
-            return Joined("!", (self._negation(),))
+            return CompoundCondition("!", (self._negation(),))
         if self._operator("("):
-            inner = self.either()
+            inner = self.parse_or()
             if not self._operator(")"):
-                raise self.unexpected()
+                raise self.make_syntax_error()
             return inner
         return self._primary()
 
@@ -51,19 +51,19 @@ class ConditionReader(TokenReader):
         first = self._operand()
         operator = _plain(first)
         if operator in UNARY and self.token.word is not None and self.token.text != "]]":
-            return Test(operator, (self._operand(),))
+            return SimpleCondition(operator, (self._operand(),))
         text = self.token.text
         if text == "=~":
-            return Test("=~", (first, self._expression_word()))
+            return SimpleCondition("=~", (first, self._expression_word()))
         if text in BINARY:
             self.advance()
-            return Test(text, (first, self._operand()))
-        return Test("", (first,))
+            return SimpleCondition(text, (first, self._operand()))
+        return SimpleCondition("", (first,))
 
     def _operand(self) -> Word:
         word = self.token.word
         if word is None or self.token.text == "]]":
-            raise self.unexpected()
+            raise self.make_syntax_error()
         self.advance()
         return word
 
@@ -71,7 +71,7 @@ class ConditionReader(TokenReader):
         """Read the regular expression after ``=~``, in which parentheses and ``|`` are not operators of the shell."""
         self._skip_blanks()
         reader = WordReader(self.text, self.place, self.parse)
-        word = reader.word(frozenset(" \t\n"))
+        word = reader.read_word(frozenset(" \t\n"))
         self.place = reader.place
         self.token = self._next()
         return word
@@ -80,4 +80,4 @@ class ConditionReader(TokenReader):
 def _plain(word: Word) -> str:
     """A word's text if it is one unquoted literal, else ""."""
     part = word[0] if len(word) == 1 else None
-    return part.text if isinstance(part, Literal) and not part.quoted else ""
+    return part.text if isinstance(part, LiteralText) and not part.quoted else ""

@@ -4,25 +4,31 @@ from __future__ import annotations
 
 import re
 
-from hasim.linux.filesystem import FileSystem, Kind, normal
+from hasim.linux.filesystem import FileSystem, FileType, normalize_path
 
 UNARY = frozenset(f"-{letter}" for letter in "abcdefghkLnOGprsSuvwxzt")
 NUMERIC = frozenset({"-eq", "-ne", "-lt", "-le", "-gt", "-ge"})
 BINARY = NUMERIC | {"=", "==", "!=", "<", ">", "-nt", "-ot"}
 
 
-class NotANumber(ValueError):
+class NotAnIntegerError(ValueError):
     """An operand is not an integer; ``str()`` is the operand."""
 
 
-def unary(tree: FileSystem, cwd: str, operator: str, operand: str) -> bool:
+def evaluate_unary(tree: FileSystem, cwd: str, operator: str, operand: str) -> bool:
     """The result of a test with one operand: a text for ``-n`` and ``-z``, a file for all others."""
     if operator in ("-n", "-z"):
         return (operand != "") == (operator == "-n")
-    entry = tree.find(normal(operand, cwd), follow=operator not in ("-L", "-h")) if operand else None
+    entry = tree.find(normalize_path(operand, cwd), follow=operator not in ("-L", "-h")) if operand else None
     if entry is None:
         return False
-    kinds = {"-f": Kind.FILE, "-d": Kind.DIRECTORY, "-c": Kind.DEVICE, "-L": Kind.LINK, "-h": Kind.LINK}
+    kinds = {
+        "-f": FileType.FILE,
+        "-d": FileType.DIRECTORY,
+        "-c": FileType.DEVICE,
+        "-L": FileType.LINK,
+        "-h": FileType.LINK,
+    }
     if operator in kinds:
         return entry.kind is kinds[operator]
     if operator == "-s":
@@ -32,7 +38,7 @@ def unary(tree: FileSystem, cwd: str, operator: str, operand: str) -> bool:
     return operator in ("-e", "-a", "-r", "-w", "-O", "-G")
 
 
-def binary(tree: FileSystem, cwd: str, left: str, operator: str, right: str) -> bool:
+def evaluate_binary(tree: FileSystem, cwd: str, left: str, operator: str, right: str) -> bool:
     """The result of a test with two operands, which are texts, integers or files whose ages are compared.
 
     Raises NotANumber if an operand should be an integer and is not.
@@ -41,7 +47,7 @@ def binary(tree: FileSystem, cwd: str, left: str, operator: str, right: str) -> 
         results = {"!=": left != right, "<": left < right, ">": left > right}
         return results.get(operator, left == right)
     if operator in ("-nt", "-ot"):
-        times = [tree.find(normal(each, cwd)) for each in (left, right)]
+        times = [tree.find(normalize_path(each, cwd)) for each in (left, right)]
         first, second = (entry.mtime if entry else -1.0 for entry in times)
         return first > second if operator == "-nt" else first < second
     one, two = _number(left), _number(right)
@@ -51,5 +57,5 @@ def binary(tree: FileSystem, cwd: str, left: str, operator: str, right: str) -> 
 
 def _number(text: str) -> int:
     if not re.fullmatch(r"\s*[-+]?\d+\s*", text):
-        raise NotANumber(text)
+        raise NotAnIntegerError(text)
     return int(text)

@@ -10,11 +10,19 @@ from collections.abc import Callable, Iterable
 
 from hasim.linux.execution_budget import spend
 from hasim.linux.filesystem import FileSystem
-from hasim.linux.posix_regex import Match
+from hasim.linux.posix_regex import RegexMatch
 from hasim.linux.shell import globbing
 from hasim.linux.shell.arithmetic import evaluate
-from hasim.linux.shell.state import State
-from hasim.linux.shell.syntax_tree import Arithmetic, Literal, Parameter, Part, Sequence, Substitution, Word
+from hasim.linux.shell.state import ShellState
+from hasim.linux.shell.syntax_tree import (
+    ArithmeticExpansion,
+    CommandList,
+    CommandSubstitution,
+    LiteralText,
+    ParameterExpansion,
+    Part,
+    Word,
+)
 
 _HOLE = "\ue000"
 
@@ -23,15 +31,17 @@ class ExpansionError(Exception):
     """An expansion failed; ``str()`` is bash's message without the program's name."""
 
 
-class Expander:
+class WordExpander:
     """Expands words with the state of a shell; ``substitute`` runs commands and returns their output."""
 
-    def __init__(self, state: State, tree: Callable[[], FileSystem], substitute: Callable[[Sequence], str]) -> None:
+    def __init__(
+        self, state: ShellState, tree: Callable[[], FileSystem], substitute: Callable[[CommandList], str]
+    ) -> None:
         self.state = state
         self.tree = tree
         self.substitute = substitute
 
-    def fields(self, words: Iterable[Word]) -> list[str]:
+    def expand_fields(self, words: Iterable[Word]) -> list[str]:
         """The arguments that result from the words of a command."""
         result: list[str] = []
         for word in words:
@@ -40,11 +50,11 @@ class Expander:
                     result += self._file_names(field)
         return result
 
-    def text(self, word: Word) -> str:
+    def expand_text(self, word: Word) -> str:
         """The expansion of a word to one text, as in an assignment: without splitting or matching of file names."""
         return "".join(self._value(part) for part in self._with_home(word))
 
-    def pattern(self, word: Word) -> str:
+    def expand_glob(self, word: Word) -> str:
         """The expansion of a word to a shell pattern, in which quoted text is matched literally."""
         pieces = []
         for part in self._with_home(word):
@@ -52,20 +62,22 @@ class Expander:
             pieces.append(globbing.escape(value) if part.quoted else value)
         return "".join(pieces)
 
-    def expression(self, word: Word) -> str:
+    def expand_regex(self, word: Word) -> str:
         """The expansion of a word to a regular expression, in which quoted text is matched literally."""
         pieces = []
         for part in self._with_home(word):
             value = self._value(part)
-            pieces.append(globbing.quoted(value) if part.quoted else value)
+            pieces.append(globbing.escape_regex(value) if part.quoted else value)
         return "".join(pieces)
 
     def _with_home(self, word: Word) -> Word:
         first = word[0] if word else None
-        found = re.match(r"~([\w.-]*)(?=/|$)", first.text) if isinstance(first, Literal) and not first.quoted else None
-        if isinstance(first, Literal) and found:
+        found = (
+            re.match(r"~([\w.-]*)(?=/|$)", first.text) if isinstance(first, LiteralText) and not first.quoted else None
+        )
+        if isinstance(first, LiteralText) and found:
             home = self._home_of(found[1]) if found[1] else self.state.variables.get("HOME", "/root")
-            return (Literal(home + first.text[found.end() :]), *word[1:]) if home else word
+            return (LiteralText(home + first.text[found.end() :]), *word[1:]) if home else word
         return word
 
     def _home_of(self, user: str) -> str:
@@ -81,9 +93,9 @@ class Expander:
         done: list[str] = []
         current: str | None = None
         for part in self._with_home(word):
-            if isinstance(part, Literal):
+            if isinstance(part, LiteralText):
                 current = (current or "") + (globbing.escape(part.text) if part.quoted else part.text)
-            elif isinstance(part, Parameter) and (part.name, part.quoted, part.operator) == ("@", True, ""):
+            elif isinstance(part, ParameterExpansion) and (part.name, part.quoted, part.operator) == ("@", True, ""):
                 pieces = [globbing.escape(each) for each in self.state.positional]
                 done, current = _attach(done, current, pieces)
             elif part.quoted:
@@ -99,7 +111,7 @@ class Expander:
         ``current`` is the unfinished one; returns both as they are after the value.
         """
         place, value = 0, value.replace("\\", "\\\\")
-        for between in re.finditer(separators(self.state.variables.get("IFS", " \t\n")), value):
+        for between in re.finditer(compile_separators(self.state.variables.get("IFS", " \t\n")), value):
             spend()
             if between.start() > place:
                 current = (current or "") + value[place : between.start()]
@@ -110,27 +122,27 @@ class Expander:
 
     def _file_names(self, field: str) -> list[str]:
         if globbing.is_pattern(field) and "noglob" not in self.state.options:
-            found = globbing.file_names(self.tree(), self.state.cwd, field)
+            found = globbing.expand_pathnames(self.tree(), self.state.cwd, field)
             if found:
                 return found
         return [globbing.unescape(field)]
 
     def calculate(self, expression: Word) -> int:
         """The value of an arithmetic expression, which may assign to variables."""
-        return self.number(self.text(expression).replace('"', ""))
+        return self.evaluate_number(self.expand_text(expression).replace('"', ""))
 
-    def number(self, text: str) -> int:
+    def evaluate_number(self, text: str) -> int:
         """The value of a text that is an arithmetic expression."""
         return evaluate(text, lambda name: self._variable(name) or "", self.state.variables.__setitem__)
 
     # -- values ------------------------------------------------------------------------------------------------
 
     def _value(self, part: Part) -> str:
-        if isinstance(part, Literal):
+        if isinstance(part, LiteralText):
             value = part.text
-        elif isinstance(part, Substitution):
+        elif isinstance(part, CommandSubstitution):
             value = self.substitute(part.body).rstrip("\n")
-        elif isinstance(part, Arithmetic):
+        elif isinstance(part, ArithmeticExpansion):
             value = str(self.calculate(part.expression))
         else:
             value = self._parameter(part)
@@ -157,7 +169,7 @@ class Expander:
             return state.previous or None
         return state.variables.get(name)
 
-    def _parameter(self, part: Parameter) -> str:
+    def _parameter(self, part: ParameterExpansion) -> str:
         value = self._variable(part.name)
         operator = part.operator
         if operator == "length":
@@ -170,21 +182,21 @@ class Expander:
             return self._conditional(part, value)
         return self._edited(part, value or "")
 
-    def _conditional(self, part: Parameter, value: str | None) -> str:
+    def _conditional(self, part: ParameterExpansion, value: str | None) -> str:
         absent = value is None or (part.operator.startswith(":") and value == "")
         kind = part.operator[-1]
         if kind == "+":
-            return "" if absent else self.text(part.argument)
+            return "" if absent else self.expand_text(part.argument)
         if not absent:
             return value or ""
-        argument = self.text(part.argument)
+        argument = self.expand_text(part.argument)
         if kind == "=":
             self.state.variables[part.name] = argument
         if kind == "?":
             raise ExpansionError(f"{part.name}: {argument or 'parameter null or not set'}")
         return argument
 
-    def _edited(self, part: Parameter, value: str) -> str:
+    def _edited(self, part: ParameterExpansion, value: str) -> str:
         operator = part.operator
         if operator == ":":
             return self._slice(part, value)
@@ -193,15 +205,15 @@ class Expander:
             return change(value) if len(operator) == 2 else change(value[:1]) + value[1:]
         if operator in ("/", "//"):
             return self._replaced(part, value)
-        pattern = globbing.compiled(self.pattern(part.argument))
+        pattern = globbing.compile_glob(self.expand_glob(part.argument))
         if operator in ("#", "##"):
-            ends = pattern.ends(value)
+            ends = pattern.find_ends(value)
             return value[next(ends, 0) if operator == "#" else max(ends, default=0) :]
         lengths = range(len(value) + 1) if operator == "%%" else range(len(value), -1, -1)
-        return next((value[:n] for n in lengths if pattern.matches_all(value, n)), value)
+        return next((value[:n] for n in lengths if pattern.is_full_match(value, n)), value)
 
-    def _slice(self, part: Parameter, value: str) -> str:
-        start, _, length = self.text(part.argument).partition(":")
+    def _slice(self, part: ParameterExpansion, value: str) -> str:
+        start, _, length = self.expand_text(part.argument).partition(":")
         first = evaluate(start, lambda name: self._variable(name) or "")
         if not -len(value) <= first <= len(value) or self._variable(part.name) is None:
             return ""
@@ -213,27 +225,27 @@ class Expander:
             raise ExpansionError(f"{length}: substring expression < 0")
         return value[first:count] if count < 0 else value[first : first + count]
 
-    def _replaced(self, part: Parameter, value: str) -> str:
+    def _replaced(self, part: ParameterExpansion, value: str) -> str:
         first, second = _halves(part.argument)
-        old, new = self.pattern(first), self.text(second)
+        old, new = self.expand_glob(first), self.expand_text(second)
         if old[:1] == "#" and part.operator == "/":
-            end = max(globbing.compiled(old[1:]).ends(value), default=-1)
+            end = max(globbing.compile_glob(old[1:]).find_ends(value), default=-1)
             return value if end < 0 else new + value[end:]
         if old[:1] == "%" and part.operator == "/":
-            pattern = globbing.compiled(old[1:])
-            start = next((n for n in range(len(value) + 1) if pattern.matches_all(value, n)), None)
+            pattern = globbing.compile_glob(old[1:])
+            start = next((n for n in range(len(value) + 1) if pattern.is_full_match(value, n)), None)
             return value if start is None else value[:start] + new
         if not old:
             return value
 
-        def replacement(match: Match) -> str:
+        def replacement(match: RegexMatch) -> str:
             spend(1, len(new))
             return new
 
-        return globbing.compiled(old).replace(value, replacement, most=0 if part.operator == "//" else 1)[0]
+        return globbing.compile_glob(old).replace(value, replacement, most=0 if part.operator == "//" else 1)[0]
 
 
-def separators(marks: str) -> str:
+def compile_separators(marks: str) -> str:
     """The regular expression for a field separator, for the characters in IFS: whitespace, or one other character."""
     blanks = "".join(each for each in marks if each in " \t\n")
     others = "".join(each for each in marks if each not in " \t\n")
@@ -244,9 +256,9 @@ def separators(marks: str) -> str:
 def _halves(word: Word) -> tuple[Word, Word]:
     """The parts of a word before and after its first unquoted slash."""
     for index, part in enumerate(word):
-        if isinstance(part, Literal) and not part.quoted and "/" in part.text:
+        if isinstance(part, LiteralText) and not part.quoted and "/" in part.text:
             before, _, behind = part.text.partition("/")
-            return (*word[:index], Literal(before)), (Literal(behind), *word[index + 1 :])
+            return (*word[:index], LiteralText(before)), (LiteralText(behind), *word[index + 1 :])
     return word, ()
 
 
@@ -260,17 +272,17 @@ def _attach(done: list[str], current: str | None, pieces: list[str]) -> tuple[li
 
 def _braced(word: Word) -> list[Word]:
     """The words that brace expansion makes of one word; quoted text and other expansions remain as they are."""
-    if not any(isinstance(part, Literal) and not part.quoted and "{" in part.text for part in word):
+    if not any(isinstance(part, LiteralText) and not part.quoted and "{" in part.text for part in word):
         return [word]
     holes: list[Part] = []
     text = ""
     for part in word:
-        if isinstance(part, Literal) and not part.quoted:
+        if isinstance(part, LiteralText) and not part.quoted:
             text += part.text
         else:
             text += f"{_HOLE}{len(holes)}{_HOLE}"
             holes.append(part)
-    return [_filled(each, holes) for each in globbing.braces(text)]
+    return [_filled(each, holes) for each in globbing.expand_braces(text)]
 
 
 def _filled(text: str, holes: list[Part]) -> Word:
@@ -280,5 +292,5 @@ def _filled(text: str, holes: list[Part]) -> Word:
         if index % 2:
             parts.append(holes[int(piece)])
         elif piece:
-            parts.append(Literal(piece))
+            parts.append(LiteralText(piece))
     return tuple(parts)

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from hasim.linux.execution_budget import remembered, spend
-from hasim.linux.filesystem import FileSystem, normal
-from hasim.linux.posix_regex import Pattern, PatternError, compile_pattern
+from hasim.linux.execution_budget import get_cached, spend
+from hasim.linux.filesystem import FileSystem, normalize_path
+from hasim.linux.posix_regex import PatternError, PosixRegex, compile_pattern
 
 _BRACE = 20
 """The steps of the budget that each word made by brace expansion costs."""
@@ -28,12 +28,12 @@ def is_pattern(text: str) -> bool:
     return bool(re.search(r"[*?\[]", re.sub(r"\\.", "", text, flags=re.DOTALL)))
 
 
-def compiled(pattern: str) -> Pattern:
+def compile_glob(pattern: str) -> PosixRegex:
     """A shell pattern compiled for matching."""
-    return remembered(("glob", pattern), lambda: _compile(pattern))
+    return get_cached(("glob", pattern), lambda: _compile(pattern))
 
 
-def _compile(pattern: str) -> Pattern:
+def _compile(pattern: str) -> PosixRegex:
     try:
         return compile_pattern(_expression(pattern), count=spend)
     except PatternError:  # an invalid range or class matches nothing
@@ -57,12 +57,12 @@ def _expression(pattern: str) -> str:
         else:
             if char == "\\" and place + 1 < len(pattern):
                 place += 1
-            result.append(quoted(pattern[place]))
+            result.append(escape_regex(pattern[place]))
         place += 1
     return "".join(result)
 
 
-def quoted(text: str) -> str:
+def escape_regex(text: str) -> str:
     """An extended regular expression that matches only this text."""
     return re.sub(r"([][\\.*^$+?{}|()])", r"\\\1", text)
 
@@ -79,12 +79,12 @@ def _bracket(inner: str) -> str:
     return f"[{sign}{items}]"
 
 
-def matches(pattern: str, text: str) -> bool:
+def is_match(pattern: str, text: str) -> bool:
     """Whether the pattern matches the whole text."""
-    return compiled(pattern).matches_all(text)
+    return compile_glob(pattern).is_full_match(text)
 
 
-def file_names(files: FileSystem, cwd: str, pattern: str) -> list[str]:
+def expand_pathnames(files: FileSystem, cwd: str, pattern: str) -> list[str]:
     """The existing paths that a pattern matches, sorted; names beginning with a dot only if the pattern has the dot."""
     absolute = pattern.startswith("/")
     found = ["/" if absolute else ""]
@@ -96,18 +96,18 @@ def file_names(files: FileSystem, cwd: str, pattern: str) -> list[str]:
 
 def _matching(files: FileSystem, cwd: str, base: str, part: str) -> list[str]:
     spend(1 + len(files.entries) // 10)
-    folder = normal(base or ".", cwd)
+    folder = normalize_path(base or ".", cwd)
     joined = base if base.endswith("/") or not base else base + "/"
     if not is_pattern(part):
         path = joined + unescape(part)
-        return [path] if files.find(normal(path, cwd), follow=False) else []
+        return [path] if files.find(normalize_path(path, cwd), follow=False) else []
     if not files.is_dir(folder):
         return []
     names = [name for name in files.listdir(folder) if not name.startswith(".") or part.startswith(".")]
-    return [joined + name for name in names if matches(part, name)]
+    return [joined + name for name in names if is_match(part, name)]
 
 
-def braces(text: str) -> list[str]:
+def expand_braces(text: str) -> list[str]:
     """The texts that brace expansion of ``a{b,c}d`` or ``{1..3}`` gives, also nested; other text is returned alone."""
     start = text.find("{")
     while start >= 0:
@@ -115,8 +115,8 @@ def braces(text: str) -> list[str]:
         end = _brace_end(text, start)
         choices = _choices(text[start + 1 : end]) if end else None
         if choices is not None and end and text[start - 1 : start] != "$":
-            rest = braces(text[end + 1 :])
-            return [each for choice in choices for each in _joined(text[:start], braces(choice), rest)]
+            rest = expand_braces(text[end + 1 :])
+            return [each for choice in choices for each in _joined(text[:start], expand_braces(choice), rest)]
         start = text.find("{", start + 1)
     return [text]
 

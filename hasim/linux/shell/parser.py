@@ -5,73 +5,80 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator
 
-from hasim.linux.execution_budget import nested
-from hasim.linux.shell.condition_parser import ConditionReader
+from hasim.linux.execution_budget import enter_nested
+from hasim.linux.shell.condition_parser import ConditionParser
 from hasim.linux.shell.syntax_tree import (
-    AndOr,
-    Assignment,
-    Calculation,
-    Case,
+    AndOrList,
+    ArithmeticCommand,
+    ArithmeticForLoop,
+    CaseCommand,
     Command,
-    Conditional,
-    Counting,
-    For,
-    Function,
-    Group,
-    If,
-    Literal,
+    CommandGroup,
+    CommandList,
+    ConditionalCommand,
+    ForLoop,
+    FunctionDefinition,
+    IfCommand,
+    LiteralText,
     Pipeline,
     Redirect,
-    Sequence,
-    Simple,
-    While,
+    SimpleCommand,
+    VariableAssignment,
+    WhileLoop,
     Word,
 )
 from hasim.linux.shell.tokens import REDIRECTIONS
-from hasim.linux.shell.word_parser import Parse, ShellSyntaxError, Unmodelled, WordReader, arithmetic_end, no_match
+from hasim.linux.shell.word_parser import (
+    Parse,
+    ShellSyntaxError,
+    UnsupportedSyntaxError,
+    WordReader,
+    find_arithmetic_end,
+    make_unmatched_error,
+)
 
 _ASSIGNMENT = re.compile(r"([A-Za-z_]\w*)(\+?)=")
 
 
-def parse(text: str) -> Sequence:
+def parse(text: str) -> CommandList:
     """Parse one or more lines into a tree; raises ShellSyntaxError with bash's message."""
     return _parse(text, 0, False)[0]
 
 
-def parse_lines(text: str) -> Iterator[Sequence]:
+def parse_lines(text: str) -> Iterator[CommandList]:
     """Parse the lines of a text one at a time, so that those before a syntax error can be run."""
     parser = _Parser(text, _parse, 0)
-    while parser.more():
-        yield parser.sequence(frozenset({"\n"}))
+    while parser.skip_blank_lines():
+        yield parser.parse_sequence(frozenset({"\n"}))
 
 
-def _parse(text: str, place: int, inside: bool) -> tuple[Sequence, int]:
+def _parse(text: str, place: int, inside: bool) -> tuple[CommandList, int]:
     """See :data:`hasim.linux.shell.word_parser.Parse`."""
     parser = _Parser(text, _parse, place)
-    with nested():
-        tree = parser.sequence(frozenset({")"} if inside else ()))
+    with enter_nested():
+        tree = parser.parse_sequence(frozenset({")"} if inside else ()))
     token = parser.token
     if inside and not token.text:
-        raise no_match(")")
+        raise make_unmatched_error(")")
     if (token.text and not inside) or token.word is not None:
-        raise parser.unexpected()
+        raise parser.make_syntax_error()
     return tree, parser.place + sum(length for place, length in parser.cuts if place < parser.place)
 
 
-class _Parser(ConditionReader):
+class _Parser(ConditionParser):
     def __init__(self, text: str, parse: Parse, place: int) -> None:
         self.cuts: list[tuple[int, int]] = []
         """The places in the text from which here-documents were cut out, with their lengths."""
         super().__init__(text, parse, place)
 
-    def more(self) -> bool:
+    def skip_blank_lines(self) -> bool:
         """Skip empty lines; returns False at the end of the text."""
         self._skip_newlines()
         return bool(self.token.text) or self.token.word is not None
 
-    def sequence(self, ends: frozenset[str]) -> Sequence:
+    def parse_sequence(self, ends: frozenset[str]) -> CommandList:
         """Parse lists up to a reserved word or operator in ``ends``, or up to the end of the text."""
-        items: list[AndOr] = []
+        items: list[AndOrList] = []
         background: set[int] = set()
         if "\n" not in ends:
             self._skip_newlines()
@@ -84,8 +91,8 @@ class _Parser(ConditionReader):
                 if "\n" not in ends:
                     self._skip_newlines()
             elif not self._at_end(ends):
-                raise self.unexpected()
-        return Sequence(tuple(items), frozenset(background))
+                raise self.make_syntax_error()
+        return CommandList(tuple(items), frozenset(background))
 
     def _at_end(self, ends: frozenset[str]) -> bool:
         token = self.token
@@ -93,14 +100,14 @@ class _Parser(ConditionReader):
             return token.text == "" or token.text in ends
         return token.reserved in ends
 
-    def _and_or(self) -> AndOr:
+    def _and_or(self) -> AndOrList:
         first = self._pipeline()
         rest: list[tuple[str, Pipeline]] = []
         while self.token.word is None and self.token.text in ("&&", "||"):
             operator = self.advance().text
             self._skip_newlines()
             rest.append((operator, self._pipeline()))
-        return AndOr(first, tuple(rest))
+        return AndOrList(first, tuple(rest))
 
     def _pipeline(self) -> Pipeline:
         negated, timed = False, ""
@@ -125,7 +132,7 @@ class _Parser(ConditionReader):
     # -- commands ----------------------------------------------------------------------------------------------
 
     def _command(self) -> Command:
-        with nested():
+        with enter_nested():
             return self._any_command()
 
     def _any_command(self) -> Command:
@@ -144,16 +151,16 @@ class _Parser(ConditionReader):
         if token.reserved == "function":
             return self._function_word()
         if token.word is None and token.text == "(" and self.text.startswith("((", token.start):
-            if (end := arithmetic_end(self.text, token.start + 2)) is not None:
-                return Calculation(self._arithmetic(token.start + 2, end), self._redirects())
+            if (end := find_arithmetic_end(self.text, token.start + 2)) is not None:
+                return ArithmeticCommand(self._arithmetic(token.start + 2, end), self._redirects())
         if token.reserved == "{" or (token.word is None and token.text == "("):
             return self._group()
         if token.reserved not in ("", "time") or (token.word is None and token.text not in REDIRECTIONS):
-            raise self.unexpected()
+            raise self.make_syntax_error()
         return self._simple()
 
     def _simple(self) -> Command:
-        assignments: list[Assignment] = []
+        assignments: list[VariableAssignment] = []
         words: list[Word] = []
         redirects: list[Redirect] = []
         while True:
@@ -172,34 +179,38 @@ class _Parser(ConditionReader):
                 words.append(self.token.word)
                 self.advance()
         bodies = tuple(self._finished(redirect) for redirect in redirects)
-        return Simple(tuple(assignments), tuple(words), bodies)
+        return SimpleCommand(tuple(assignments), tuple(words), bodies)
 
-    def _refuse_parenthesis(self, words: list[Word], assignments: list[Assignment]) -> None:
+    def _refuse_parenthesis(self, words: list[Word], assignments: list[VariableAssignment]) -> None:
         """Refuse ``name=(...)``, since arrays are not simulated."""
         if assignments and not words and self.text[self.token.start - 1] == "=":
-            raise Unmodelled("arrays")
+            raise UnsupportedSyntaxError("arrays")
 
     def _arithmetic(self, start: int, end: int) -> Word:
         """Read the expression between ``((`` and ``))`` and continue after it."""
         self.place = end + 2
-        word = WordReader(self.text[start:end], 0, self.parse).document()
+        word = WordReader(self.text[start:end], 0, self.parse).read_document()
         self.token = self._next()
         return word
 
     def _redirect(self) -> Redirect:
         token = self.advance()
         if token.text in ("<", ">") and self.token.text == "(" and self.token.word is None:
-            raise Unmodelled("process substitution")
+            raise UnsupportedSyntaxError("process substitution")
         operator, target = token.text, self.token
         if target.word is None:
-            raise self.unexpected() if target.text else ShellSyntaxError("syntax error near unexpected token `newline'")
+            raise (
+                self.make_syntax_error()
+                if target.text
+                else ShellSyntaxError("syntax error near unexpected token `newline'")
+            )
         fd = token.fd if token.fd is not None else (0 if operator.startswith("<") else 1)
         if operator in ("<<", "<<-"):
             self.numbers += 1
-            literal = any(isinstance(part, Literal) and part.quoted for part in target.word)
-            delimiter = "".join(part.text for part in target.word if isinstance(part, Literal))
+            literal = any(isinstance(part, LiteralText) and part.quoted for part in target.word)
+            delimiter = "".join(part.text for part in target.word if isinstance(part, LiteralText))
             self.documents.append((self.numbers, delimiter, operator == "<<-", literal))
-            redirect = Redirect(fd, "<<", (Literal(str(self.numbers)),))
+            redirect = Redirect(fd, "<<", (LiteralText(str(self.numbers)),))
         else:
             redirect = Redirect(fd, operator, target.word)
         self.advance()
@@ -210,7 +221,7 @@ class _Parser(ConditionReader):
         if redirect.operator != "<<":
             return redirect
         part = redirect.target[0]
-        number = int(part.text) if isinstance(part, Literal) else 0
+        number = int(part.text) if isinstance(part, LiteralText) else 0
         if number not in self.bodies:
             self._read_ahead()
         return Redirect(redirect.fd, "<<", self.bodies[number])
@@ -229,11 +240,11 @@ class _Parser(ConditionReader):
     def _function(self, word: Word) -> Command:
         self.advance()
         if self.token.text != ")":
-            raise self.unexpected()
+            raise self.make_syntax_error()
         self.advance()
         self._skip_newlines()
-        name = "".join(part.text for part in word if isinstance(part, Literal))
-        return Function(name, self._command())
+        name = "".join(part.text for part in word if isinstance(part, LiteralText))
+        return FunctionDefinition(name, self._command())
 
     def _function_word(self) -> Command:
         self.advance()
@@ -242,15 +253,15 @@ class _Parser(ConditionReader):
             self.advance()
             self.advance()
         self._skip_newlines()
-        return Function(name, self._command())
+        return FunctionDefinition(name, self._command())
 
-    def _conditional(self) -> Conditional:
+    def _conditional(self) -> ConditionalCommand:
         self.advance()
-        condition = self.either()
+        condition = self.parse_or()
         if self.token.text != "]]":
-            raise self.unexpected()
+            raise self.make_syntax_error()
         self.advance()
-        return Conditional(condition, self._redirects())
+        return ConditionalCommand(condition, self._redirects())
 
     def _redirects(self) -> tuple[Redirect, ...]:
         found = []
@@ -258,18 +269,18 @@ class _Parser(ConditionReader):
             found.append(self._redirect())
         return tuple(self._finished(redirect) for redirect in found)
 
-    def _group(self) -> Group:
+    def _group(self) -> CommandGroup:
         opening = self.advance()
         subshell = opening.text == "("
-        body = self.sequence(frozenset({")" if subshell else "}"}))
+        body = self.parse_sequence(frozenset({")" if subshell else "}"}))
         if not body.items or (subshell and self.token.text != ")") or (not subshell and self.token.reserved != "}"):
-            raise self.unexpected()
+            raise self.make_syntax_error()
         self.advance()
-        return Group(body, subshell, self._redirects())
+        return CommandGroup(body, subshell, self._redirects())
 
-    def _if(self) -> If:
-        clauses: list[tuple[Sequence, Sequence]] = []
-        otherwise = Sequence()
+    def _if(self) -> IfCommand:
+        clauses: list[tuple[CommandList, CommandList]] = []
+        otherwise = CommandList()
         while self.token.reserved in ("if", "elif"):
             self.advance()
             condition = self._body("then")
@@ -279,36 +290,36 @@ class _Parser(ConditionReader):
             self.advance()
             otherwise = self._body("fi")
         self._expect("fi")
-        return If(tuple(clauses), otherwise, self._redirects())
+        return IfCommand(tuple(clauses), otherwise, self._redirects())
 
-    def _body(self, *ends: str) -> Sequence:
-        body = self.sequence(frozenset(ends))
+    def _body(self, *ends: str) -> CommandList:
+        body = self.parse_sequence(frozenset(ends))
         if not body.items:
-            raise self.unexpected()
+            raise self.make_syntax_error()
         return body
 
-    def _loop(self) -> Sequence:
+    def _loop(self) -> CommandList:
         self._expect("do")
         body = self._body("done")
         self._expect("done")
         return body
 
-    def _counting(self) -> Counting:
+    def _counting(self) -> ArithmeticForLoop:
         start = self.token.start + 2
-        end = arithmetic_end(self.text, start)
+        end = find_arithmetic_end(self.text, start)
         pieces = self.text[start:end].split(";") if end is not None else []
         if end is None or len(pieces) != 3:
-            raise self.unexpected()
+            raise self.make_syntax_error()
         self._arithmetic(start, end)
         self._skip_separators()
-        words = [WordReader(piece, 0, self.parse).document() for piece in pieces]
-        return Counting(words[0], words[1], words[2], self._loop(), self._redirects())
+        words = [WordReader(piece, 0, self.parse).read_document() for piece in pieces]
+        return ArithmeticForLoop(words[0], words[1], words[2], self._loop(), self._redirects())
 
     def _skip_separators(self) -> None:
         while self.token.word is None and self.token.text in (";", "\n"):
             self.advance()
 
-    def _for(self) -> For | Counting:
+    def _for(self) -> ForLoop | ArithmeticForLoop:
         self.advance()
         if self.token.word is None and self.text.startswith("((", self.token.start):
             return self._counting()
@@ -322,18 +333,18 @@ class _Parser(ConditionReader):
                 words.append(self.token.word)
                 self.advance()
         self._skip_separators()
-        return For(name, None if words is None else tuple(words), self._loop(), self._redirects())
+        return ForLoop(name, None if words is None else tuple(words), self._loop(), self._redirects())
 
-    def _while(self) -> While:
+    def _while(self) -> WhileLoop:
         until = self.advance().reserved == "until"
         condition = self._body("do")
-        return While(condition, self._loop(), until, self._redirects())
+        return WhileLoop(condition, self._loop(), until, self._redirects())
 
-    def _case(self) -> Case:
+    def _case(self) -> CaseCommand:
         self.advance()
         subject = self.advance().word
         if subject is None:
-            raise self.unexpected()
+            raise self.make_syntax_error()
         self._skip_newlines()
         self._expect("in")
         self._skip_newlines()
@@ -341,9 +352,9 @@ class _Parser(ConditionReader):
         while self.token.reserved != "esac":
             clauses.append(self._clause())
         self.advance()
-        return Case(subject, tuple(clauses), self._redirects())
+        return CaseCommand(subject, tuple(clauses), self._redirects())
 
-    def _clause(self) -> tuple[tuple[Word, ...], Sequence]:
+    def _clause(self) -> tuple[tuple[Word, ...], CommandList]:
         if self.token.text == "(" and self.token.word is None:
             self.advance()
         patterns: list[Word] = []
@@ -354,22 +365,22 @@ class _Parser(ConditionReader):
                 break
             self.advance()
         if self.token.text != ")" or not patterns:
-            raise self.unexpected()
+            raise self.make_syntax_error()
         self.advance()
-        body = self.sequence(frozenset({";;", "esac"}))
+        body = self.parse_sequence(frozenset({";;", "esac"}))
         if self.token.text == ";;":
             self.advance()
             self._skip_newlines()
         return tuple(patterns), body
 
 
-def _assignment(word: Word) -> Assignment | None:
+def _assignment(word: Word) -> VariableAssignment | None:
     first = word[0] if word else None
-    if not isinstance(first, Literal) or first.quoted:
+    if not isinstance(first, LiteralText) or first.quoted:
         return None
     match = _ASSIGNMENT.match(first.text)
     if match is None:
         return None
     rest = first.text[match.end() :]
-    value: Word = (Literal(rest), *word[1:]) if rest else word[1:]
-    return Assignment(match[1], value, bool(match[2]))
+    value: Word = (LiteralText(rest), *word[1:]) if rest else word[1:]
+    return VariableAssignment(match[1], value, bool(match[2]))

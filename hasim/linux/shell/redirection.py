@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from hasim.linux.filesystem import normal
-from hasim.linux.shell.arithmetic import ArithmeticFault
-from hasim.linux.shell.expansion import Expander, ExpansionError
-from hasim.linux.shell.state import Host, Input, Sink, State, Streams
+from hasim.linux.filesystem import normalize_path
+from hasim.linux.shell.arithmetic import ShellArithmeticError
+from hasim.linux.shell.expansion import ExpansionError, WordExpander
+from hasim.linux.shell.state import CommandStreams, InputStream, ShellHost, ShellState, Sink
 from hasim.linux.shell.syntax_tree import Redirect, Word
 
 
@@ -19,31 +19,31 @@ class RedirectionError(Exception):
 class Redirector:
     """Applies the redirections of one command of a shell."""
 
-    host: Host
-    state: State
-    expander: Expander
+    host: ShellHost
+    state: ShellState
+    expander: WordExpander
 
-    def apply(self, redirects: tuple[Redirect, ...], streams: Streams) -> Streams:
+    def apply(self, redirects: tuple[Redirect, ...], streams: CommandStreams) -> CommandStreams:
         """The streams after these redirections, applied in order."""
-        result = Streams(streams.stdin, dict(streams.sinks))
+        result = CommandStreams(streams.stdin, dict(streams.sinks))
         for redirect in redirects:
             self._redirect(redirect, result)
         return result
 
-    def _redirect(self, redirect: Redirect, streams: Streams) -> None:
+    def _redirect(self, redirect: Redirect, streams: CommandStreams) -> None:
         operator = redirect.operator
         if operator in ("<<", "<<<"):
             text = self._document(redirect.target)
-            streams.stdin = Input(text + "\n" if operator == "<<<" else text)
+            streams.stdin = InputStream(text + "\n" if operator == "<<<" else text)
             return
-        fields = self.expander.fields([redirect.target])
+        fields = self.expander.expand_fields([redirect.target])
         if len(fields) != 1:
-            raise RedirectionError(f"{self.expander.text(redirect.target)}: ambiguous redirect")
+            raise RedirectionError(f"{self.expander.expand_text(redirect.target)}: ambiguous redirect")
         target = fields[0]
         if operator in (">&", "<&") and (target == "-" or target.isdigit()):
             self._duplicate(redirect.fd, target, streams)
         elif operator == "<":
-            streams.stdin = Input(self._read(target))
+            streams.stdin = InputStream(self._read(target))
         elif operator in ("&>", "&>>", ">&"):
             streams.sinks[1] = streams.sinks[2] = self._open(target, append=operator == "&>>")
         else:
@@ -51,11 +51,11 @@ class Redirector:
 
     def _document(self, word: Word) -> str:
         try:
-            return self.expander.text(word)
-        except (ExpansionError, ArithmeticFault) as fault:
+            return self.expander.expand_text(word)
+        except (ExpansionError, ShellArithmeticError) as fault:
             raise RedirectionError(str(fault)) from None
 
-    def _duplicate(self, fd: int, target: str, streams: Streams) -> None:
+    def _duplicate(self, fd: int, target: str, streams: CommandStreams) -> None:
         if target == "-":
             streams.sinks.pop(fd, None)
         elif int(target) in streams.sinks:
@@ -65,12 +65,12 @@ class Redirector:
 
     def _read(self, target: str) -> str:
         try:
-            return self.host.tree.read(normal(target, self.state.cwd))
+            return self.host.tree.read(normalize_path(target, self.state.cwd))
         except OSError as error:
             raise RedirectionError(f"{target}: {error.strerror}") from None
 
     def _open(self, target: str, *, append: bool) -> Sink:
-        path = normal(target, self.state.cwd)
+        path = normalize_path(target, self.state.cwd)
         slash = "/" if target.endswith("/") and path != "/" else ""
         try:
             if not append or self.host.tree.find(path) is None or self.host.tree.is_dir(path):

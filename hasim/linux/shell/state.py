@@ -16,7 +16,7 @@ NAME = "-bash"
 
 
 @dataclass
-class Input:
+class InputStream:
     """An input stream, shared by the commands that read from it: each continues where the one before it stopped."""
 
     text: str = ""
@@ -26,13 +26,13 @@ class Input:
         """The rest of the text, without reading it."""
         return self.text[self.place :]
 
-    def rest(self) -> str:
+    def read(self) -> str:
         """Read the rest of the text."""
         taken = self.peek()
         self.place = len(self.text)
         return taken
 
-    def line(self) -> str | None:
+    def read_line(self) -> str | None:
         """Read the next line, without its line end; None at the end of the text."""
         if self.place >= len(self.text):
             return None
@@ -55,10 +55,10 @@ def collect(pieces: list[str], weight: int = 1) -> Sink:
 
 
 @dataclass
-class Streams:
+class CommandStreams:
     """The streams of a command: ``stdin``, and a function for each file descriptor to which text can be written."""
 
-    stdin: Input
+    stdin: InputStream
     sinks: dict[int, Sink]
 
     @property
@@ -71,9 +71,9 @@ class Streams:
         """Standard error."""
         return self.sinks.get(2, _nowhere)
 
-    def but(self, number: int, sink: Sink) -> Streams:
+    def with_sink(self, number: int, sink: Sink) -> CommandStreams:
         """A copy with one file descriptor replaced."""
-        return Streams(self.stdin, {**self.sinks, number: sink})
+        return CommandStreams(self.stdin, {**self.sinks, number: sink})
 
 
 def _nowhere(text: str) -> None:
@@ -81,7 +81,7 @@ def _nowhere(text: str) -> None:
 
 
 @dataclass
-class State:
+class ShellState:
     """The variables, functions, options and other state of one shell; a subshell has a copy."""
 
     cwd: str = "/root"
@@ -96,7 +96,7 @@ class State:
     name: str = NAME
     status: int = 0
 
-    def copy(self) -> State:
+    def copy(self) -> ShellState:
         """A copy for a subshell."""
         other = copy(self)
         other.variables = dict(self.variables)
@@ -107,13 +107,13 @@ class State:
         other.positional = list(self.positional)
         return other
 
-    def environment(self) -> dict[str, str]:
+    def build_environment(self) -> dict[str, str]:
         """The environment variables for a program: the exported ones and PWD."""
         inherited = {name: self.variables[name] for name in sorted(self.exported) if name in self.variables}
         return {**inherited, "PWD": self.cwd}
 
 
-class Host(Protocol):
+class ShellHost(Protocol):
     """The machine that the shell runs on."""
 
     @property
@@ -128,7 +128,12 @@ class Host(Protocol):
         """Write to a file; raises OSError if it cannot be written."""
 
     def execute(
-        self, path: str, arguments: list[str], streams: Streams, environment: Mapping[str, str], state: State
+        self,
+        path: str,
+        arguments: list[str],
+        streams: CommandStreams,
+        environment: Mapping[str, str],
+        state: ShellState,
     ) -> int:
         """Run the program at ``path`` and return its exit status; ``arguments`` begin with its name."""
 
@@ -141,7 +146,7 @@ class ShellExit(Exception):
         self.status = status
 
 
-class LineGivenUp(ShellExit):
+class LineAborted(ShellExit):
     """An expansion failed: a subshell ends, any other shell continues with its next line."""
 
 

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 
 @dataclass(frozen=True, slots=True)
-class Literal:
+class LiteralText:
     """Literal text. Quoted text is neither split into fields nor used as a pattern."""
 
     text: str
@@ -14,7 +14,7 @@ class Literal:
 
 
 @dataclass(frozen=True, slots=True)
-class Parameter:
+class ParameterExpansion:
     """``$name`` or ``${name}``; for forms like ``${name:-word}`` also the operator and its argument."""
 
     name: str
@@ -24,22 +24,22 @@ class Parameter:
 
 
 @dataclass(frozen=True, slots=True)
-class Substitution:
+class CommandSubstitution:
     """``$(list)`` or backquotes: replaced by the output of the commands."""
 
-    body: Sequence
+    body: CommandList
     quoted: bool = False
 
 
 @dataclass(frozen=True, slots=True)
-class Arithmetic:
+class ArithmeticExpansion:
     """``$((expression))``; expansions inside the expression are made first."""
 
     expression: Word
     quoted: bool = False
 
 
-Part = Literal | Parameter | Substitution | Arithmetic
+Part = LiteralText | ParameterExpansion | CommandSubstitution | ArithmeticExpansion
 Word = tuple[Part, ...]
 
 
@@ -56,7 +56,7 @@ class Redirect:
 
 
 @dataclass(frozen=True, slots=True)
-class Assignment:
+class VariableAssignment:
     """``name=word``, or ``name+=word``."""
 
     name: str
@@ -65,10 +65,10 @@ class Assignment:
 
 
 @dataclass(frozen=True, slots=True)
-class Simple:
+class SimpleCommand:
     """A command with its arguments, or only assignments and redirections."""
 
-    assignments: tuple[Assignment, ...] = ()
+    assignments: tuple[VariableAssignment, ...] = ()
     words: tuple[Word, ...] = ()
     redirects: tuple[Redirect, ...] = ()
 
@@ -87,7 +87,7 @@ class Pipeline:
 
 
 @dataclass(frozen=True, slots=True)
-class AndOr:
+class AndOrList:
     """Pipelines joined by ``&&`` and ``||``."""
 
     first: Pipeline
@@ -95,62 +95,62 @@ class AndOr:
 
 
 @dataclass(frozen=True, slots=True)
-class Sequence:
+class CommandList:
     """Lists that are run one after the other. ``background`` holds the indexes of those that end in ``&``."""
 
-    items: tuple[AndOr, ...] = ()
+    items: tuple[AndOrList, ...] = ()
     background: frozenset[int] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)
-class Group:
+class CommandGroup:
     """``{ list; }`` or, with ``subshell``, ``( list )``."""
 
-    body: Sequence
+    body: CommandList
     subshell: bool = False
     redirects: tuple[Redirect, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
-class If:
+class IfCommand:
     """An ``if`` command: ``clauses`` are pairs of condition and body, ``otherwise`` is the body of ``else``."""
 
-    clauses: tuple[tuple[Sequence, Sequence], ...]
-    otherwise: Sequence
+    clauses: tuple[tuple[CommandList, CommandList], ...]
+    otherwise: CommandList
     redirects: tuple[Redirect, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
-class For:
+class ForLoop:
     """``for name in words``; ``words`` is None for the positional parameters."""
 
     name: str
     words: tuple[Word, ...] | None
-    body: Sequence
+    body: CommandList
     redirects: tuple[Redirect, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
-class While:
+class WhileLoop:
     """A ``while`` loop or, with ``until``, an ``until`` loop."""
 
-    condition: Sequence
-    body: Sequence
+    condition: CommandList
+    body: CommandList
     until: bool = False
     redirects: tuple[Redirect, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
-class Case:
+class CaseCommand:
     """``case word in pattern) list;; esac``."""
 
     word: Word
-    clauses: tuple[tuple[tuple[Word, ...], Sequence], ...]
+    clauses: tuple[tuple[tuple[Word, ...], CommandList], ...]
     redirects: tuple[Redirect, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
-class Function:
+class FunctionDefinition:
     """``name() command``."""
 
     name: str
@@ -158,7 +158,7 @@ class Function:
 
 
 @dataclass(frozen=True, slots=True)
-class Test:
+class SimpleCondition:
     """A simple test in ``[[ ]]``: a word alone, an operator and a word, or an operator between two words."""
 
     operator: str
@@ -166,18 +166,18 @@ class Test:
 
 
 @dataclass(frozen=True, slots=True)
-class Joined:
+class CompoundCondition:
     """Conditions joined by ``&&`` or ``||``, or one negated by ``!``."""
 
     operator: str
     parts: tuple[Condition, ...]
 
 
-Condition = Test | Joined
+Condition = SimpleCondition | CompoundCondition
 
 
 @dataclass(frozen=True, slots=True)
-class Conditional:
+class ConditionalCommand:
     """``[[ condition ]]``."""
 
     condition: Condition
@@ -185,7 +185,7 @@ class Conditional:
 
 
 @dataclass(frozen=True, slots=True)
-class Calculation:
+class ArithmeticCommand:
     """``(( expression ))``, which succeeds if the value is not 0."""
 
     expression: Word
@@ -193,14 +193,25 @@ class Calculation:
 
 
 @dataclass(frozen=True, slots=True)
-class Counting:
+class ArithmeticForLoop:
     """``for (( start; condition; step ))``."""
 
     start: Word
     condition: Word
     step: Word
-    body: Sequence
+    body: CommandList
     redirects: tuple[Redirect, ...] = ()
 
 
-Command = Simple | Group | If | For | While | Case | Function | Conditional | Calculation | Counting
+Command = (
+    SimpleCommand
+    | CommandGroup
+    | IfCommand
+    | ForLoop
+    | WhileLoop
+    | CaseCommand
+    | FunctionDefinition
+    | ConditionalCommand
+    | ArithmeticCommand
+    | ArithmeticForLoop
+)

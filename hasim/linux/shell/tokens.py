@@ -8,8 +8,8 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
-from hasim.linux.shell.syntax_tree import Literal, Word
-from hasim.linux.shell.word_parser import Parse, ShellSyntaxError, WordReader, here_document
+from hasim.linux.shell.syntax_tree import LiteralText, Word
+from hasim.linux.shell.word_parser import Parse, ShellSyntaxError, WordReader, read_here_document
 
 _OPERATORS = (
     "&>>", "<<<", "<<-", ";;", "&&", "||", "|&", "&>", ">>", "<<", ">&", "<&", ">|", "<>",
@@ -25,7 +25,7 @@ RESERVED = frozenset(
 
 
 @dataclass(frozen=True, slots=True)
-class Token:
+class ShellToken:
     """An operator, a word, or the end of the text (an operator without text).
 
     ``start`` is its position in the text; ``fd`` is the number written before a redirection.
@@ -41,12 +41,12 @@ class Token:
         """The reserved word that the token is, if it is a single unquoted literal; otherwise ""."""
         if self.word is not None and len(self.word) == 1:
             part = self.word[0]
-            if isinstance(part, Literal) and not part.quoted and part.text in RESERVED:
+            if isinstance(part, LiteralText) and not part.quoted and part.text in RESERVED:
                 return part.text
         return ""
 
 
-class TokenReader:
+class ShellTokenReader:
     """Reads tokens from a text; the callback ``parse`` parses the commands inside substitutions."""
 
     def __init__(self, text: str, parse: Parse, place: int = 0) -> None:
@@ -58,12 +58,12 @@ class TokenReader:
         self.numbers = 0
         self.token = self._next()
 
-    def _next(self) -> Token:
+    def _next(self) -> ShellToken:
         self._skip_blanks()
         start = self.place
         if start >= len(self.text):
             self._read_documents()
-            return Token("", start)
+            return ShellToken("", start)
         number = re.compile(r"\d+(?=[<>])").match(self.text, start)
         if number:
             self.place = number.end()
@@ -72,12 +72,12 @@ class TokenReader:
                 self.place += len(operator)
                 if operator == "\n":
                     self._read_documents()
-                return Token(operator, start, fd=int(number.group()) if number else None)
+                return ShellToken(operator, start, fd=int(number.group()) if number else None)
         self.place = start
         reader = WordReader(self.text, self.place, self.parse)
-        word = reader.word()
+        word = reader.read_word()
         self.place = reader.place
-        return Token(self.text[start : self.place], start, word)
+        return ShellToken(self.text[start : self.place], start, word)
 
     def _skip_blanks(self) -> None:
         while self.place < len(self.text):
@@ -91,13 +91,13 @@ class TokenReader:
             else:
                 return
 
-    def advance(self) -> Token:
+    def advance(self) -> ShellToken:
         """Read the next token and return the one before it."""
         token = self.token
         self.token = self._next()
         return token
 
-    def unexpected(self) -> ShellSyntaxError:
+    def make_syntax_error(self) -> ShellSyntaxError:
         """The error for a current token that is not allowed there, with bash's message."""
         if not self.token.text and self.token.word is None:
             return ShellSyntaxError("syntax error: unexpected end of file")
@@ -107,14 +107,14 @@ class TokenReader:
     def _read_documents(self) -> None:
         """Read the here-documents whose redirections are on the line that ends here."""
         for key, delimiter, strip, literal in self.documents:
-            text, self.place = here_document(self.text, self.place, delimiter, strip)
+            text, self.place = read_here_document(self.text, self.place, delimiter, strip)
             reader = WordReader(text, 0, self.parse)
-            self.bodies[key] = (Literal(text, True),) if literal else reader.document()
+            self.bodies[key] = (LiteralText(text, True),) if literal else reader.read_document()
         self.documents = []
 
     def _expect(self, reserved: str) -> None:
         if self.token.reserved != reserved:
-            raise self.unexpected()
+            raise self.make_syntax_error()
         self.advance()
 
     def _skip_newlines(self) -> None:

@@ -5,7 +5,15 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
-from hasim.linux.shell.syntax_tree import Arithmetic, Literal, Parameter, Part, Sequence, Substitution, Word
+from hasim.linux.shell.syntax_tree import (
+    ArithmeticExpansion,
+    CommandList,
+    CommandSubstitution,
+    LiteralText,
+    ParameterExpansion,
+    Part,
+    Word,
+)
 
 _ENDS = frozenset(" \t\n;&|<>()")
 _NAME = re.compile(r"[A-Za-z_]\w*|[0-9?$#@*!-]")
@@ -34,7 +42,7 @@ _PARAMETER_OPERATORS = (
 _ANSI = {"n": "\n", "t": "\t", "r": "\r", "a": "\a", "b": "\b", "e": "\x1b", "\\": "\\", "'": "'", '"': '"'}
 
 
-Parse = Callable[[str, int, bool], tuple[Sequence, int]]
+Parse = Callable[[str, int, bool], tuple[CommandList, int]]
 """Parses the commands in a text from a position on; returns them and the position where they end.
 
 That is the end of the text or, if the third argument is true, the closing parenthesis.
@@ -45,11 +53,11 @@ class ShellSyntaxError(Exception):
     """A line that bash would reject; ``str()`` is bash's message without the program's name."""
 
 
-class Unmodelled(Exception):
+class UnsupportedSyntaxError(Exception):
     """A feature of the shell that is not simulated; ``str()`` names it."""
 
 
-def no_match(quote: str) -> ShellSyntaxError:
+def make_unmatched_error(quote: str) -> ShellSyntaxError:
     return ShellSyntaxError(f"unexpected EOF while looking for matching `{quote}'")
 
 
@@ -61,14 +69,14 @@ class WordReader:
         self.place = place
         self.parse = parse
 
-    def word(self, ends: frozenset[str] = _ENDS) -> Word:
+    def read_word(self, ends: frozenset[str] = _ENDS) -> Word:
         """Read the word at the current place, up to a character in ``ends``."""
         parts: list[Part] = []
         while self.place < len(self.text) and self.text[self.place] not in ends:
             parts += self._piece()
         return _joined(parts)
 
-    def document(self) -> Word:
+    def read_document(self) -> Word:
         """Read the whole text as the body of a here-document: expansions are made, quotes are ordinary characters."""
         return _joined(self._quoted_parts(None))
 
@@ -78,7 +86,7 @@ class WordReader:
             return [self._single()]
         if char == '"':
             self.place += 1
-            return self._quoted_parts('"') or [Literal("", True)]
+            return self._quoted_parts('"') or [LiteralText("", True)]
         if char == "\\":
             return self._escape()
         if char == "$":
@@ -86,19 +94,19 @@ class WordReader:
         if char == "`":
             return [self._backquotes(False)]
         self.place += 1
-        return [Literal(char)]
+        return [LiteralText(char)]
 
-    def _single(self) -> Literal:
+    def _single(self) -> LiteralText:
         end = self.text.find("'", self.place + 1)
         if end < 0:
-            raise no_match("'")
+            raise make_unmatched_error("'")
         text, self.place = self.text[self.place + 1 : end], end + 1
-        return Literal(text, True)
+        return LiteralText(text, True)
 
     def _escape(self) -> list[Part]:
         following = self.text[self.place + 1 : self.place + 2]
         self.place += 2
-        return [] if following == "\n" else [Literal(following or "\\", True)]
+        return [] if following == "\n" else [LiteralText(following or "\\", True)]
 
     def _quoted_parts(self, quote: str | None) -> list[Part]:
         """Read the text up to the closing double quote or, with ``quote`` None, all text as in a here-document."""
@@ -112,27 +120,27 @@ class WordReader:
                 following = self.text[self.place + 1]
                 self.place += 2
                 if following != "\n":
-                    parts.append(Literal(following, True))
+                    parts.append(LiteralText(following, True))
             elif char == "$":
                 parts += self._dollar(True)
             elif char == "`":
                 parts.append(self._backquotes(True))
             else:
-                parts.append(Literal(char, True))
+                parts.append(LiteralText(char, True))
                 self.place += 1
         if quote is not None:
-            raise no_match(quote)
+            raise make_unmatched_error(quote)
         return parts
 
     def _dollar(self, quoted: bool) -> list[Part]:
         start = self.place
         rest = self.text[start + 1 : start + 3]
         if rest.startswith("(("):
-            end = arithmetic_end(self.text, start + 3)
+            end = find_arithmetic_end(self.text, start + 3)
             if end is not None:
-                inner = WordReader(self.text[start + 3 : end], 0, self.parse).document()
+                inner = WordReader(self.text[start + 3 : end], 0, self.parse).read_document()
                 self.place = end + 2
-                return [Arithmetic(inner, quoted)]
+                return [ArithmeticExpansion(inner, quoted)]
         if rest.startswith("("):
             return [self._substitution(quoted)]
         if rest.startswith("{"):
@@ -146,24 +154,24 @@ class WordReader:
         name = _NAME.match(self.text, start + 1)
         if name is None:
             self.place += 1
-            return [Literal("$", quoted)]
+            return [LiteralText("$", quoted)]
         self.place = name.end()
-        return [Parameter(name.group(), quoted)]
+        return [ParameterExpansion(name.group(), quoted)]
 
-    def _substitution(self, quoted: bool) -> Substitution:
+    def _substitution(self, quoted: bool) -> CommandSubstitution:
         body, self.place = self.parse(self.text, self.place + 2, True)
-        return Substitution(body, quoted)
+        return CommandSubstitution(body, quoted)
 
-    def _backquotes(self, quoted: bool) -> Substitution:
+    def _backquotes(self, quoted: bool) -> CommandSubstitution:
         match = re.compile(r"(?:[^`\\]|\\.)*", re.DOTALL).match(self.text, self.place + 1)
         end = match.end() if match else self.place
         if end >= len(self.text):
-            raise no_match("`")
+            raise make_unmatched_error("`")
         body = re.sub(r"\\([$`\\])", r"\1", self.text[self.place + 1 : end])
         self.place = end + 1
-        return Substitution(self.parse(body, 0, False)[0], quoted)
+        return CommandSubstitution(self.parse(body, 0, False)[0], quoted)
 
-    def _braced(self, quoted: bool) -> Parameter:
+    def _braced(self, quoted: bool) -> ParameterExpansion:
         start = self.place
         self.place += 2
         length = self.text.startswith("#", self.place) and not self.text.startswith("#}", self.place)
@@ -172,7 +180,7 @@ class WordReader:
             raise ShellSyntaxError(f"{self.text[start:]}: bad substitution")
         self.place = name.end()
         if self.text.startswith("[", self.place):
-            raise Unmodelled("arrays")
+            raise UnsupportedSyntaxError("arrays")
         argument: Word = ()
         if length:
             operator = "length"
@@ -182,12 +190,12 @@ class WordReader:
             argument = self._argument(quoted) if operator else ()
         if not self.text.startswith("}", self.place):
             raise (
-                no_match("}")
+                make_unmatched_error("}")
                 if self.place >= len(self.text)
                 else ShellSyntaxError(f"{self.text[start:]}: bad substitution")
             )
         self.place += 1
-        return Parameter(name.group(), quoted, operator, argument)
+        return ParameterExpansion(name.group(), quoted, operator, argument)
 
     def _argument(self, quoted: bool) -> Word:
         parts: list[Part] = []
@@ -195,7 +203,7 @@ class WordReader:
             parts += self._piece()
         return _joined(parts)
 
-    def _ansi(self) -> Literal:
+    def _ansi(self) -> LiteralText:
         """Read ``$'...'``, with C's escapes."""
         text, self.place = "", self.place + 1
         while self.place < len(self.text) and self.text[self.place] != "'":
@@ -206,9 +214,9 @@ class WordReader:
             text += char
             self.place += 1
         if self.place >= len(self.text):
-            raise no_match("'")
+            raise make_unmatched_error("'")
         self.place += 1
-        return Literal(text, True)
+        return LiteralText(text, True)
 
 
 def _joined(parts: list[Part]) -> Word:
@@ -216,14 +224,14 @@ def _joined(parts: list[Part]) -> Word:
     result: list[Part] = []
     for part in parts:
         last = result[-1] if result else None
-        if isinstance(part, Literal) and isinstance(last, Literal) and part.quoted == last.quoted:
-            result[-1] = Literal(last.text + part.text, part.quoted)
+        if isinstance(part, LiteralText) and isinstance(last, LiteralText) and part.quoted == last.quoted:
+            result[-1] = LiteralText(last.text + part.text, part.quoted)
         else:
             result.append(part)
     return tuple(result)
 
 
-def arithmetic_end(text: str, place: int) -> int | None:
+def find_arithmetic_end(text: str, place: int) -> int | None:
     """The position of the ``))`` that ends the arithmetic expression at ``place``; None if there is none."""
     depth = 0
     while place < len(text):
@@ -236,7 +244,7 @@ def arithmetic_end(text: str, place: int) -> int | None:
     return None
 
 
-def here_document(text: str, place: int, delimiter: str, strip: bool) -> tuple[str, int]:
+def read_here_document(text: str, place: int, delimiter: str, strip: bool) -> tuple[str, int]:
     """The text of the here-document that begins at ``place``, and the position of the line after its delimiter.
 
     Without the delimiter the text reaches to the end, as in bash (which warns about it in a script).

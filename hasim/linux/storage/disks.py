@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from types import MappingProxyType
 
 from hasim.linux.fast_replace import replace
-from hasim.linux.filesystem import File, Kind
+from hasim.linux.filesystem import FileEntry, FileType
 
 EXTENT = 4
 """The size of a physical extent in MiB, LVM's default; all sizes here are in MiB."""
@@ -26,21 +26,21 @@ SYSTEM = "/dev/sda"
 USUAL_SIZE = 10240
 """The size of a device that is not in the tables."""
 LVM_MEMBER = "LVM2_member"
-EMPTY: Mapping[str, File] = MappingProxyType({"": File(Kind.DIRECTORY, mode=0o755)})
+EMPTY: Mapping[str, FileEntry] = MappingProxyType({"": FileEntry(FileType.DIRECTORY, mode=0o755)})
 """The files of a new file system: its root directory."""
 
 
-def disk_of(path: str) -> str:
+def get_parent_disk(path: str) -> str:
     """The disk that a partition is on; the path itself for a disk or any other device."""
     return next((disk for disk in DISKS if path.startswith(disk) and path[len(disk) :].isdecimal()), path)
 
 
-def partitions(disk: str) -> list[str]:
+def list_partitions(disk: str) -> list[str]:
     """The partitions of a disk."""
-    return [path for path in PARTITIONS if disk_of(path) == disk]
+    return [path for path in PARTITIONS if get_parent_disk(path) == disk]
 
 
-def size_of(path: str) -> int:
+def get_size(path: str) -> int:
     """The size of a disk or a partition in MiB."""
     return PARTITIONS.get(path) or DISKS.get(path, USUAL_SIZE)
 
@@ -57,12 +57,12 @@ class Volume:
     fstype: str = ""
     uuid: str = ""
     label: str = ""
-    files: Mapping[str, File] = field(default_factory=lambda: EMPTY)
+    files: Mapping[str, FileEntry] = field(default_factory=lambda: EMPTY)
     options: Mapping[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True)
-class Group:
+class VolumeGroup:
     """A volume group: its physical volumes by place, and the sizes of its logical volumes in extents.
 
     ``host`` is the machine on whose own disks it is, "" for a group on shared disks. ``system_id`` names the machine
@@ -82,13 +82,13 @@ class Group:
 
     @property
     def key(self) -> str:
-        """The name by which :class:`Storage` knows it: two machines may have own groups of the same name."""
+        """The name by which :class:`DiskStorage` knows it: two machines may have own groups of the same name."""
         return f"{self.host}:{self.name}" if self.host else self.name
 
     @property
     def extents(self) -> int:
         """All its extents; each physical volume uses a little of its space for LVM's own data."""
-        return sum(extents_on(place) for place in self.places)
+        return sum(count_extents(place) for place in self.places)
 
     @property
     def free(self) -> int:
@@ -96,23 +96,23 @@ class Group:
         return self.extents - sum(self.volumes.values())
 
 
-def extents_on(place: str) -> int:
+def count_extents(place: str) -> int:
     """The extents of a physical volume."""
-    return (size_of(place.rpartition(":")[2]) - 1) // EXTENT
+    return (get_size(place.rpartition(":")[2]) - 1) // EXTENT
 
 
 @dataclass(frozen=True, slots=True)
-class Attachment:
+class MountedVolume:
     """A mounted volume whose files a machine sees in a directory; ``covered`` are the files that it hides there."""
 
     place: str
     fstype: str
-    covered: Mapping[str, File]
+    covered: Mapping[str, FileEntry]
     readonly: bool = False
 
 
 @dataclass(frozen=True, slots=True)
-class Storage:
+class DiskStorage:
     """The contents of all disks, the volume groups, and what is mounted where.
 
     ``lost`` are pairs of a machine and a shared disk that it does not reach; ``attached`` has the mounted volumes by
@@ -120,34 +120,34 @@ class Storage:
     """
 
     volumes: Mapping[str, Volume] = field(default_factory=dict)
-    groups: Mapping[str, Group] = field(default_factory=dict)
+    groups: Mapping[str, VolumeGroup] = field(default_factory=dict)
     lost: frozenset[tuple[str, str]] = frozenset()
-    attached: Mapping[tuple[str, str], Attachment] = field(default_factory=dict)
+    attached: Mapping[tuple[str, str], MountedVolume] = field(default_factory=dict)
 
-    def volume(self, place: str) -> Volume:
+    def get_volume(self, place: str) -> Volume:
         """What is on a volume; an empty one if nothing was ever written there."""
         return self.volumes.get(place, Volume())
 
-    def with_volume(self, place: str, volume: Volume) -> Storage:
+    def with_volume(self, place: str, volume: Volume) -> DiskStorage:
         """A copy with the contents of a volume replaced."""
         return replace(self, volumes={**self.volumes, place: volume})
 
-    def without_volumes(self, *places: str) -> Storage:
+    def without_volumes(self, *places: str) -> DiskStorage:
         """A copy in which these volumes are empty."""
         return replace(self, volumes={place: one for place, one in self.volumes.items() if place not in places})
 
-    def with_group(self, group: Group) -> Storage:
+    def with_group(self, group: VolumeGroup) -> DiskStorage:
         """A copy with a volume group added or replaced."""
         return replace(self, groups={**self.groups, group.key: group})
 
-    def without_group(self, group: Group) -> Storage:
+    def without_group(self, group: VolumeGroup) -> DiskStorage:
         """A copy without a volume group."""
         return replace(self, groups={key: one for key, one in self.groups.items() if key != group.key})
 
-    def lose(self, machine: str, disk: str) -> Storage:
+    def disconnect_disk(self, machine: str, disk: str) -> DiskStorage:
         """Take away a machine's path to a shared disk."""
         return replace(self, lost=self.lost | {(machine, disk)})
 
-    def find(self, machine: str, disk: str) -> Storage:
+    def reconnect_disk(self, machine: str, disk: str) -> DiskStorage:
         """Give a machine its path to a shared disk back."""
         return replace(self, lost=self.lost - {(machine, disk)})

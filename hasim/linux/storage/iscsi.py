@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from hasim.linux.machine import Machine
 
 if TYPE_CHECKING:
-    from hasim.linux.mutable_world import Stage
+    from hasim.linux.mutable_world import MutableWorld
 
 TARGETS = "/run/target/iscsi"
 
@@ -20,34 +20,34 @@ def has_target(machine: Machine, iqn: str) -> bool:
     return machine.files.is_dir(f"{TARGETS}/{iqn}")
 
 
-def units(machine: Machine, iqn: str) -> dict[str, str]:
+def get_luns(machine: Machine, iqn: str) -> dict[str, str]:
     """The devices that a target exports, by the numbers of its logical units."""
     folder = f"{TARGETS}/{iqn}"
     names = machine.files.listdir(folder) if machine.files.is_dir(folder) else []
     return {name: machine.files.read(f"{folder}/{name}").strip() for name in names}
 
 
-def exported(machine: Machine) -> set[str]:
+def list_exported_devices(machine: Machine) -> set[str]:
     """All devices that are exported, which therefore are in use."""
     targets = machine.files.listdir(TARGETS) if machine.files.is_dir(TARGETS) else []
-    return {path for iqn in targets for path in units(machine, iqn).values()}
+    return {path for iqn in targets for path in get_luns(machine, iqn).values()}
 
 
-def add_target(stage: Stage, node: str, iqn: str) -> None:
+def add_target(stage: MutableWorld, node: str, iqn: str) -> None:
     """Create a target without logical units."""
     machine = stage.machines[node]
     marked = machine.with_file(f"{TARGETS}/{iqn}/0", "", now=stage.now)
     stage.machines[node] = marked.without_file(f"{TARGETS}/{iqn}/0")
 
 
-def drop_target(stage: Stage, node: str, iqn: str) -> None:
+def remove_target(stage: MutableWorld, node: str, iqn: str) -> None:
     """Remove a target and its logical units."""
-    for lun in units(stage.machines[node], iqn):
-        set_unit(stage, node, iqn, lun, "")
+    for lun in get_luns(stage.machines[node], iqn):
+        set_lun(stage, node, iqn, lun, "")
     stage.machines[node] = stage.machines[node].without_file(f"{TARGETS}/{iqn}")
 
 
-def set_unit(stage: Stage, node: str, iqn: str, lun: str, device: str) -> None:
+def set_lun(stage: MutableWorld, node: str, iqn: str, lun: str, device: str) -> None:
     """Export a device as a logical unit, or with "" no longer export the unit."""
     machine, path = stage.machines[node], f"{TARGETS}/{iqn}/{lun}"
     stage.machines[node] = (

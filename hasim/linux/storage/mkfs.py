@@ -6,24 +6,30 @@ import hashlib
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
-from hasim.linux.storage.device_paths import place_of
+from hasim.linux.storage.device_paths import get_volume_key
 from hasim.linux.storage.disks import Volume
 
 if TYPE_CHECKING:
-    from hasim.linux.mutable_world import Stage
+    from hasim.linux.mutable_world import MutableWorld
 
 
-def uuid_of(seed: str) -> str:
+def make_uuid(seed: str) -> str:
     """A UUID that is always the same for the same text."""
     digits = hashlib.sha256(seed.encode()).hexdigest()
     return f"{digits[:8]}-{digits[8:12]}-{digits[12:16]}-{digits[16:20]}-{digits[20:32]}"
 
 
 def format_device(
-    stage: Stage, node: str, device: str, fstype: str, *, label: str = "", options: Mapping[str, str] | None = None
+    stage: MutableWorld,
+    node: str,
+    device: str,
+    fstype: str,
+    *,
+    label: str = "",
+    options: Mapping[str, str] | None = None,
 ) -> str:
     """Make an empty file system on a device of a machine; returns its UUID."""
-    place = place_of(stage, node, device)
-    uuid = uuid_of(f"{place}|{fstype}|{stage.time}")
+    place = get_volume_key(stage, node, device)
+    uuid = make_uuid(f"{place}|{fstype}|{stage.time}")
     stage.storage = stage.storage.with_volume(place, Volume(fstype, uuid, label, options=options or {}))
     return uuid

@@ -9,14 +9,14 @@ from typing import TYPE_CHECKING
 from hasim.linux.machine import Machine
 
 if TYPE_CHECKING:
-    from hasim.linux.mutable_world import Stage
+    from hasim.linux.mutable_world import MutableWorld
 
 TABLE = "/var/lib/nfs/etab"
 SERVER = "nfs-server.service"
 
 
 @dataclass(frozen=True, slots=True)
-class Export:
+class NfsExport:
     """A directory, who may mount it (``*`` for everybody), and the options that were given."""
 
     directory: str
@@ -24,35 +24,37 @@ class Export:
     options: str = ""
 
 
-def exports(machine: Machine) -> list[Export]:
+def list_exports(machine: Machine) -> list[NfsExport]:
     """The exported directories, the newest last."""
     text = machine.files.read(TABLE) if machine.files.is_file(TABLE) else ""
     rows = (line.partition("\t") for line in text.splitlines())
-    return [Export(directory, *rest.rstrip(")").split("(", 1)) for directory, _, rest in rows if "(" in rest]
+    return [NfsExport(directory, *rest.rstrip(")").split("(", 1)) for directory, _, rest in rows if "(" in rest]
 
 
-def set_exports(stage: Stage, node: str, wanted: Sequence[Export]) -> None:
+def set_exports(stage: MutableWorld, node: str, wanted: Sequence[NfsExport]) -> None:
     """Replace the table of a machine."""
     machine = stage.machines[node]
-    if list(wanted) != exports(machine):
+    if list(wanted) != list_exports(machine):
         text = "".join(f"{one.directory}\t{one.client}({one.options})\n" for one in wanted)
         stage.machines[node] = machine.with_file(TABLE, text, now=stage.now)
 
 
-def export(stage: Stage, node: str, wanted: Export) -> None:
+def export(stage: MutableWorld, node: str, wanted: NfsExport) -> None:
     """Export a directory; the options of one that is exported to this client already are replaced."""
     rest = [
-        one for one in exports(stage.machines[node]) if (one.directory, one.client) != (wanted.directory, wanted.client)
+        one
+        for one in list_exports(stage.machines[node])
+        if (one.directory, one.client) != (wanted.directory, wanted.client)
     ]
     set_exports(stage, node, [*rest, wanted])
 
 
-def withdraw(stage: Stage, node: str, directory: str, client: str) -> None:
+def unexport(stage: MutableWorld, node: str, directory: str, client: str) -> None:
     """End an export."""
-    rest = [one for one in exports(stage.machines[node]) if (one.directory, one.client) != (directory, client)]
+    rest = [one for one in list_exports(stage.machines[node]) if (one.directory, one.client) != (directory, client)]
     set_exports(stage, node, rest)
 
 
-def serving(machine: Machine) -> bool:
+def is_serving(machine: Machine) -> bool:
     """Whether the NFS server runs."""
-    return machine.active(SERVER)
+    return machine.is_active(SERVER)

@@ -18,8 +18,8 @@ To add one, write a module here with a class and its registration::
             call.put(call.machine.without_file("/run/thing"))
             return Done(OK, after=100)
 
-Every action returns :class:`Done` (its exit status and its duration in ms) or :class:`Again` (call it again later, in
-the phase given). It never waits, and uses nothing but its :class:`Call`. ``start`` of a running resource and ``stop``
+Every action returns :class:`ActionResult` (its exit status and its duration in ms) or :class:`ActionPending` (call it again later, in
+the phase given). It never waits, and uses nothing but its :class:`AgentCall`. ``start`` of a running resource and ``stop``
 of a stopped one return OK; a monitor of a stopped one returns NOT_RUNNING. The registration makes the agent known to
 the cluster, to crm and pcs, and to clusters made from a user's own CIB.
 """
@@ -32,16 +32,16 @@ from hasim.pacemaker.agents.base import (
     OK,
     PROMOTED,
     UNIMPLEMENTED,
-    Again,
-    Agent,
-    Call,
-    Done,
-    Outcome,
-    agent,
-    find,
-    full_name,
+    ActionOutcome,
+    ActionPending,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
+    find_agent,
+    format_agent_name,
     is_running,
-    registered,
+    list_agents,
+    register_agent,
 )
 
 __all__ = [
@@ -52,14 +52,14 @@ __all__ = [
     "OK",
     "PROMOTED",
     "UNIMPLEMENTED",
-    "Again",
-    "Agent",
-    "Call",
-    "Done",
-    "Outcome",
-    "agent",
-    "find",
-    "full_name",
+    "ActionOutcome",
+    "ActionPending",
+    "ActionResult",
+    "AgentCall",
+    "ResourceAgent",
+    "find_agent",
+    "format_agent_name",
     "is_running",
-    "registered",
+    "list_agents",
+    "register_agent",
 ]

@@ -6,9 +6,9 @@ from importlib import import_module
 from pkgutil import walk_packages
 
 from hasim.pacemaker import agents
-from hasim.pacemaker.agents.base import registered
+from hasim.pacemaker.agents.base import list_agents
 
-__all__ = ["registered"]
+__all__ = ["list_agents"]
 
 for _module in sorted(each.name for each in walk_packages(agents.__path__, f"{agents.__name__}.")):
     import_module(_module)

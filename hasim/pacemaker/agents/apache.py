@@ -7,10 +7,21 @@ from collections.abc import Mapping
 
 from hasim.linux.machine import Machine
 from hasim.linux.process import HUP, KILL, TERM, WINCH, kill
-from hasim.linux.reachability import NoAnswer, http_get, is_address
+from hasim.linux.reachability import ConnectFailure, http_get, is_address
 from hasim.linux.services import httpd
-from hasim.pacemaker.agents.apache_pid import pid_file
-from hasim.pacemaker.agents.base import ERROR, NOT_INSTALLED, NOT_RUNNING, OK, Again, Agent, Call, Done, Outcome, agent
+from hasim.pacemaker.agents.apache_pid import find_pid_file
+from hasim.pacemaker.agents.base import (
+    ERROR,
+    NOT_INSTALLED,
+    NOT_RUNNING,
+    OK,
+    ActionOutcome,
+    ActionPending,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
+    register_agent,
+)
 
 BINARY = "/usr/sbin/httpd"
 CONFIG = "/etc/httpd/conf/httpd.conf"
@@ -27,8 +38,8 @@ INVALID = "environment is invalid, resource considered stopped"
 """The exit reason if the program or the configuration file is missing."""
 
 
-@agent("ocf:heartbeat:apache")
-class Apache(Agent):
+@register_agent("ocf:heartbeat:apache")
+class Apache(ResourceAgent):
     """ocf:heartbeat:apache."""
 
     fits_any_server = False
@@ -43,122 +54,122 @@ class Apache(Agent):
     def pid(self, machine: Machine, parameters: Mapping[str, str]) -> int:
         """The process ID from the pid file if that process is alive, else 0."""
         path = self._config(parameters)
-        if machine.file(path) is None:
+        if machine.find_file(path) is None:
             return 0
-        file = machine.file(pid_file(machine, path))
+        file = machine.find_file(find_pid_file(machine, path))
         text = str(file.content).strip() if file else ""
-        return int(text) if text.isdecimal() and machine.process(int(text)) is not None else 0
+        return int(text) if text.isdecimal() and machine.find_process(int(text)) is not None else 0
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether the pid file's process is alive; if the configuration is gone, whether an httpd that used it is."""
         path = self._config(parameters)
-        if machine.file(path) is None:
-            return any(path in process.command for process in machine.processes.named("httpd"))
+        if machine.find_file(path) is None:
+            return any(path in process.command for process in machine.processes.find_by_name("httpd"))
         return self.pid(machine, parameters) != 0
 
     def is_serving(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether any server process is alive: workers keep answering after their parent is killed."""
         path = self._config(parameters)
-        processes = machine.processes.named("httpd")
-        return any(path in process.command for process in processes) or self.running(machine, parameters)
+        processes = machine.processes.find_by_name("httpd")
+        return any(path in process.command for process in processes) or self.is_running(machine, parameters)
 
-    def _invalid(self, call: Call) -> str:
+    def _validate(self, call: AgentCall) -> str:
         """Why the agent cannot run (no program or no configuration file); "" if it can."""
         binary = call.parameters.get("httpd", BINARY)
-        if call.machine.file(binary) is None:
+        if call.machine.find_file(binary) is None:
             return "apache httpd program not found"
         path = self._config(call.parameters)
-        return "" if call.machine.file(path) is not None else f"Configuration file {path} not found!"
+        return "" if call.machine.find_file(path) is not None else f"Configuration file {path} not found!"
 
-    def _state(self, call: Call) -> int:
+    def _check_status(self, call: AgentCall) -> int:
         """Check the server: OK, NOT_RUNNING, ERROR for a wrong status page, SILENT if the page does not answer."""
         if not self.pid(call.machine, call.parameters):
             return NOT_RUNNING
         url = call.parameters.get("statusurl", f"http://127.0.0.1:{call.parameters.get('port', '80')}/server-status")
-        address, port, page = _split(url)
+        address, port, page = _split_url(url)
         answer = http_get(call.stage, call.node, address, port, page)
         pattern = call.parameters.get("testregex", HTML_END)
-        if not isinstance(answer, NoAnswer) and answer.status == 0:
+        if not isinstance(answer, ConnectFailure) and answer.status == 0:
             return SILENT
-        if isinstance(answer, NoAnswer) or answer.status != 200:
+        if isinstance(answer, ConnectFailure) or answer.status != 200:
             return ERROR
         return OK if re.search(pattern, answer.body, re.IGNORECASE) else ERROR
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check that the process is alive and that its status page answers."""
-        missing = self._invalid(call)
+        missing = self._validate(call)
         if missing:
-            return Done(NOT_RUNNING, missing, MONITOR) if call.probe else Done(ERROR, INVALID, MONITOR)
-        state = self._state(call)
+            return ActionResult(NOT_RUNNING, missing, MONITOR) if call.probe else ActionResult(ERROR, INVALID, MONITOR)
+        state = self._check_status(call)
         if state == SILENT:
-            return Again("silent", NEXT_CHECK)
-        if state == NOT_RUNNING and self._retries(call):
-            return Again(f"retry{call.phase.removeprefix('retry')}x", NEXT_CHECK)
+            return ActionPending("silent", NEXT_CHECK)
+        if state == NOT_RUNNING and self._should_retry(call):
+            return ActionPending(f"retry{call.phase.removeprefix('retry')}x", NEXT_CHECK)
         reason = "Failed to access httpd status page." if state == ERROR and not call.probe else ""
-        return Done(state, reason, MONITOR)
+        return ActionResult(state, reason, MONITOR)
 
-    def _retries(self, call: Call) -> bool:
+    def _should_retry(self, call: AgentCall) -> bool:
         """Whether a recurring monitor without a pid file should try again: five times, but not in dialect 1.1."""
         if call.probe or call.machine.dialect.has_early_agents or len(call.phase) >= len("retry") + 5:
             return False
-        return call.machine.file(pid_file(call.machine, self._config(call.parameters))) is None
+        return call.machine.find_file(find_pid_file(call.machine, self._config(call.parameters))) is None
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Start httpd and wait until its status page answers; only the operation's timeout ends the wait."""
-        missing = self._invalid(call)
+        missing = self._validate(call)
         if missing:
-            return Done(NOT_INSTALLED, INVALID)
+            return ActionResult(NOT_INSTALLED, INVALID)
         if not call.phase and self.pid(call.machine, call.parameters):
-            return Done(OK, after=MONITOR)  # the agent does not check the status page if httpd runs already
-        state = self._state(call)
+            return ActionResult(OK, after=MONITOR)  # the agent does not check the status page if httpd runs already
+        state = self._check_status(call)
         if state == OK:
-            return Done(OK, after=MONITOR)
+            return ActionResult(OK, after=MONITOR)
         if not call.phase:
             httpd.start(call.stage, call.node, self._arguments(call))
-            return Again("check", FIRST_CHECK)
+            return ActionPending("check", FIRST_CHECK)
         if state in (NOT_RUNNING, SILENT):
-            return Again("check", NEXT_CHECK)
+            return ActionPending("check", NEXT_CHECK)
         kill(call.stage, call.node, self.pid(call.machine, call.parameters), KILL)
-        return Done(ERROR, "Failed to access httpd status page.", FORCED)
+        return ActionResult(ERROR, "Failed to access httpd status page.", FORCED)
 
-    def _arguments(self, call: Call) -> list[str]:
+    def _arguments(self, call: AgentCall) -> list[str]:
         path = self._config(call.parameters)
         options = call.parameters.get("options", "").split()
-        return ["-DSTATUS", *options, "-f", path, "-c", f"PidFile {pid_file(call.machine, path)}"]
+        return ["-DSTATUS", *options, "-f", path, "-c", f"PidFile {find_pid_file(call.machine, path)}"]
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop gracefully, then with TERM; then end the children that a killed parent has left behind."""
-        if self._invalid(call):
-            return Done(OK)
+        if self._validate(call):
+            return ActionResult(OK)
         pid = self.pid(call.machine, call.parameters)
         if pid and not call.phase:
             kill(call.stage, call.node, pid, WINCH)
-            return Again("graceful", GRACEFUL)
+            return ActionPending("graceful", GRACEFUL)
         if pid and call.phase == "graceful" and call.elapsed < call.request.timeout // 2:
-            return Again("graceful", FORCED)
+            return ActionPending("graceful", FORCED)
         if pid and call.phase == "graceful":
             kill(call.stage, call.node, pid, TERM)
-            return Again("forced", FORCED)
+            return ActionPending("forced", FORCED)
         if pid:
             patience = call.request.timeout // 2 + PATIENCE
-            return Done(ERROR) if call.elapsed >= patience else Again("forced", FORCED)
-        return self._end_orphans(call)
+            return ActionResult(ERROR) if call.elapsed >= patience else ActionPending("forced", FORCED)
+        return self._kill_orphans(call)
 
-    def _end_orphans(self, call: Call) -> Outcome:
+    def _kill_orphans(self, call: AgentCall) -> ActionOutcome:
         """Send TERM, HUP and KILL, a second apart, until no server of this configuration is left."""
-        orphans = self._orphans(call)
+        orphans = self._find_orphans(call)
         if not orphans:
-            return Done(OK, after=LAST_LOOK if call.phase in _SIGNALS else NOTHING_LEFT)
+            return ActionResult(OK, after=LAST_LOOK if call.phase in _SIGNALS else NOTHING_LEFT)
         phase, signal = _SIGNALS.get(call.phase, ("terminated", TERM))
         for orphan in orphans:
             if orphan in call.machine.processes.by_pid:  # killing a parent may have ended it already
                 kill(call.stage, call.node, orphan, signal)
-        return Again(phase, FORCED)
+        return ActionPending(phase, FORCED)
 
-    def _orphans(self, call: Call) -> list[int]:
+    def _find_orphans(self, call: AgentCall) -> list[int]:
         """The process IDs of httpd processes with this configuration file that run without their parent."""
         path = self._config(call.parameters)
-        named = call.machine.processes.named("httpd")
+        named = call.machine.processes.find_by_name("httpd")
         return [process.pid for process in named if path in process.command]
 
 
@@ -170,7 +181,7 @@ _SIGNALS: Mapping[str, tuple[str, int]] = {
 """For each phase of ending orphans, the next phase and the signal that it sends."""
 
 
-def _split(url: str) -> tuple[str, int, str]:
+def _split_url(url: str) -> tuple[str, int, str]:
     """Split a URL into address, port and path; a host name becomes 127.0.0.1."""
     rest = url.partition("://")[2] or url
     host, _, path = rest.partition("/")

@@ -15,27 +15,27 @@ _ASIDE = "/var/log/", "/run/", "/var/lib/pacemaker/"
 """What changes all the time, and where hardly anybody has a configuration."""
 
 
-_known: dict[tuple[str, str], tuple[FileSystem, tuple[str, ...], str]] = {}
+_cache: dict[tuple[str, str], tuple[FileSystem, tuple[str, ...], str]] = {}
 """For a machine and a configuration file: the files in which it was read, those that do not matter, what was found."""
 
 
-def pid_file(machine: Machine, config: str) -> str:
+def find_pid_file(machine: Machine, config: str) -> str:
     """The absolute path of the pid file, the last directive of that name deciding.
 
     It is asked for with every check, so nothing is read again while only logs and pid files have changed.
     """
     key = machine.name, config
-    files, aside, path = _known.get(key, (None, (), ""))
-    if files is None or not files.alike(machine.files, *aside):
+    files, aside, path = _cache.get(key, (None, (), ""))
+    if files is None or not files.has_same_entries(machine.files, *aside):
         found, read = {"serverroot": DEFAULT_ROOT, "pidfile": DEFAULT_FILE}, list[str]()
         _read(machine, config, found, read, _DEPTH)
         path = _absolute(found["pidfile"], found["serverroot"])
-        aside = () if any(f"{_real(machine, one)}/".startswith(_ASIDE) for one in read) else _ASIDE
-    _known[key] = machine.files, aside, path
+        aside = () if any(f"{_resolve(machine, one)}/".startswith(_ASIDE) for one in read) else _ASIDE
+    _cache[key] = machine.files, aside, path
     return path
 
 
-def _real(machine: Machine, path: str) -> str:
+def _resolve(machine: Machine, path: str) -> str:
     """Where a path leads; itself where it leads nowhere."""
     try:
         return machine.files.resolve(path)
@@ -50,7 +50,7 @@ def _absolute(path: str, root: str) -> str:
 def _read(machine: Machine, path: str, found: dict[str, str], read: list[str], depth: int) -> None:
     """Read a file and those that it includes; `read` gets the paths of all files and folders that were looked at."""
     read.append(path)
-    file = machine.file(path)
+    file = machine.find_file(path)
     if file is None or depth == 0:
         return
     for match in _DIRECTIVE.finditer(str(file.content)):

@@ -8,18 +8,18 @@ from typing import TYPE_CHECKING, ClassVar
 
 if TYPE_CHECKING:
     from hasim.linux.machine import Machine
-    from hasim.pacemaker.daemon_state import Request
-    from hasim.pacemaker.world import Stage
+    from hasim.pacemaker.daemon_state import OperationRequest
+    from hasim.pacemaker.world import MutableCluster
 
 OK, ERROR, UNIMPLEMENTED, NOT_INSTALLED, NOT_CONFIGURED, NOT_RUNNING, PROMOTED = 0, 1, 3, 5, 6, 7, 8
 """Exit statuses of the OCF resource agent API."""
 
 ACTIONS = ("start", "stop", "monitor", "promote", "demote", "notify", "reload", "migrate_to", "migrate_from")
-USUAL_TIMEOUT = 20
+DEFAULT_TIMEOUT = 20
 
 
 @dataclass(frozen=True, slots=True)
-class Done:
+class ActionResult:
     """The action ends with exit status ``rc`` in ``after`` ms; ``reason`` is the exit reason that it prints.
 
     ``status`` is the execution status (op-status): 0 if the agent ran to its end.
@@ -32,27 +32,27 @@ class Done:
 
 
 @dataclass(frozen=True, slots=True)
-class Again:
+class ActionPending:
     """The action is not finished: call it again in ``after`` ms, with this phase."""
 
     phase: str
     after: int
 
 
-Outcome = Done | Again
+ActionOutcome = ActionResult | ActionPending
 
 
 @dataclass(frozen=True, slots=True)
-class Call:
+class AgentCall:
     """One call of an agent.
 
-    ``phase`` is "" on the first call, then the one of the agent's last :class:`Again`; ``begun`` is when the action
+    ``phase`` is "" on the first call, then the one of the agent's last :class:`ActionPending`; ``begun`` is when the action
     began, in ms. ``by_hand`` is true if a person runs the action directly, without the cluster.
     """
 
-    stage: Stage
+    stage: MutableCluster
     node: str
-    request: Request
+    request: OperationRequest
     phase: str = ""
     begun: int = 0
     by_hand: bool = False
@@ -62,7 +62,7 @@ class Call:
         """The machine that the agent runs on, in its present state."""
         return self.stage.machines[self.node]
 
-    def put(self, machine: Machine) -> None:
+    def set_machine(self, machine: Machine) -> None:
         """Replace the machine by a changed one."""
         self.stage.machines[self.node] = machine
 
@@ -82,8 +82,8 @@ class Call:
         return self.stage.time - self.begun
 
 
-class Agent:
-    """The base class of agents; a subclass has a method of a :class:`Call` for each action that it supports.
+class ResourceAgent:
+    """The base class of agents; a subclass has a method of a :class:`AgentCall` for each action that it supports.
 
     ``wide`` says that a monitor looks at more than its own machine, ``in_executor`` that the resource is no process on
     the machine but only known to the executor. ``reloadable`` names the parameters that can change without a restart;
@@ -91,7 +91,7 @@ class Agent:
     all that the agent needs; in a cluster made from a user's own CIB, other agents are replaced by a stand-in.
 
     The tools read the rest: ``parameters``, which of them are ``required``, and the ``timeouts`` in seconds that the
-    agent advises for its actions (:data:`USUAL_TIMEOUT` for the others). ``has_metadata`` is False if the tools
+    agent advises for its actions (:data:`DEFAULT_TIMEOUT` for the others). ``has_metadata`` is False if the tools
     have metadata of the agent only on a machine that has its file, because it comes with a package of its own.
     """
 
@@ -104,36 +104,38 @@ class Agent:
     required: tuple[str, ...] = ()
     timeouts: ClassVar[Mapping[str, int]] = {}
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether the resource really runs on that machine, whatever the cluster believes."""
         raise LookupError(f"{type(self).__name__} cannot tell whether it runs")
 
     def is_serving(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether clients are served. Override this if worker processes can outlive the resource."""
-        return self.running(machine, parameters)
+        return self.is_running(machine, parameters)
 
-    def promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether it is truly promoted there; never, for an agent that knows no promotion."""
         return False
 
     def actions(self) -> dict[str, int]:
         """The actions that the agent implements, each with its advised timeout in seconds."""
-        return {name: self.timeouts.get(name, USUAL_TIMEOUT) for name in ACTIONS if hasattr(self, name)}
+        return {name: self.timeouts.get(name, DEFAULT_TIMEOUT) for name in ACTIONS if hasattr(self, name)}
 
-    def act(self, call: Call) -> Outcome:
+    def execute(self, call: AgentCall) -> ActionOutcome:
         """Run the requested action; UNIMPLEMENTED if the agent does not have it."""
-        method: Callable[[Call], Outcome] | None = getattr(self, call.request.operation.replace("-", "_"), None)
-        return method(call) if method is not None else Done(UNIMPLEMENTED)
+        method: Callable[[AgentCall], ActionOutcome] | None = getattr(
+            self, call.request.operation.replace("-", "_"), None
+        )
+        return method(call) if method is not None else ActionResult(UNIMPLEMENTED)
 
 
-_agents: dict[str, Agent] = {}
-FENCE_STAND_IN = "stonith:stand-in"
+_agents: dict[str, ResourceAgent] = {}
+FENCE_STUB = "stonith:stand-in"
 
 
-def agent(*names: str) -> Callable[[type[Agent]], type[Agent]]:
+def register_agent(*names: str) -> Callable[[type[ResourceAgent]], type[ResourceAgent]]:
     """Register a class under names such as ``ocf:heartbeat:apache``; ``systemd:*`` means that whole standard."""
 
-    def register(kind: type[Agent]) -> type[Agent]:
+    def register(kind: type[ResourceAgent]) -> type[ResourceAgent]:
         for name in names:
             _agents[name] = kind()
         return kind
@@ -141,24 +143,24 @@ def agent(*names: str) -> Callable[[type[Agent]], type[Agent]]:
     return register
 
 
-def full_name(agent_class: str, provider: str, type_: str) -> str:
+def format_agent_name(agent_class: str, provider: str, type_: str) -> str:
     """The full name of an agent, such as ``ocf:heartbeat:apache`` or ``systemd:httpd``."""
     return f"{agent_class}:{provider}:{type_}" if provider else f"{agent_class}:{type_}"
 
 
-def registered() -> Mapping[str, Agent]:
+def list_agents() -> Mapping[str, ResourceAgent]:
     """All agents by name whose modules are loaded; ``systemd:*`` means all agents of that standard."""
     return dict(_agents)
 
 
-def find(agent_class: str, provider: str, type_: str, stand_ins: Collection[str] = ()) -> Agent | None:
+def find_agent(agent_class: str, provider: str, type_: str, stand_ins: Collection[str] = ()) -> ResourceAgent | None:
     """The agent of that name, or its stand-in if the name is in ``stand_ins``; None if it is not installed."""
-    name = full_name(agent_class, provider, type_)
+    name = format_agent_name(agent_class, provider, type_)
     if name in stand_ins:
-        return _agents[FENCE_STAND_IN if agent_class == "stonith" else "stand-in"]
+        return _agents[FENCE_STUB if agent_class == "stonith" else "stand-in"]
     return _agents.get(name) or _agents.get(f"{agent_class}:*")
 
 
-def is_running(machine: Machine, kind: Agent, parameters: Mapping[str, str]) -> bool:
+def is_running(machine: Machine, kind: ResourceAgent, parameters: Mapping[str, str]) -> bool:
     """Whether a resource really runs on a machine; false if the machine is off."""
-    return machine.on and kind.running(machine, parameters)
+    return machine.on and kind.is_running(machine, parameters)

@@ -9,7 +9,7 @@ from hasim.linux import drbd as drbd_state
 from hasim.linux.drbd import DOWN, PRIMARY, SECONDARY
 from hasim.linux.fast_replace import replace
 from hasim.linux.machine import Machine
-from hasim.linux.mount_table import mounts, with_device
+from hasim.linux.mount_table import list_mounts, with_device
 from hasim.pacemaker.agents.base import (
     ERROR,
     NOT_CONFIGURED,
@@ -17,11 +17,11 @@ from hasim.pacemaker.agents.base import (
     NOT_RUNNING,
     OK,
     PROMOTED,
-    Agent,
-    Call,
-    Done,
-    Outcome,
-    agent,
+    ActionOutcome,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
+    register_agent,
 )
 from hasim.pacemaker.daemons import attributes
 
@@ -30,8 +30,8 @@ SCORES = "5 10 1000 10000"
 """Scores for: only consistent data; good data only on the peer; good data, peer unknown; certainly good data."""
 
 
-@agent("ocf:linbit:drbd")
-class Drbd(Agent):
+@register_agent("ocf:linbit:drbd")
+class Drbd(ResourceAgent):
     """ocf:linbit:drbd."""
 
     fits_any_server = False
@@ -44,118 +44,118 @@ class Drbd(Agent):
     required = ("drbd_resource",)
     timeouts: ClassVar[Mapping[str, int]] = {"start": 240, "stop": 100, "promote": 90, "demote": 90, "notify": 90}
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether the local copy is up, in any role."""
         return drbd_state.load(machine, parameters.get("drbd_resource", "")).role != DOWN
 
-    def promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """While its copy may be written."""
         return drbd_state.load(machine, parameters.get("drbd_resource", "")).role == PRIMARY
 
-    def _name(self, call: Call) -> str:
+    def _name(self, call: AgentCall) -> str:
         return call.parameters.get("drbd_resource", "")
 
-    def _copy(self, call: Call) -> drbd_state.Copy:
+    def _get_replica(self, call: AgentCall) -> drbd_state.DrbdReplica:
         return drbd_state.load(call.machine, self._name(call))
 
-    def _lacking(self, call: Call) -> Done | None:
+    def _validate(self, call: AgentCall) -> ActionResult | None:
         if not self._name(call):
-            return Done(NOT_CONFIGURED, "No resource name specified!", 30)
-        if drbd_state.device_of(call.machine, self._name(call)) is None:
+            return ActionResult(NOT_CONFIGURED, "No resource name specified!", 30)
+        if drbd_state.get_device(call.machine, self._name(call)) is None:
             reason = f"DRBD resource {self._name(call)} not found in configuration file /etc/drbd.conf."
-            return Done(NOT_RUNNING if call.probe else NOT_INSTALLED, "" if call.probe else reason, 30)
+            return ActionResult(NOT_RUNNING if call.probe else NOT_INSTALLED, "" if call.probe else reason, 30)
         return None
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return PROMOTED, OK or NOT_RUNNING by the role; each monitor also updates the promotion score."""
-        lacking = self._lacking(call)
+        lacking = self._validate(call)
         if lacking:
             return lacking
-        drbd_state.meet(call.stage, call.node, self._name(call))
-        role = self._copy(call).role
+        drbd_state.synchronize(call.stage, call.node, self._name(call))
+        role = self._get_replica(call).role
         if role == DOWN:
-            return Done(NOT_RUNNING, after=QUICK)
-        self._write_alone(call)
-        self._score(call)
-        return Done(PROMOTED if role == PRIMARY else OK, after=QUICK)
+            return ActionResult(NOT_RUNNING, after=QUICK)
+        self._mark_diverged(call)
+        self._update_score(call)
+        return ActionResult(PROMOTED if role == PRIMARY else OK, after=QUICK)
 
-    def _write_alone(self, call: Call) -> None:
+    def _mark_diverged(self, call: AgentCall) -> None:
         """Mark the data as diverged if this Primary has lost its peer, because it goes on writing."""
         name = self._name(call)
-        if self._copy(call).role == PRIMARY and not drbd_state.connected(call.stage, call.node, name):
+        if self._get_replica(call).role == PRIMARY and not drbd_state.list_connected_peers(call.stage, call.node, name):
             drbd_state.diverge(call.stage, call.node, name)
 
-    def _score(self, call: Call) -> None:
+    def _update_score(self, call: AgentCall) -> None:
         """Set the promotion score by the state of the local data and the connection to the peer."""
-        copy = self._copy(call)
+        copy = self._get_replica(call)
         consistent, remote, unknown, known = (call.parameters.get("adjust_master_score") or SCORES).split()
-        linked = drbd_state.connected(call.stage, call.node, self._name(call))
+        linked = drbd_state.list_connected_peers(call.stage, call.node, self._name(call))
         if copy.fresh:
             self._set(call, known if copy.role == PRIMARY or linked else unknown)
         else:
             self._set(call, remote if linked else consistent)
 
-    def _set(self, call: Call, score: str | None) -> None:
+    def _set(self, call: AgentCall, score: str | None) -> None:
         attributes.update(call.stage, call.node, call.node, f"master-{call.request.resource}", score)
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Bring the local copy up as Secondary and connect to the peer."""
-        lacking = self._lacking(call)
+        lacking = self._validate(call)
         if lacking:
             return lacking
-        if self._copy(call).role == DOWN:
-            device = drbd_state.device_of(call.machine, self._name(call))
+        if self._get_replica(call).role == DOWN:
+            device = drbd_state.get_device(call.machine, self._name(call))
             if device and not call.machine.files.exists(device):
-                call.put(with_device(call.machine, device))
+                call.set_machine(with_device(call.machine, device))
             drbd_state.set_role(call.stage, call.node, self._name(call), SECONDARY)
-        drbd_state.meet(call.stage, call.node, self._name(call))
-        self._score(call)
-        return Done(OK, after=START)
+        drbd_state.synchronize(call.stage, call.node, self._name(call))
+        self._update_score(call)
+        return ActionResult(OK, after=START)
 
-    def promote(self, call: Call) -> Outcome:
+    def promote(self, call: AgentCall) -> ActionOutcome:
         """Become Primary; fails if the peer is Primary or if the local data is outdated."""
-        copy, name = self._copy(call), self._name(call)
+        copy, name = self._get_replica(call), self._name(call)
         if copy.role == DOWN:
-            return Done(NOT_RUNNING, after=QUICK)
-        linked = drbd_state.connected(call.stage, call.node, name)
+            return ActionResult(NOT_RUNNING, after=QUICK)
+        linked = drbd_state.list_connected_peers(call.stage, call.node, name)
         taken = any(drbd_state.load(call.stage.machines[peer], name).role == PRIMARY for peer in linked)
         if copy.role != PRIMARY and (taken or not copy.fresh):
-            return Done(ERROR, after=PROMOTE)
+            return ActionResult(ERROR, after=PROMOTE)
         drbd_state.set_role(call.stage, call.node, name, PRIMARY)
-        self._score(call)
-        return Done(OK, after=PROMOTE)
+        self._update_score(call)
+        return ActionResult(OK, after=PROMOTE)
 
-    def demote(self, call: Call) -> Outcome:
+    def demote(self, call: AgentCall) -> ActionOutcome:
         """Become Secondary; fails if the device is mounted."""
-        if self._copy(call).role == DOWN:
-            return Done(NOT_RUNNING, after=QUICK)
-        if self._mounted(call):
-            return Done(ERROR, after=PROMOTE)
+        if self._get_replica(call).role == DOWN:
+            return ActionResult(NOT_RUNNING, after=QUICK)
+        if self._is_mounted(call):
+            return ActionResult(ERROR, after=PROMOTE)
         drbd_state.set_role(call.stage, call.node, self._name(call), SECONDARY)
-        self._score(call)
-        return Done(OK, after=PROMOTE)
+        self._update_score(call)
+        return ActionResult(OK, after=PROMOTE)
 
-    def _mounted(self, call: Call) -> bool:
-        device = drbd_state.device_of(call.machine, self._name(call))
-        return any(one.device == device for one in mounts(call.machine))
+    def _is_mounted(self, call: AgentCall) -> bool:
+        device = drbd_state.get_device(call.machine, self._name(call))
+        return any(one.device == device for one in list_mounts(call.machine))
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """Take the local copy down; it is marked as outdated if a connected peer stays Primary."""
         self._set(call, None)
-        copy, name = self._copy(call), self._name(call)
+        copy, name = self._get_replica(call), self._name(call)
         if copy.role == DOWN:
-            return Done(OK, after=QUICK)
-        if copy.role == PRIMARY and self._mounted(call):
-            return Done(ERROR, after=PROMOTE)
-        linked = drbd_state.connected(call.stage, call.node, name)
+            return ActionResult(OK, after=QUICK)
+        if copy.role == PRIMARY and self._is_mounted(call):
+            return ActionResult(ERROR, after=PROMOTE)
+        linked = drbd_state.list_connected_peers(call.stage, call.node, name)
         outdated = any(drbd_state.load(call.stage.machines[peer], name).role == PRIMARY for peer in linked)
         gone = replace(copy, role=DOWN, fresh=copy.fresh and not outdated, alone=False)
-        call.put(drbd_state.save(call.machine, name, gone, call.stage.now))
-        return Done(OK, after=START)
+        call.set_machine(drbd_state.save(call.machine, name, gone, call.stage.now))
+        return ActionResult(OK, after=START)
 
-    def notify(self, call: Call) -> Outcome:
+    def notify(self, call: AgentCall) -> ActionOutcome:
         """Update the promotion score after an action on another instance."""
-        if self._copy(call).role != DOWN:
-            drbd_state.meet(call.stage, call.node, self._name(call))
-            self._score(call)
-        return Done(OK, after=40)
+        if self._get_replica(call).role != DOWN:
+            drbd_state.synchronize(call.stage, call.node, self._name(call))
+            self._update_score(call)
+        return ActionResult(OK, after=40)

@@ -5,7 +5,18 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.linux.machine import Machine
-from hasim.pacemaker.agents.base import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK, Again, Agent, Call, Done, Outcome, agent
+from hasim.pacemaker.agents.base import (
+    ERROR,
+    NOT_CONFIGURED,
+    NOT_RUNNING,
+    OK,
+    ActionOutcome,
+    ActionPending,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
+    register_agent,
+)
 
 DURATION = 30
 SLEEPERS = ("monitor", "start", "stop", "migrate_to", "migrate_from", "reload-agent")
@@ -14,8 +25,8 @@ COLLISION = "alternate universe collision"
 """The exit reason if another action of the agent seems to be in progress."""
 
 
-@agent("ocf:pacemaker:Dummy")
-class Dummy(Agent):
+@register_agent("ocf:pacemaker:Dummy")
+class Dummy(ResourceAgent):
     """ocf:pacemaker:Dummy."""
 
     directory = "/run"
@@ -27,17 +38,17 @@ class Dummy(Agent):
         directory = machine.dialect.state_directory if self.directory == "/run" else self.directory
         return parameters.get("state") or f"{directory}/{type(self).__name__}-{parameters.get('#id', '')}.state"
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether the state file exists."""
-        return machine.file(self.state_file(machine, parameters)) is not None
+        return machine.find_file(self.state_file(machine, parameters)) is not None
 
-    def _path(self, call: Call) -> str:
+    def _path(self, call: AgentCall) -> str:
         return self.state_file(call.machine, {**call.parameters, "#id": call.request.resource})
 
-    def _is_up(self, call: Call) -> bool:
-        return call.machine.file(self._path(call)) is not None
+    def _is_up(self, call: AgentCall) -> bool:
+        return call.machine.find_file(self._path(call)) is not None
 
-    def act(self, call: Call) -> Outcome:
+    def execute(self, call: AgentCall) -> ActionOutcome:
         """Run an action; with `op_sleep`, most actions first sleep for that many seconds.
 
         A file next to the state file marks the sleep. If the action is killed meanwhile, the file is left behind, and
@@ -45,61 +56,61 @@ class Dummy(Agent):
         """
         text = call.parameters.get("op_sleep", "0")
         if call.request.operation not in SLEEPERS or not text.isdecimal() or int(text) == 0:
-            return super().act(call)
+            return super().execute(call)
         asleep = f"{self._path(call)}.serialized"
         if call.phase:
-            call.put(call.machine.without_file(asleep))
-            return super().act(call)
-        if call.machine.file(asleep) is not None and call.request.operation not in STOPPERS:
+            call.set_machine(call.machine.without_file(asleep))
+            return super().execute(call)
+        if call.machine.find_file(asleep) is not None and call.request.operation not in STOPPERS:
             return self._collide(call)
-        call.put(call.machine.with_file(asleep, "", now=call.stage.now))
-        return Again("slept", int(text) * 1000)
+        call.set_machine(call.machine.with_file(asleep, "", now=call.stage.now))
+        return ActionPending("slept", int(text) * 1000)
 
-    def _collide(self, call: Call) -> Outcome:
+    def _collide(self, call: AgentCall) -> ActionOutcome:
         """Another action seems to be in progress: a monitor fails; a start takes this for "not running" and starts."""
         if call.request.operation == "monitor":
-            return Done(ERROR, COLLISION, DURATION)
-        return super().act(call)
+            return ActionResult(ERROR, COLLISION, DURATION)
+        return super().execute(call)
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return OK if the state file exists."""
-        return Done(OK if self._is_up(call) else NOT_RUNNING, after=DURATION)
+        return ActionResult(OK if self._is_up(call) else NOT_RUNNING, after=DURATION)
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Create the state file; on the node of `fail_start_on` the start fails, but creates the file too."""
         if not self._is_up(call):
-            call.put(call.machine.with_file(self._path(call), "", now=call.stage.now))
-        return Done(ERROR if call.parameters.get("fail_start_on") == call.node else OK, after=DURATION)
+            call.set_machine(call.machine.with_file(self._path(call), "", now=call.stage.now))
+        return ActionResult(ERROR if call.parameters.get("fail_start_on") == call.node else OK, after=DURATION)
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """Remove the state file, and the file that an action killed during its sleep has left."""
         path = self._path(call)
-        call.put(call.machine.without_file(path).without_file(f"{path}.serialized"))
-        return Done(OK, after=DURATION)
+        call.set_machine(call.machine.without_file(path).without_file(f"{path}.serialized"))
+        return ActionResult(OK, after=DURATION)
 
-    def migrate_to(self, call: Call) -> Outcome:
+    def migrate_to(self, call: AgentCall) -> ActionOutcome:
         """Stop the resource here; a state file has no data to move."""
         return self.stop(call)
 
-    def migrate_from(self, call: Call) -> Outcome:
+    def migrate_from(self, call: AgentCall) -> ActionOutcome:
         """Start the resource here; a state file has no data to move."""
         return self.start(call)
 
-    def reload(self, call: Call) -> Outcome:
+    def reload(self, call: AgentCall) -> ActionOutcome:
         """Accept new values of parameters that need no restart."""
-        return Done(OK, after=DURATION)
+        return ActionResult(OK, after=DURATION)
 
-    def reload_agent(self, call: Call) -> Outcome:
+    def reload_agent(self, call: AgentCall) -> ActionOutcome:
         """The same under its newer name; this agent starts the resource if it is stopped."""
         return self.start(call)
 
-    def validate_all(self, call: Call) -> Outcome:
+    def validate_all(self, call: AgentCall) -> ActionOutcome:
         """Check that `op_sleep` is a number."""
         text = call.parameters.get("op_sleep", "0")
-        return Done(OK if text.isdecimal() else NOT_CONFIGURED, after=DURATION)
+        return ActionResult(OK if text.isdecimal() else NOT_CONFIGURED, after=DURATION)
 
 
-@agent("ocf:heartbeat:Dummy")
+@register_agent("ocf:heartbeat:Dummy")
 class HeartbeatDummy(Dummy):
     """ocf:heartbeat:Dummy: a state file, elsewhere than that of the other Dummy."""
 
@@ -111,8 +122,8 @@ class HeartbeatDummy(Dummy):
         """The path of the state file: the parameter `state`, else a name made from the resource's id."""
         return parameters.get("state") or f"{self.directory}/Dummy-{parameters.get('#id', '')}.state"
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return OK if the state file exists; if not, a recurring monitor gives an exit reason and a probe does not."""
         if self._is_up(call):
-            return Done(OK, after=DURATION)
-        return Done(NOT_RUNNING, "" if call.probe else "No process state file found", DURATION)
+            return ActionResult(OK, after=DURATION)
+        return ActionResult(NOT_RUNNING, "" if call.probe else "No process state file found", DURATION)

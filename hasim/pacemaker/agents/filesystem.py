@@ -8,22 +8,22 @@ from hasim.cib.values import is_true
 from hasim.linux.fast_replace import replace
 from hasim.linux.log import syslog
 from hasim.linux.machine import Machine
-from hasim.linux.mount_table import Mount, below, is_block_device, is_local, mounted_at, mounts
+from hasim.linux.mount_table import MountEntry, find_mount, is_block_device, is_local, list_mounts, list_submounts
 from hasim.linux.process import KILL, TERM, kill
-from hasim.linux.storage.device_paths import place_of, reaches
-from hasim.linux.storage.mounting import MountError, holders, mount, unmount_all
+from hasim.linux.storage.device_paths import can_reach, get_volume_key
+from hasim.linux.storage.mounting import MountError, find_holders, mount, unmount_all
 from hasim.pacemaker.agents.base import (
     ERROR,
     NOT_CONFIGURED,
     NOT_INSTALLED,
     NOT_RUNNING,
     OK,
-    Again,
-    Agent,
-    Call,
-    Done,
-    Outcome,
-    agent,
+    ActionOutcome,
+    ActionPending,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
+    register_agent,
 )
 
 START, MONITOR, STOP = 180, 60, 120
@@ -37,18 +37,18 @@ SINGLE = frozenset({"ext4", "ext4dev", "ext3", "reiserfs", "reiser4", "xfs", "jf
 """File system types that the agent refuses to mount on several machines."""
 
 
-def no_device(device: str) -> Done:
+def fail_missing_device(device: str) -> ActionResult:
     """How a start ends where the machine has no such device."""
-    return Done(NOT_INSTALLED, f"Couldn't find device [{device}]. Expected /dev/??? to exist", 40)
+    return ActionResult(NOT_INSTALLED, f"Couldn't find device [{device}]. Expected /dev/??? to exist", 40)
 
 
-def not_mounted(device: str, directory: str) -> Done:
+def fail_mount(device: str, directory: str) -> ActionResult:
     """How a start ends when the device cannot be mounted."""
-    return Done(ERROR, f"Couldn't mount device [{device}] as {directory}", START)
+    return ActionResult(ERROR, f"Couldn't mount device [{device}] as {directory}", START)
 
 
-@agent("ocf:heartbeat:Filesystem")
-class Filesystem(Agent):
+@register_agent("ocf:heartbeat:Filesystem")
+class Filesystem(ResourceAgent):
     """ocf:heartbeat:Filesystem."""
 
     fits_any_server = False
@@ -57,105 +57,107 @@ class Filesystem(Agent):
         "force_unmount",
     )  # fmt: skip
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether something is mounted on the directory."""
-        return mounted_at(machine, parameters.get("directory", "")) is not None
+        return find_mount(machine, parameters.get("directory", "")) is not None
 
-    def _lacking(self, call: Call) -> Done | None:
+    def _validate(self, call: AgentCall) -> ActionResult | None:
         """The error for a missing parameter `device` or `directory`, or for a program that is not installed."""
         if not call.parameters.get("device"):
-            return Done(NOT_CONFIGURED, "Please set OCF_RESKEY_device to the device to be managed", 30)
+            return ActionResult(NOT_CONFIGURED, "Please set OCF_RESKEY_device to the device to be managed", 30)
         if not call.parameters.get("directory"):
-            return Done(NOT_CONFIGURED, "Please specify the directory", 30)
-        missing = next((name for name in NEEDED if call.machine.file(name) is None), None)
+            return ActionResult(NOT_CONFIGURED, "Please specify the directory", 30)
+        missing = next((name for name in NEEDED if call.machine.find_file(name) is None), None)
         if missing:
             name = missing.rpartition("/")[2]
-            return Done(NOT_INSTALLED, f"Setup problem: couldn't find command: {name}", 30)
+            return ActionResult(NOT_INSTALLED, f"Setup problem: couldn't find command: {name}", 30)
         return None
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check the mount table; with OCF_CHECK_LEVEL 10 or 20, the block device must also be readable."""
-        lacking = self._lacking(call)
+        lacking = self._validate(call)
         if lacking:
             return lacking
-        mount = mounted_at(call.machine, call.parameters["directory"])
+        mount = find_mount(call.machine, call.parameters["directory"])
         if mount is None:
-            return Done(NOT_RUNNING, after=MONITOR)
+            return ActionResult(NOT_RUNNING, after=MONITOR)
         level = call.parameters.get("OCF_CHECK_LEVEL", "0")
-        if level in ("10", "20") and is_local(mount.device, mount.fstype) and not self._answers(call, mount.device):
-            return Done(ERROR, f"Failed to read device {mount.device}", MONITOR)
-        return Done(OK, after=MONITOR)
+        if level in ("10", "20") and is_local(mount.device, mount.fstype) and not self._is_readable(call, mount.device):
+            return ActionResult(ERROR, f"Failed to read device {mount.device}", MONITOR)
+        return ActionResult(OK, after=MONITOR)
 
-    def _answers(self, call: Call, device: str) -> bool:
+    def _is_readable(self, call: AgentCall, device: str) -> bool:
         """Whether the device can be read: its disk may be out of reach though it is mounted."""
-        place = place_of(call.stage, call.node, device)
-        return is_block_device(call.machine, device) and reaches(call.stage, call.node, place)
+        place = get_volume_key(call.stage, call.node, device)
+        return is_block_device(call.machine, device) and can_reach(call.stage, call.node, place)
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Mount the device; fails if it is missing, has no such file system, is read-only or out of reach."""
-        lacking = self._lacking(call) or self._clone_in_danger(call)
+        lacking = self._validate(call) or self._is_unsafe_clone(call)
         if lacking:
             return lacking
         device, directory = call.parameters["device"], call.parameters["directory"].rstrip("/") or "/"
         fstype = call.parameters.get("fstype") or "auto"
-        if mounted_at(call.machine, directory):
-            return Done(OK, after=START)
-        if below(call.machine, directory):
-            return Done(NOT_CONFIGURED, after=START)
+        if find_mount(call.machine, directory):
+            return ActionResult(OK, after=START)
+        if list_submounts(call.machine, directory):
+            return ActionResult(NOT_CONFIGURED, after=START)
         if is_local(device, fstype) and not is_block_device(call.machine, device):
-            return no_device(device)
+            return fail_missing_device(device)
         if not call.machine.files.is_dir(directory) and not call.machine.dialect.has_centos_7_programs:
             files = call.machine.files.mkdir(directory, now=call.stage.now, parents=True)
-            call.put(replace(call.machine, files=files))
+            call.set_machine(replace(call.machine, files=files))
         if not call.machine.files.is_dir(directory):
-            return Done(NOT_INSTALLED, f"Couldn't find directory  [{directory}] to use as a mount point", 40)
+            return ActionResult(NOT_INSTALLED, f"Couldn't find directory  [{directory}] to use as a mount point", 40)
         try:
-            mount(call.stage, call.node, Mount(device, directory, fstype, call.parameters.get("options") or "rw"))
+            mount(call.stage, call.node, MountEntry(device, directory, fstype, call.parameters.get("options") or "rw"))
         except MountError as error:
             syslog(call.stage, call.node, "Filesystem", f"mount: {directory}: {error}")
-            return not_mounted(device, directory)
-        done = mounted_at(call.machine, directory)
+            return fail_mount(device, directory)
+        done = find_mount(call.machine, directory)
         if done is not None:
-            self._note_sharing(call, done)
-        return Done(OK, after=START)
+            self._record_double_mount(call, done)
+        return ActionResult(OK, after=START)
 
-    def _clone_in_danger(self, call: Call) -> Done | None:
+    def _is_unsafe_clone(self, call: AgentCall) -> ActionResult | None:
         """A clone is refused for a file system that only one machine may mount, unless it is mounted read-only."""
         fstype, options = call.parameters.get("fstype") or "", (call.parameters.get("options") or "").split(",")
         cloned = int(call.request.meta.get("CRM_meta_clone_max") or 0) > 0
         if not cloned or fstype not in SINGLE or "ro" in options or is_true(call.parameters.get("force_clones")):
             return None
-        return Done(NOT_CONFIGURED, f"DANGER! {fstype} on {call.parameters['device']} is NOT cluster-aware!", 40)
+        return ActionResult(
+            NOT_CONFIGURED, f"DANGER! {fstype} on {call.parameters['device']} is NOT cluster-aware!", 40
+        )
 
-    def _note_sharing(self, call: Call, mount: Mount) -> None:
+    def _record_double_mount(self, call: AgentCall, mount: MountEntry) -> None:
         """Record a "double-mount" if another machine has the same disk mounted without a cluster file system."""
         if mount.fstype in CLUSTER_AWARE or not is_local(mount.device, mount.fstype) or "drbd" in mount.device:
             return
         others = [name for name, machine in call.stage.machines.items() if name != call.node and machine.on]
         for name in others:
-            if any(one.device == mount.device for one in mounts(call.stage.machines[name])):
+            if any(one.device == mount.device for one in list_mounts(call.stage.machines[name])):
                 text = f"{mount.device} is mounted on {name} and {call.node} at the same time: its data is destroyed"
                 call.stage.record("double-mount", call.node, text, device=mount.device, nodes=[name, call.node])
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """Unmount the directory and everything below it; kills the processes in it, unless force_unmount says no.
 
         A file system that the NFS server exports is busy, which no signal changes: the agent gives up after 6 seconds.
         """
-        lacking = self._lacking(call)
+        lacking = self._validate(call)
         directory = call.parameters.get("directory", "").rstrip("/") or "/"
-        if lacking or mounted_at(call.machine, directory) is None:
-            return lacking or Done(OK, after=STOP)
+        if lacking or find_mount(call.machine, directory) is None:
+            return lacking or ActionResult(OK, after=STOP)
         if is_true(call.parameters.get("force_unmount") or "yes"):
-            for pid in filter(None, holders(call.machine, directory)):
+            for pid in filter(None, find_holders(call.machine, directory)):
                 kill(call.stage, call.node, pid, KILL if call.phase else TERM)
-        if not holders(call.machine, directory):
+        if not find_holders(call.machine, directory):
             unmount_all(call.stage, call.node, directory)
-            return Done(OK, after=STOP)
+            return ActionResult(OK, after=STOP)
         if call.elapsed < GIVE_UP:
-            return Again("again", 1000)
-        return Done(ERROR, f"Couldn't unmount {directory}, giving up!", STOP)
+            return ActionPending("again", 1000)
+        return ActionResult(ERROR, f"Couldn't unmount {directory}, giving up!", STOP)
 
-    def notify(self, call: Call) -> Outcome:
+    def notify(self, call: AgentCall) -> ActionOutcome:
         """Ignore notifications."""
-        return Done(OK, after=20)
+        return ActionResult(OK, after=20)

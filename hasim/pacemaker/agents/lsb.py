@@ -6,44 +6,54 @@ from collections.abc import Mapping
 
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, kill, spawn
-from hasim.pacemaker.agents.base import ERROR, NOT_INSTALLED, NOT_RUNNING, OK, Agent, Call, Done, Outcome, agent
+from hasim.pacemaker.agents.base import (
+    ERROR,
+    NOT_INSTALLED,
+    NOT_RUNNING,
+    OK,
+    ActionOutcome,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
+    register_agent,
+)
 
 DIRECTORY = "/etc/init.d"
 ACTION, STATUS = 150, 30
 
 
-@agent("lsb:*")
-class InitScript(Agent):
+@register_agent("lsb:*")
+class InitScript(ResourceAgent):
     """A script in /etc/init.d; it has no parameters and must be executable."""
 
     def _daemon(self, machine: Machine, script: str) -> list[int]:
-        return [p.pid for p in machine.processes.named(script) if p.data.get("script") == script]
+        return [p.pid for p in machine.processes.find_by_name(script) if p.data.get("script") == script]
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether the script's daemon is alive."""
         return bool(self._daemon(machine, parameters.get("#type", "")))
 
-    def _missing(self, call: Call) -> bool:
-        file = call.machine.file(f"{DIRECTORY}/{call.request.type}")
+    def _missing(self, call: AgentCall) -> bool:
+        file = call.machine.find_file(f"{DIRECTORY}/{call.request.type}")
         return file is None or not file.mode & 0o111
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Run the script's `status`, which finds out whether the daemon is alive."""
         if self._missing(call):
-            return Done(NOT_RUNNING if call.probe else NOT_INSTALLED, after=STATUS)
-        return Done(OK if self._daemon(call.machine, call.request.type) else NOT_RUNNING, after=STATUS)
+            return ActionResult(NOT_RUNNING if call.probe else NOT_INSTALLED, after=STATUS)
+        return ActionResult(OK if self._daemon(call.machine, call.request.type) else NOT_RUNNING, after=STATUS)
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Start the daemon unless it is running."""
         if self._missing(call):
-            return Done(NOT_INSTALLED, after=STATUS)
+            return ActionResult(NOT_INSTALLED, after=STATUS)
         if not self._daemon(call.machine, call.request.type):
             name = call.request.type
             spawn(call.stage, call.node, name, f"/usr/sbin/{name}", data={"script": name})
-        return Done(OK, after=ACTION)
+        return ActionResult(OK, after=ACTION)
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the daemon; OK also if it is not running."""
         for pid in self._daemon(call.machine, call.request.type):
             kill(call.stage, call.node, pid, TERM)
-        return Done(ERROR if self._daemon(call.machine, call.request.type) else OK, after=ACTION)
+        return ActionResult(ERROR if self._daemon(call.machine, call.request.type) else OK, after=ACTION)

@@ -18,11 +18,11 @@ from hasim.pacemaker.agents.base import (
     OK,
     PROMOTED,
     UNIMPLEMENTED,
-    Agent,
-    Call,
-    Done,
-    Outcome,
-    agent,
+    ActionOutcome,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
+    register_agent,
 )
 from hasim.pacemaker.daemons import attributes
 
@@ -33,8 +33,8 @@ POSITION = "hasim_position"
 BEST, STREAMING, NEVER = "1000", "100", "-INFINITY"
 
 
-@agent("ocf:heartbeat:pgsql")
-class Pgsql(Agent):
+@register_agent("ocf:heartbeat:pgsql")
+class Pgsql(ResourceAgent):
     """ocf:heartbeat:pgsql: one server (rep_mode none), or replication (async, sync)."""
 
     fits_any_server = False
@@ -47,69 +47,71 @@ class Pgsql(Agent):
         "crm_attr_timeout", "stop_escalate_in_slave", "check_wal_receiver",
     )  # fmt: skip
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether the server's process is alive."""
         return self._server(machine, parameters) is not None
 
-    def promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """While the server is a primary."""
         pid = self._server(machine, parameters)
-        process = machine.process(pid) if pid else None
+        process = machine.find_process(pid) if pid else None
         return process is not None and process.data["role"] == "primary"
 
     def _data(self, parameters: Mapping[str, str]) -> str:
         return parameters.get("pgdata") or DATA
 
     def _server(self, machine: Machine, parameters: Mapping[str, str]) -> int | None:
-        found = (p.pid for p in machine.processes.named("postgres") if p.data.get("pgdata") == self._data(parameters))
+        found = (
+            p.pid for p in machine.processes.find_by_name("postgres") if p.data.get("pgdata") == self._data(parameters)
+        )
         return next(found, None)
 
-    def _replicates(self, call: Call) -> bool:
+    def _replicates(self, call: AgentCall) -> bool:
         return call.parameters.get("rep_mode", "none") in ("async", "sync", "slave")
 
-    def _lock(self, call: Call) -> str:
+    def _lock(self, call: AgentCall) -> str:
         return f"{call.parameters.get('tmpdir') or TMP}/PGSQL.lock"
 
-    def _role(self, call: Call, node: str = "") -> str:
+    def _role(self, call: AgentCall, node: str = "") -> str:
         """The role of the server on a node, ``primary`` or ``standby``; "" if it does not run."""
         machine = call.stage.machines[node or call.node]
         pid = self._server(machine, call.parameters) if machine.on else None
-        process = machine.process(pid) if pid else None
+        process = machine.find_process(pid) if pid else None
         return str(process.data["role"]) if process else ""
 
-    def _position(self, call: Call, node: str = "") -> int:
+    def _position(self, call: AgentCall, node: str = "") -> int:
         path = f"{self._data(call.parameters)}/{POSITION}"
         files = call.stage.machines[node or call.node].files
         return int(files.read(path)) if files.is_file(path) else 1
 
-    def _advance(self, call: Call, position: int) -> None:
+    def _advance(self, call: AgentCall, position: int) -> None:
         if self._position(call) != position:
             path = f"{self._data(call.parameters)}/{POSITION}"
-            call.put(call.machine.with_file(path, f"{position}\n", now=call.stage.now))
+            call.set_machine(call.machine.with_file(path, f"{position}\n", now=call.stage.now))
 
-    def _primary(self, call: Call) -> str:
+    def _find_primary(self, call: AgentCall) -> str:
         """The first node with a primary that this node can reach over the network; "" if there is none."""
-        reachable = (n for n in call.stage.nodes if n != call.node and call.stage.network.joined(call.node, n))
+        reachable = (n for n in call.stage.nodes if n != call.node and call.stage.network.is_connected(call.node, n))
         return next((name for name in reachable if self._role(call, name) == "primary"), "")
 
     # -- actions ----------------------------------------------------------------------------------------------------
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check the server's process and role; with replication, also update its attributes and promotion score."""
         role = self._role(call)
         if not role:
-            return Done(NOT_RUNNING, after=QUICK)
+            return ActionResult(NOT_RUNNING, after=QUICK)
         if not self._replicates(call):
-            return Done(OK, after=QUICK)
+            return ActionResult(OK, after=QUICK)
         if not call.probe:
-            self._judge(call, role)
-        return Done(PROMOTED if role == "primary" else OK, after=QUICK)
+            self._update_status(call, role)
+        return ActionResult(PROMOTED if role == "primary" else OK, after=QUICK)
 
-    def _judge(self, call: Call, role: str) -> None:
+    def _update_status(self, call: AgentCall, role: str) -> None:
         """Set the attributes for status and data status, and the promotion score, by the state of the replication."""
         if role == "primary":
             self._publish(call, "PRI", "LATEST", BEST)
-        elif primary := self._primary(call):
+        elif primary := self._find_primary(call):
             self._advance(call, self._position(call, primary))
             mode = "sync" if call.parameters.get("rep_mode") == "sync" else "async"
             data = "STREAMING|SYNC" if mode == "sync" else "STREAMING|ASYNC"
@@ -119,82 +121,82 @@ class Pgsql(Agent):
         else:
             self._publish(call, "HS:alone", "DISCONNECT", NEVER)
 
-    def _is_best(self, call: Call) -> bool:
+    def _is_best(self, call: AgentCall) -> bool:
         """Whether this standby has the newest data of all reachable ones; the first by name wins among equals."""
-        reachable = [n for n in call.stage.nodes if n != call.node and call.stage.network.joined(call.node, n)]
+        reachable = [n for n in call.stage.nodes if n != call.node and call.stage.network.is_connected(call.node, n)]
         rivals = [(-self._position(call, n), n) for n in reachable if self._role(call, n) == "standby"]
         return all((-self._position(call), call.node) < rival for rival in rivals)
 
-    def _publish(self, call: Call, status: str, data: str | None, score: str | None) -> None:
+    def _publish(self, call: AgentCall, status: str, data: str | None, score: str | None) -> None:
         resource = call.request.resource
         attributes.update(call.stage, call.node, call.node, f"{resource}-status", status)
         if data is not None:
             attributes.update(call.stage, call.node, call.node, f"{resource}-data-status", data)
         attributes.update(call.stage, call.node, call.node, f"master-{resource}", score)
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Start the server, with replication as a standby; fails if a crashed primary has left its lock file."""
         if call.parameters.get("rep_mode", "none") not in ("none", "async", "sync", "slave"):
-            return Done(NOT_CONFIGURED, f"Invalid rep_mode : {call.parameters['rep_mode']}", QUICK)
+            return ActionResult(NOT_CONFIGURED, f"Invalid rep_mode : {call.parameters['rep_mode']}", QUICK)
         if self._role(call):
-            return Done(OK, after=QUICK)
+            return ActionResult(OK, after=QUICK)
         if not call.machine.files.is_dir(self._data(call.parameters)):
-            return Done(NOT_INSTALLED, f"Directory {self._data(call.parameters)} doesn't exist.", QUICK)
-        if self._replicates(call) and call.machine.file(self._lock(call)):
+            return ActionResult(NOT_INSTALLED, f"Directory {self._data(call.parameters)} doesn't exist.", QUICK)
+        if self._replicates(call) and call.machine.find_file(self._lock(call)):
             reason = f"My data may be inconsistent. You have to remove {self._lock(call)} file to force start."
-            return Done(ERROR, reason, QUICK)
+            return ActionResult(ERROR, reason, QUICK)
         self._launch(call, "standby" if self._replicates(call) else "single")
         if self._replicates(call):
-            self._judge(call, "standby")
-        return Done(OK, after=START)
+            self._update_status(call, "standby")
+        return ActionResult(OK, after=START)
 
-    def _launch(self, call: Call, role: str) -> None:
+    def _launch(self, call: AgentCall, role: str) -> None:
         command = f"/usr/bin/postgres -D {self._data(call.parameters)}"
         data = {"pgdata": self._data(call.parameters), "role": role}
         spawn(call.stage, call.node, "postgres", command, user=call.parameters.get("pgdba") or "postgres", data=data)
 
-    def _end(self, call: Call) -> None:
+    def _terminate(self, call: AgentCall) -> None:
         pid = self._server(call.machine, call.parameters)
         if pid is not None:
             kill(call.stage, call.node, pid, TERM)
 
-    def promote(self, call: Call) -> Outcome:
+    def promote(self, call: AgentCall) -> ActionOutcome:
         """Become primary: restart the server in that role, create the lock file, and begin a new timeline."""
         if not self._replicates(call):
-            return Done(UNIMPLEMENTED, after=QUICK)
+            return ActionResult(UNIMPLEMENTED, after=QUICK)
         if not self._role(call):
-            return Done(NOT_RUNNING, after=QUICK)
+            return ActionResult(NOT_RUNNING, after=QUICK)
         if self._role(call) != "primary":
-            self._end(call)
+            self._terminate(call)
             self._launch(call, "primary")
-            call.put(call.machine.with_file(self._lock(call), "", now=call.stage.now))
+            call.set_machine(call.machine.with_file(self._lock(call), "", now=call.stage.now))
             self._advance(call, self._position(call) + 1)
-        self._judge(call, "primary")
-        return Done(OK, after=PROMOTE)
+        self._update_status(call, "primary")
+        return ActionResult(OK, after=PROMOTE)
 
-    def demote(self, call: Call) -> Outcome:
+    def demote(self, call: AgentCall) -> ActionOutcome:
         """Stop the server: a primary cannot become a standby while it runs."""
         if not self._replicates(call):
-            return Done(UNIMPLEMENTED, after=QUICK)
+            return ActionResult(UNIMPLEMENTED, after=QUICK)
         return self.stop(call)
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the server; a primary removes its lock file only if no other node has a standby."""
         role = self._role(call)
-        self._end(call)
+        self._terminate(call)
         if self._role(call):
-            return Done(ERROR, "Can't stop PostgreSQL.", STOP)
+            return ActionResult(ERROR, "Can't stop PostgreSQL.", STOP)
         if self._replicates(call):
-            if role == "primary" and not self._followed(call):
-                call.put(call.machine.without_file(self._lock(call)))
+            if role == "primary" and not self._has_standby(call):
+                call.set_machine(call.machine.without_file(self._lock(call)))
             self._publish(call, "STOP", "DISCONNECT" if role != "primary" else "LATEST", NEVER)
-        return Done(OK, after=STOP if role else QUICK)
+        return ActionResult(OK, after=STOP if role else QUICK)
 
-    def _followed(self, call: Call) -> bool:
+    def _has_standby(self, call: AgentCall) -> bool:
         return any(n != call.node and self._role(call, n) == "standby" for n in call.stage.nodes)
 
-    def notify(self, call: Call) -> Outcome:
+    def notify(self, call: AgentCall) -> ActionOutcome:
         """Update the promotion score after an action on another instance."""
         if role := self._role(call):
-            self._judge(call, role)
-        return Done(OK, after=QUICK)
+            self._update_status(call, role)
+        return ActionResult(OK, after=QUICK)

@@ -15,11 +15,11 @@ from hasim.pacemaker.agents.base import (
     NOT_RUNNING,
     OK,
     PROMOTED,
-    Agent,
-    Call,
-    Done,
-    Outcome,
-    agent,
+    ActionOutcome,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
+    register_agent,
 )
 from hasim.pacemaker.daemons import attributes
 
@@ -31,8 +31,8 @@ FIRST, BEST, STEP, CUT_OFF = "1", 1000, 10, "-1000"
 next one has; of a node whose server does not follow."""
 
 
-@agent("ocf:heartbeat:pgsqlms")
-class Pgsqlms(Agent):
+@register_agent("ocf:heartbeat:pgsqlms")
+class Pgsqlms(ResourceAgent):
     """ocf:heartbeat:pgsqlms: PAF. Standbys follow the address in primary_conninfo; how far they lag is not seen."""
 
     fits_any_server = False
@@ -48,54 +48,54 @@ class Pgsqlms(Agent):
     def _data(self, parameters: Mapping[str, str]) -> str:
         return (parameters.get("pgdata") or "/var/lib/pgsql/data").rstrip("/")
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether the server's process is alive."""
-        return postgres.server(machine, self._data(parameters)) is not None
+        return postgres.find_server(machine, self._data(parameters)) is not None
 
-    def promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """While the server is a primary."""
-        return postgres.role(machine, self._data(parameters)) == PRIMARY
+        return postgres.get_role(machine, self._data(parameters)) == PRIMARY
 
     # -- checks --------------------------------------------------------------------------------------------------------
 
-    def _lacking(self, call: Call) -> Done | None:
+    def _validate(self, call: AgentCall) -> ActionResult | None:
         """The error for missing programs, or a data directory that is no standby's of this node."""
         data, bindir = self._data(call.parameters), call.parameters.get("bindir") or "/usr/bin"
-        if call.machine.file(f"{bindir}/pg_ctl") is None:
-            return Done(NOT_INSTALLED, f"{bindir}/pg_ctl does not exist", QUICK)
-        if call.machine.file(f"{data}/PG_VERSION") is None:
-            return Done(ARGUMENTS, f'PG_VERSION does not exist in "{data}"', QUICK)
-        words = postgres.connection(call.machine, data).split()
+        if call.machine.find_file(f"{bindir}/pg_ctl") is None:
+            return ActionResult(NOT_INSTALLED, f"{bindir}/pg_ctl does not exist", QUICK)
+        if call.machine.find_file(f"{data}/PG_VERSION") is None:
+            return ActionResult(ARGUMENTS, f'PG_VERSION does not exist in "{data}"', QUICK)
+        words = postgres.get_primary_conninfo(call.machine, data).split()
         if f"application_name={call.node}" not in words:
             text = f'parameter "primary_conninfo" MUST contain "application_name={call.node}"'
-            return Done(ARGUMENTS, text, QUICK)
+            return ActionResult(ARGUMENTS, text, QUICK)
         return None
 
-    def _state(self, call: Call) -> int:
+    def _state(self, call: AgentCall) -> int:
         """The exit status of a monitor: after a crash the data directory tells what the server was."""
         data = self._data(call.parameters)
-        role = postgres.role(call.machine, data)
+        role = postgres.get_role(call.machine, data)
         if role:
             return PROMOTED if role == PRIMARY else OK
-        if call.machine.file(f"{data}/{LABEL}") is not None:
+        if call.machine.find_file(f"{data}/{LABEL}") is not None:
             return NOT_RUNNING
-        left = postgres.control(call.machine, data)[0]
+        left = postgres.read_control(call.machine, data)[0]
         return {IN_PRODUCTION: FAILED_PROMOTED, IN_RECOVERY: ERROR}.get(left, NOT_RUNNING)
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Tell the role; the primary also gives all other nodes their promotion scores."""
-        lacking = self._lacking(call)
+        lacking = self._validate(call)
         if lacking:
             return lacking
         state = self._state(call)
         if state == PROMOTED:
-            self._rank(call)
+            self._score_standbys(call)
         elif state == OK:
             postgres.follow(call.stage, call.node, self._data(call.parameters))
         reason = f'Instance "{call.request.resource}" controldata indicates a running primary instance, it has crashed'
-        return Done(state, reason if state == FAILED_PROMOTED else "", QUICK)
+        return ActionResult(state, reason if state == FAILED_PROMOTED else "", QUICK)
 
-    def _rank(self, call: Call) -> None:
+    def _score_standbys(self, call: AgentCall) -> None:
         """Score the standbys by name, since all have the same data here; who is not connected may not be promoted."""
         members = call.stage.stacks[call.node].corosync
         others = [node for node in (members.members if members else ()) if node != call.node]
@@ -107,76 +107,80 @@ class Pgsqlms(Agent):
                 self._score(call, CUT_OFF, node)
         self._score(call, str(BEST + 1))
 
-    def _score(self, call: Call, score: str, node: str = "") -> None:
+    def _score(self, call: AgentCall, score: str, node: str = "") -> None:
         attributes.update(call.stage, call.node, node or call.node, f"master-{call.request.resource}", score)
 
-    def _has_scores(self, call: Call) -> bool:
+    def _has_scores(self, call: AgentCall) -> bool:
         daemon = call.stage.stacks[call.node].attributes
         known = daemon.attributes.get(f"master-{call.request.resource}") if daemon else None
         return known is not None and any(known.values.values())
 
     # -- changes -------------------------------------------------------------------------------------------------------
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Start the server as a standby. The very first time, the one that was a primary may be promoted."""
-        lacking = self._lacking(call)
+        lacking = self._validate(call)
         state = self._state(call)
         if lacking or state == OK:
-            return lacking or Done(OK, after=QUICK)
+            return lacking or ActionResult(OK, after=QUICK)
         if state != NOT_RUNNING:
-            return Done(ERROR, f'Unexpected state for instance "{call.request.resource}" (returned {state})', QUICK)
+            return ActionResult(
+                ERROR, f'Unexpected state for instance "{call.request.resource}" (returned {state})', QUICK
+            )
         data = self._data(call.parameters)
-        before = postgres.control(call.machine, data)[0]
-        call.put(call.machine.with_file(f"{data}/{SIGNAL}", "", now=call.stage.now))
+        before = postgres.read_control(call.machine, data)[0]
+        call.set_machine(call.machine.with_file(f"{data}/{SIGNAL}", "", now=call.stage.now))
         self._launch(call)
-        if not postgres.role(call.machine, data):
-            return Done(ERROR, f'Instance "{call.request.resource}" failed to start', START)
+        if not postgres.get_role(call.machine, data):
+            return ActionResult(ERROR, f'Instance "{call.request.resource}" failed to start', START)
         if before == SHUT_DOWN and not self._has_scores(call):
             self._score(call, FIRST)
-        return Done(OK, after=START)
+        return ActionResult(OK, after=START)
 
-    def _launch(self, call: Call) -> None:
+    def _launch(self, call: AgentCall) -> None:
         bindir = call.parameters.get("bindir") or "/usr/bin"
         user = call.parameters.get("system_user") or "postgres"
         spawn(call.stage, call.node, "postgres", f"{bindir}/postgres -D {self._data(call.parameters)}", user=user)
 
-    def _end(self, call: Call) -> None:
+    def _terminate(self, call: AgentCall) -> None:
         """Stop the server in order; one that has crashed is started before, so that it recovers."""
         if self._state(call) in (FAILED_PROMOTED, ERROR):
             self._launch(call)
-        process = postgres.server(call.machine, self._data(call.parameters))
+        process = postgres.find_server(call.machine, self._data(call.parameters))
         if process is not None:
             kill(call.stage, call.node, process.pid, TERM)
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the server; fails if it does not end."""
-        lacking = self._lacking(call)
+        lacking = self._validate(call)
         if lacking or self._state(call) == NOT_RUNNING:
-            return lacking or Done(OK, after=QUICK)
-        crashed = not self.running(call.machine, call.parameters)
-        self._end(call)
-        if self.running(call.machine, call.parameters):
-            return Done(ERROR, f'Instance "{call.request.resource}" failed to stop', STOP)
-        return Done(OK, after=RECOVERY if crashed else STOP)
+            return lacking or ActionResult(OK, after=QUICK)
+        crashed = not self.is_running(call.machine, call.parameters)
+        self._terminate(call)
+        if self.is_running(call.machine, call.parameters):
+            return ActionResult(ERROR, f'Instance "{call.request.resource}" failed to stop', STOP)
+        return ActionResult(OK, after=RECOVERY if crashed else STOP)
 
-    def demote(self, call: Call) -> Outcome:
+    def demote(self, call: AgentCall) -> ActionOutcome:
         """Stop the primary and start it again as a standby."""
-        lacking = self._lacking(call)
+        lacking = self._validate(call)
         if lacking or self._state(call) == OK:
-            return lacking or Done(OK, after=QUICK)
-        self._end(call)
+            return lacking or ActionResult(OK, after=QUICK)
+        self._terminate(call)
         started = self.start(call)
-        return Done(OK, after=START + STOP) if isinstance(started, Done) and started.rc == OK else started
+        return (
+            ActionResult(OK, after=START + STOP) if isinstance(started, ActionResult) and started.rc == OK else started
+        )
 
-    def promote(self, call: Call) -> Outcome:
+    def promote(self, call: AgentCall) -> ActionOutcome:
         """Make the standby a primary."""
         state = self._state(call)
         if state == OK:
             postgres.promote(call.stage, call.node, self._data(call.parameters))
-        return Done(OK if state in (OK, PROMOTED) else ERROR, after=PROMOTE)
+        return ActionResult(OK if state in (OK, PROMOTED) else ERROR, after=PROMOTE)
 
-    def notify(self, call: Call) -> Outcome:
+    def notify(self, call: AgentCall) -> ActionOutcome:
         """Let a standby that has lost its primary look for the next one."""
         if self._state(call) == OK:
             postgres.follow(call.stage, call.node, self._data(call.parameters))
-        return Done(OK, after=QUICK)
+        return ActionResult(OK, after=QUICK)

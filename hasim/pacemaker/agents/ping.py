@@ -7,18 +7,29 @@ from typing import TYPE_CHECKING
 
 from hasim.cib.duration import parse_duration
 from hasim.linux.machine import Machine
-from hasim.pacemaker.agents.base import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK, Again, Agent, Call, Done, Outcome, agent
+from hasim.pacemaker.agents.base import (
+    ERROR,
+    NOT_CONFIGURED,
+    NOT_RUNNING,
+    OK,
+    ActionOutcome,
+    ActionPending,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
+    register_agent,
+)
 from hasim.pacemaker.daemons import attributes
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.world import Stage
+    from hasim.pacemaker.world import MutableCluster
 
 PROBE, STOP, PACE = 25, 40, 1000
 """Durations in ms: a probe of a stopped resource; a stop; between two packets to one host."""
 OVERHEAD = 100
 
 
-def answers(stage: Stage, node: str, address: str) -> bool:
+def is_pingable(stage: MutableCluster, node: str, address: str) -> bool:
     """Whether the host with this address or name answers a ping from ``node``."""
     machine = stage.machines[node]
     if address in (node, "localhost", "127.0.0.1") or address in machine.addresses:
@@ -27,11 +38,11 @@ def answers(stage: Stage, node: str, address: str) -> bool:
         return False
     for name, other in stage.machines.items():
         if name != node and (address == name or address in other.addresses):
-            return other.on and stage.network.joined(node, name)
-    return stage.network.host_answers(node, address)
+            return other.on and stage.network.is_connected(node, name)
+    return stage.network.is_host_reachable(node, address)
 
 
-def _patience(call: Call, hosts: int, attempts: int) -> int:
+def _read_timeout(call: AgentCall, hosts: int, attempts: int) -> int:
     """Seconds to wait for a host that does not answer; by default its share of the operation's timeout."""
     given = call.parameters.get("timeout", "")
     share = (call.request.timeout or 20_000) // max(hosts, 1) // max(attempts, 1) // 1100
@@ -39,8 +50,8 @@ def _patience(call: Call, hosts: int, attempts: int) -> int:
     return 5 if seconds < 1 else 300 if seconds > 1000 else seconds
 
 
-@agent("ocf:pacemaker:ping")
-class Ping(Agent):
+@register_agent("ocf:pacemaker:ping")
+class Ping(ResourceAgent):
     """ocf:pacemaker:ping."""
 
     wide = True
@@ -53,23 +64,23 @@ class Ping(Agent):
     def _pid_file(self, machine: Machine, parameters: Mapping[str, str]) -> str:
         return parameters.get("pidfile") or f"{machine.dialect.state_directory}/ping-{parameters.get('name', 'pingd')}"
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether the pid file exists."""
-        return machine.file(self._pid_file(machine, parameters)) is not None
+        return machine.find_file(self._pid_file(machine, parameters)) is not None
 
-    def _round(self, call: Call) -> tuple[int, int]:
+    def _ping_hosts(self, call: AgentCall) -> tuple[int, int]:
         """Ping every host: (how many of them answer, the duration in ms)."""
         hosts = call.parameters.get("host_list", "").split()
         attempts = _number(call.parameters.get("attempts"), 2 if call.machine.dialect.has_early_agents else 3)
-        timeout = _patience(call, len(hosts), attempts)
+        timeout = _read_timeout(call, len(hosts), attempts)
         alive, duration = 0, OVERHEAD
         for host in hosts:
-            there = answers(call.stage, call.node, host)
+            there = is_pingable(call.stage, call.node, host)
             alive += there
             duration += (attempts - 1) * PACE + (0 if there else timeout * 1000)
         return alive, duration
 
-    def _update(self, call: Call, alive: int) -> int:
+    def _update(self, call: AgentCall, alive: int) -> int:
         """Send the score to the attribute daemon, and return it."""
         parameters = call.parameters
         score = alive * _number(parameters.get("multiplier"), 1)
@@ -78,42 +89,42 @@ class Ping(Agent):
         attributes.update(call.stage, call.node, call.node, name, str(score), delay=delay, set_delay=True)
         return score
 
-    def _rounds_and_result(self, call: Call) -> Outcome:
+    def _rounds_and_result(self, call: AgentCall) -> ActionOutcome:
         kind, _, alive = call.phase.partition(":")
         if kind != "report":
-            number, duration = self._round(call)
-            return Again(f"report:{number}", duration)
+            number, duration = self._ping_hosts(call)
+            return ActionPending(f"report:{number}", duration)
         score = self._update(call, int(alive))
         least = call.parameters.get("failure_score", "")
         failed = least.isdecimal() and score < int(least)
-        return Done(ERROR if failed else OK, after=5)
+        return ActionResult(ERROR if failed else OK, after=5)
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Ping all hosts if the resource was started, and update the attribute."""
         if not call.parameters.get("host_list"):
-            return Done(NOT_CONFIGURED, "Empty host_list. Please specify some nodes to ping")
-        if not call.phase and call.machine.file(self._pid_file(call.machine, call.parameters)) is None:
-            return Done(NOT_RUNNING, after=PROBE)
+            return ActionResult(NOT_CONFIGURED, "Empty host_list. Please specify some nodes to ping")
+        if not call.phase and call.machine.find_file(self._pid_file(call.machine, call.parameters)) is None:
+            return ActionResult(NOT_RUNNING, after=PROBE)
         return self._rounds_and_result(call)
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Create the pid file, ping all hosts and set the attribute."""
         if not call.parameters.get("host_list"):
-            return Done(NOT_CONFIGURED, "Empty host_list. Please specify some nodes to ping")
+            return ActionResult(NOT_CONFIGURED, "Empty host_list. Please specify some nodes to ping")
         if not call.phase:
             path = self._pid_file(call.machine, call.parameters)
-            call.put(call.machine.with_file(path, "", now=call.stage.now))
+            call.set_machine(call.machine.with_file(path, "", now=call.stage.now))
         return self._rounds_and_result(call)
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """Remove the pid file; the attribute is deleted after its dampening delay."""
-        call.put(call.machine.without_file(self._pid_file(call.machine, call.parameters)))
+        call.set_machine(call.machine.without_file(self._pid_file(call.machine, call.parameters)))
         attributes.update(call.stage, call.node, call.node, call.parameters.get("name", "pingd"), None)
-        return Done(OK, after=STOP)
+        return ActionResult(OK, after=STOP)
 
-    def reload(self, call: Call) -> Outcome:
+    def reload(self, call: AgentCall) -> ActionOutcome:
         """Accept new values of parameters that need no restart."""
-        return Done(OK, after=STOP)
+        return ActionResult(OK, after=STOP)
 
     reload_agent = reload
 

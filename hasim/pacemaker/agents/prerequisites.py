@@ -13,16 +13,24 @@ from dataclasses import dataclass
 from typing import Final
 
 from hasim.cib import Element
-from hasim.cib.cache import by_identity
-from hasim.cib.nvset import name_values
+from hasim.cib.cache import cache_by_identity
+from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.references import References
 from hasim.cib.rule import RuleContext
 from hasim.cib.values import is_true, parse_boolean
 from hasim.linux.process import Process
-from hasim.linux.storage.device_paths import mapper_path
-from hasim.pacemaker.agents.base import ERROR, NOT_CONFIGURED, NOT_INSTALLED, Call, Done, find, is_running
-from hasim.pacemaker.agents.filesystem import no_device, not_mounted
-from hasim.pacemaker.primitives import parameters_of, primitives_in
+from hasim.linux.storage.device_paths import get_mapper_path
+from hasim.pacemaker.agents.base import (
+    ERROR,
+    NOT_CONFIGURED,
+    NOT_INSTALLED,
+    ActionResult,
+    AgentCall,
+    find_agent,
+    is_running,
+)
+from hasim.pacemaker.agents.filesystem import fail_missing_device, fail_mount
+from hasim.pacemaker.primitives import list_primitives_in, read_parameters
 
 FILES: Final = frozenset(
     {
@@ -32,7 +40,12 @@ FILES: Final = frozenset(
 )
 """Parameters with a path that the agents look for before they start anything. They make other paths themselves."""
 _MYSQL: Final = ("datadir", "/var/lib/mysql")
-USUAL: Final = {"pgsql": ("pgdata", "/var/lib/pgsql/data"), "mysql": _MYSQL, "mariadb": _MYSQL, "galera": _MYSQL}
+DEFAULT_PATHS: Final = {
+    "pgsql": ("pgdata", "/var/lib/pgsql/data"),
+    "mysql": _MYSQL,
+    "mariadb": _MYSQL,
+    "galera": _MYSQL,
+}
 """Where the data of a database is if no parameter says so."""
 EMPTY: Final = {"pgdata": NOT_INSTALLED, "datadir": ERROR}
 """How a start ends where the directory of the data is there, but empty."""
@@ -41,23 +54,25 @@ STRICT: Final = frozenset({"exportfs", "redis", "dhcpd", "proftpd", "minio"})
 
 
 @dataclass(frozen=True, slots=True)
-class Footing:
+class Prerequisite:
     """What has to be there before a resource starts: one of these primitives on its machine, or else it ends so."""
 
     on: tuple[Element, ...]
-    missing: Done
+    missing: ActionResult
     promoted: bool = False
 
 
-def lacking(call: Call) -> Done | None:
+def check_prerequisites(call: AgentCall) -> ActionResult | None:
     """How the start of a resource ends on a machine that lacks something; None if all is there."""
-    needed = _here(call).get(call.request.resource.partition(":")[0], ())
-    return next((one.missing for one in needed if not any(_up(call, each, one.promoted) for each in one.on)), None)
+    needed = _read_local_prerequisites(call).get(call.request.resource.partition(":")[0], ())
+    return next(
+        (one.missing for one in needed if not any(_is_ready(call, each, one.promoted) for each in one.on)), None
+    )
 
 
-def users(call: Call) -> list[Process]:
+def find_dependent_processes(call: AgentCall) -> list[Process]:
     """The processes on the machine that need the resource, as far as no other resource gives them the same."""
-    name, known = call.request.resource.partition(":")[0], _here(call)
+    name, known = call.request.resource.partition(":")[0], _read_local_prerequisites(call)
     found = []
     for process in call.machine.processes.by_pid.values():
         needed = known.get(str(process.data.get("resource", "")).partition(":")[0], ())
@@ -66,38 +81,38 @@ def users(call: Call) -> list[Process]:
     return found
 
 
-def _up(call: Call, primitive: Element, promoted: bool) -> bool:
+def _is_ready(call: AgentCall, primitive: Element, promoted: bool) -> bool:
     """Whether a resource runs on the machine, and no action that is to bring it there is still going on."""
     names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
-    agent, parameters = find(*names, call.stage.stand_ins), parameters_of(primitive)
+    agent, parameters = find_agent(*names, call.stage.stand_ins), read_parameters(primitive)
     if agent is None or not is_running(call.machine, agent, parameters):
         return False
     runs = call.stage.stacks[call.node].executor
     flights = runs.flights.values() if runs is not None else ()
     under_way = {one.request.operation for one in flights if one.request.resource.partition(":")[0] == primitive.id}
-    return not under_way & {"start", "promote"} and (not promoted or agent.promoted(call.machine, parameters))
+    return not under_way & {"start", "promote"} and (not promoted or agent.is_promoted(call.machine, parameters))
 
 
-def _here(call: Call) -> Mapping[str, tuple[Footing, ...]]:
+def _read_local_prerequisites(call: AgentCall) -> Mapping[str, tuple[Prerequisite, ...]]:
     """What each resource needs, from the node's copy of the CIB."""
     cib = call.stage.stacks[call.node].cib
-    return footings(cib.configuration) if cib is not None else {}
+    return read_prerequisites(cib.configuration) if cib is not None else {}
 
 
-@by_identity(16)
-def footings(configuration: Element) -> Mapping[str, tuple[Footing, ...]]:
+@cache_by_identity(16)
+def read_prerequisites(configuration: Element) -> Mapping[str, tuple[Prerequisite, ...]]:
     """What each primitive needs, by its id, as far as the configuration says it."""
     resources = configuration.first("resources") or Element("resources")
-    known = [one for one in primitives_in(resources) if one.get("class") == "ocf"]
-    others = _unmanaged(configuration, resources, known)
+    known = [one for one in list_primitives_in(resources) if one.get("class") == "ocf"]
+    others = _find_unmanaged(configuration, resources, known)
     found = {}
     for one in known:
-        footings = (*_devices(one, known), *_files(one, known))
+        footings = (*_find_device_providers(one, known), *_find_mount_providers(one, known))
         found[one.id] = tuple(each for each in footings if not any(giver.id in others for giver in each.on))
     return {name: footings for name, footings in found.items() if footings}
 
 
-def _unmanaged(configuration: Element, resources: Element, known: list[Element]) -> set[str]:
+def _find_unmanaged(configuration: Element, resources: Element, known: list[Element]) -> set[str]:
     """The primitives that somebody else starts: their own meta-attributes count first, the defaults last."""
     context = RuleContext(0, References(configuration))
     holders = {inner.id: one for one in resources.walk() if one is not resources for inner in one.children if inner.id}
@@ -107,51 +122,51 @@ def _unmanaged(configuration: Element, resources: Element, known: list[Element])
         meta: dict[str, str] = {}
         holder: Element | None = primitive
         while holder is not None:
-            name_values(holder, "meta_attributes", context, into=meta)
+            unpack_nvpairs(holder, "meta_attributes", context, into=meta)
             holder = holders.get(holder.id)
-        name_values(defaults, "meta_attributes", context, into=meta)
+        unpack_nvpairs(defaults, "meta_attributes", context, into=meta)
         if parse_boolean(meta.get("is-managed")) is False or is_true(meta.get("maintenance")):
             found.add(primitive.id)
     return found
 
 
-def _devices(primitive: Element, known: list[Element]) -> Iterator[Footing]:
+def _find_device_providers(primitive: Element, known: list[Element]) -> Iterator[Prerequisite]:
     """What gives a mount its device."""
-    parameters = parameters_of(primitive)
+    parameters = read_parameters(primitive)
     device = parameters.get("device", "")
     if primitive.get("type") != "Filesystem":
         return
     if volumes := tuple(one for one in known if _has_volume(one, device)):
-        yield Footing(volumes, no_device(device))
-    if copies := _copies(device, [one for one in known if one.get("type") == "drbd"]):
-        yield Footing(copies, no_device(device))
-        yield Footing(copies, not_mounted(device, parameters.get("directory", "")), promoted=True)
+        yield Prerequisite(volumes, fail_missing_device(device))
+    if copies := _find_drbd_providers(device, [one for one in known if one.get("type") == "drbd"]):
+        yield Prerequisite(copies, fail_missing_device(device))
+        yield Prerequisite(copies, fail_mount(device, parameters.get("directory", "")), promoted=True)
 
 
-def _copies(device: str, known: list[Element]) -> tuple[Element, ...]:
+def _find_drbd_providers(device: str, known: list[Element]) -> tuple[Element, ...]:
     """The DRBD resource that a device is. Its number stands in DRBD's own files: it tells only if there is no other."""
     if named := re.match(r"/dev/drbd/by-res/([^/]+)", device):
-        return tuple(one for one in known if parameters_of(one).get("drbd_resource") == named[1])
+        return tuple(one for one in known if read_parameters(one).get("drbd_resource") == named[1])
     return tuple(known) if len(known) == 1 and device.startswith("/dev/drbd") else ()
 
 
 def _has_volume(primitive: Element, device: str) -> bool:
     """Whether a resource activates the volume group, or the one volume of it, that a device is."""
-    parameters = parameters_of(primitive)
+    parameters = read_parameters(primitive)
     group, volume = parameters.get("vgname") or parameters.get("volgrpname") or "", parameters.get("lvname") or ""
     if not group or primitive.get("type") not in ("LVM", "LVM-activate"):
         return False
     if volume:
-        return device in (f"/dev/{group}/{volume}", mapper_path(group, volume))
-    mapped = mapper_path(group, "")
+        return device in (f"/dev/{group}/{volume}", get_mapper_path(group, volume))
+    mapped = get_mapper_path(group, "")
     return device.startswith((f"/dev/{group}/", mapped)) and not device.startswith(f"{mapped}-")
 
 
-def _files(primitive: Element, known: list[Element]) -> Iterator[Footing]:
+def _find_mount_providers(primitive: Element, known: list[Element]) -> Iterator[Prerequisite]:
     """What mounts the file systems on which a resource has its files."""
     type_ = primitive.get("type") or ""
-    given = {**dict([USUAL.get(type_, ("", ""))]), **parameters_of(primitive)}
-    mounts = {one.id: parameters_of(one).get("directory", "").rstrip("/") for one in known if _mounts(one)}
+    given = {**dict([DEFAULT_PATHS.get(type_, ("", ""))]), **read_parameters(primitive)}
+    mounts = {one.id: read_parameters(one).get("directory", "").rstrip("/") for one in known if _mounts(one)}
     for name, text in given.items():
         for path in text.split() if name in FILES and type_ != "Filesystem" else ():
             own = path.rstrip("/")
@@ -160,7 +175,9 @@ def _files(primitive: Element, known: list[Element]) -> Iterator[Footing]:
             if nearest:
                 rc = EMPTY[name] if own == nearest else NOT_CONFIGURED if type_ in STRICT else NOT_INSTALLED
                 on = tuple(one for one in known if mounts.get(one.id) == nearest)
-                yield Footing(on, Done(rc, f"{own} does not exist" if own != nearest else f"{own} is empty"))
+                yield Prerequisite(
+                    on, ActionResult(rc, f"{own} does not exist" if own != nearest else f"{own} is empty")
+                )
 
 
 def _mounts(primitive: Element) -> bool:

@@ -13,18 +13,18 @@ from hasim.pacemaker.agents.base import (
     NOT_INSTALLED,
     NOT_RUNNING,
     OK,
-    Agent,
-    Call,
-    Done,
-    Outcome,
+    ActionOutcome,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
 )
-from hasim.pacemaker.agents.base import agent as register
+from hasim.pacemaker.agents.base import register_agent as register
 
 QUICK = 60
 
 
 @register("ocf:heartbeat:anything")
-class Anything(Agent):
+class AnythingAgent(ResourceAgent):
     """ocf:heartbeat:anything: a program that is put into the background and watched by its process id."""
 
     fits_any_server = False
@@ -37,110 +37,110 @@ class Anything(Agent):
         path = parameters.get("pidfile") or f"/run/resource-agents/anything_{resource}.pid"
         text = machine.files.read(path).strip() if machine.files.is_file(path) else ""
         pid = int(text) if text.isdecimal() else 0
-        return pid if machine.process(pid) is not None else None
+        return pid if machine.find_process(pid) is not None else None
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether the process named in the pid file is alive."""
         return self._process(machine, parameters, parameters.get("#id", "")) is not None
 
-    def _pid(self, call: Call) -> int | None:
+    def _pid(self, call: AgentCall) -> int | None:
         return self._process(call.machine, call.parameters, call.request.resource)
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return OK if the process is alive."""
-        return Done(OK if self._pid(call) else NOT_RUNNING, after=QUICK)
+        return ActionResult(OK if self._pid(call) else NOT_RUNNING, after=QUICK)
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Start the program and write its process ID into the pid file."""
         binary = call.parameters.get("binfile", "")
         if not call.machine.files.is_file(binary):
-            return Done(NOT_INSTALLED, f"binfile {binary} does not exist or is not executable", QUICK)
+            return ActionResult(NOT_INSTALLED, f"binfile {binary} does not exist or is not executable", QUICK)
         if self._pid(call) is None:
             command = f"{binary} {call.parameters.get('cmdline_options', '')}".strip()
             user = call.parameters.get("user") or "root"
             pid = spawn(call.stage, call.node, binary.rpartition("/")[2], command, user=user)
             path = call.parameters.get("pidfile") or f"/run/resource-agents/anything_{call.request.resource}.pid"
-            call.put(call.machine.with_file(path, f"{pid}\n", now=call.stage.now))
-        return Done(OK, after=QUICK)
+            call.set_machine(call.machine.with_file(path, f"{pid}\n", now=call.stage.now))
+        return ActionResult(OK, after=QUICK)
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """Send TERM to the process; fails if it does not end, for example because it is suspended."""
         pid = self._pid(call)
         if pid is not None:
             kill(call.stage, call.node, pid, TERM)
-        return Done(ERROR if self._pid(call) else OK, after=QUICK)
+        return ActionResult(ERROR if self._pid(call) else OK, after=QUICK)
 
 
-class StateFile(Agent):
+class StateFileAgent(ResourceAgent):
     """Base class for agents without a process; a state file records that the resource is started."""
 
     def _path(self, resource: str) -> str:
         return f"/run/resource-agents/{type(self).__name__}-{resource}.state"
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether the state file exists."""
-        return machine.file(self._path(parameters.get("#id", ""))) is not None
+        return machine.find_file(self._path(parameters.get("#id", ""))) is not None
 
-    def _is_up(self, call: Call) -> bool:
-        return call.machine.file(self._path(call.request.resource)) is not None
+    def _is_up(self, call: AgentCall) -> bool:
+        return call.machine.find_file(self._path(call.request.resource)) is not None
 
-    def _set(self, call: Call, up: bool) -> None:
+    def _set(self, call: AgentCall, up: bool) -> None:
         path = self._path(call.request.resource)
         machine = call.machine
-        call.put(machine.with_file(path, "", now=call.stage.now) if up else machine.without_file(path))
+        call.set_machine(machine.with_file(path, "", now=call.stage.now) if up else machine.without_file(path))
 
 
 @register("ocf:heartbeat:MailTo")
-class MailTo(StateFile):
+class MailTo(StateFileAgent):
     """ocf:heartbeat:MailTo: a mail whenever it starts or stops. The mail is a line in the system's log."""
 
     parameters = ("email", "subject")
 
-    def _mail(self, call: Call, word: str) -> None:
+    def _mail(self, call: AgentCall, word: str) -> None:
         subject = call.parameters.get("subject") or "Resource Group"
         text = f"to=<{call.parameters['email']}>, subject={subject} {word} on {call.node}"
         syslog(call.stage, call.node, "mail", text)
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return OK if the resource was started."""
-        return Done(OK if self._is_up(call) else NOT_RUNNING, after=QUICK)
+        return ActionResult(OK if self._is_up(call) else NOT_RUNNING, after=QUICK)
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Send a mail about the takeover."""
         if not call.parameters.get("email"):
-            return Done(NOT_CONFIGURED, after=QUICK)
+            return ActionResult(NOT_CONFIGURED, after=QUICK)
         self._mail(call, "Takeover in progress")
         self._set(call, True)
-        return Done(OK, after=QUICK)
+        return ActionResult(OK, after=QUICK)
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """Send a mail that the resource is leaving this node."""
         if self._is_up(call) and call.parameters.get("email"):
             self._mail(call, "Migrating resource away")
         self._set(call, False)
-        return Done(OK, after=QUICK)
+        return ActionResult(OK, after=QUICK)
 
 
 @register("ocf:heartbeat:Delay")
-class Delay(StateFile):
+class DelayAgent(StateFileAgent):
     """ocf:heartbeat:Delay: every action takes as many seconds as its parameter says."""
 
     parameters = ("startdelay", "stopdelay", "mondelay")
 
-    def _pause(self, call: Call, name: str) -> int:
+    def _pause(self, call: AgentCall, name: str) -> int:
         text = call.parameters.get(name) or call.parameters.get("startdelay") or "30"
         return QUICK + (int(text) * 1000 if text.isdecimal() else 0)
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return OK if the resource was started, after the delay."""
-        return Done(OK if self._is_up(call) else NOT_RUNNING, after=self._pause(call, "mondelay"))
+        return ActionResult(OK if self._is_up(call) else NOT_RUNNING, after=self._pause(call, "mondelay"))
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Start the resource; this takes the time of `startdelay`."""
         self._set(call, True)
-        return Done(OK, after=self._pause(call, "startdelay"))
+        return ActionResult(OK, after=self._pause(call, "startdelay"))
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the resource; this takes the time of `stopdelay`."""
         self._set(call, False)
-        return Done(OK, after=self._pause(call, "stopdelay"))
+        return ActionResult(OK, after=self._pause(call, "stopdelay"))

@@ -5,7 +5,17 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.linux.machine import Machine
-from hasim.pacemaker.agents.base import ERROR, NOT_RUNNING, OK, PROMOTED, Agent, Call, Done, Outcome, agent
+from hasim.pacemaker.agents.base import (
+    ERROR,
+    NOT_RUNNING,
+    OK,
+    PROMOTED,
+    ActionOutcome,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
+    register_agent,
+)
 from hasim.pacemaker.daemons import attributes
 
 DURATION = 60
@@ -13,8 +23,8 @@ PROMOTED_WORDS = ("master", "promoted")
 UNPROMOTED_SCORE, PROMOTED_SCORE = "5", "10"
 
 
-@agent("ocf:pacemaker:Stateful")
-class Stateful(Agent):
+@register_agent("ocf:pacemaker:Stateful")
+class Stateful(ResourceAgent):
     """ocf:pacemaker:Stateful: its promotion score is 10 where it is promoted and 5 elsewhere."""
 
     parameters = ("state", "envfile", "notify_delay")
@@ -24,70 +34,70 @@ class Stateful(Agent):
         directory = machine.dialect.state_directory
         return parameters.get("state") or f"{directory}/Stateful-{parameters.get('#id', '')}.state"
 
-    def _state(self, call: Call) -> str:
-        file = call.machine.file(self._path(call.machine, {**call.parameters, "#id": call.request.resource}))
+    def _state(self, call: AgentCall) -> str:
+        file = call.machine.find_file(self._path(call.machine, {**call.parameters, "#id": call.request.resource}))
         return str(file.content).strip() if file else ""
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether the state file exists."""
-        return machine.file(self._path(machine, parameters)) is not None
+        return machine.find_file(self._path(machine, parameters)) is not None
 
-    def promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """By the word in its state file."""
-        file = machine.file(self._path(machine, parameters))
+        file = machine.find_file(self._path(machine, parameters))
         return file is not None and str(file.content).strip().lower() in PROMOTED_WORDS
 
-    def _become(self, call: Call, promoted: bool) -> Outcome:
+    def _become(self, call: AgentCall, promoted: bool) -> ActionOutcome:
         old = call.machine.dialect.has_master_role_names
         word = ("master" if old else "Promoted") if promoted else ("slave" if old else "Unpromoted")
         path = self._path(call.machine, {**call.parameters, "#id": call.request.resource})
-        call.put(call.machine.with_file(path, word + "\n", now=call.stage.now))
+        call.set_machine(call.machine.with_file(path, word + "\n", now=call.stage.now))
         self._score(call, PROMOTED_SCORE if promoted else UNPROMOTED_SCORE)
-        return Done(OK, after=DURATION)
+        return ActionResult(OK, after=DURATION)
 
-    def _score(self, call: Call, score: str | None) -> None:
+    def _score(self, call: AgentCall, score: str | None) -> None:
         attributes.update(call.stage, call.node, call.node, f"master-{call.request.resource}", score)
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return PROMOTED, OK if unpromoted, NOT_RUNNING without a state file, ERROR if its content is unknown."""
         word = self._state(call).lower()
         if word in PROMOTED_WORDS:
             self._score(call, PROMOTED_SCORE)
-            return Done(PROMOTED, after=DURATION)
+            return ActionResult(PROMOTED, after=DURATION)
         if word in ("slave", "unpromoted"):
             self._score(call, UNPROMOTED_SCORE)
-            return Done(OK, after=DURATION)
-        return Done(ERROR if word else NOT_RUNNING, after=DURATION)
+            return ActionResult(OK, after=DURATION)
+        return ActionResult(ERROR if word else NOT_RUNNING, after=DURATION)
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Start the resource, unpromoted."""
         return self._become(call, False)
 
-    def promote(self, call: Call) -> Outcome:
+    def promote(self, call: AgentCall) -> ActionOutcome:
         """Promote the resource; NOT_RUNNING if it is stopped."""
-        return self._become(call, True) if self._state(call) else Done(NOT_RUNNING, after=DURATION)
+        return self._become(call, True) if self._state(call) else ActionResult(NOT_RUNNING, after=DURATION)
 
-    def demote(self, call: Call) -> Outcome:
+    def demote(self, call: AgentCall) -> ActionOutcome:
         """Demote the resource; NOT_RUNNING if it is stopped."""
-        return self._become(call, False) if self._state(call) else Done(NOT_RUNNING, after=DURATION)
+        return self._become(call, False) if self._state(call) else ActionResult(NOT_RUNNING, after=DURATION)
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """Delete the promotion score and stop; a promoted instance is not stopped."""
         self._score(call, None)
         if self._state(call).lower() in PROMOTED_WORDS:
-            return Done(PROMOTED, after=DURATION)
+            return ActionResult(PROMOTED, after=DURATION)
         path = self._path(call.machine, {**call.parameters, "#id": call.request.resource})
-        call.put(call.machine.without_file(path))
-        return Done(OK, after=DURATION)
+        call.set_machine(call.machine.without_file(path))
+        return ActionResult(OK, after=DURATION)
 
-    def reload_agent(self, call: Call) -> Outcome:
+    def reload_agent(self, call: AgentCall) -> ActionOutcome:
         """Accept new parameters; nothing has to be done."""
-        return Done(OK, after=20)
+        return ActionResult(OK, after=20)
 
-    def notify(self, call: Call) -> Outcome:
+    def notify(self, call: AgentCall) -> ActionOutcome:
         """Ignore notifications."""
-        return Done(OK, after=20)
+        return ActionResult(OK, after=20)
 
-    def validate_all(self, call: Call) -> Outcome:
+    def validate_all(self, call: AgentCall) -> ActionOutcome:
         """Accept all parameters."""
-        return Done(OK, after=DURATION)
+        return ActionResult(OK, after=DURATION)

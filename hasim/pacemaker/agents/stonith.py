@@ -10,9 +10,26 @@ from typing import ClassVar
 
 from hasim.linux.fast_replace import replace
 from hasim.linux.machine import Machine
-from hasim.pacemaker.agents.base import ERROR, FENCE_STAND_IN, NOT_RUNNING, OK, Agent, Call, Done, Outcome, agent
-from hasim.pacemaker.daemon_state import Executor
-from hasim.pacemaker.fencing.agents import DEFAULT_RETRIES, FENCE_AGENTS, PAUSE, Effect, Use, fence_agent
+from hasim.pacemaker.agents.base import (
+    ERROR,
+    FENCE_STUB,
+    NOT_RUNNING,
+    OK,
+    ActionOutcome,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
+    register_agent,
+)
+from hasim.pacemaker.daemon_state import ExecutorState
+from hasim.pacemaker.fencing.agents import (
+    DEFAULT_RETRIES,
+    FENCE_AGENTS,
+    PAUSE,
+    FenceCall,
+    FenceResult,
+    find_fence_agent,
+)
 
 NOT_EXECUTED = 4
 """The execution status of an operation that could not be requested."""
@@ -21,21 +38,21 @@ QUICK = 1
 NO_FENCER = "Lost connection to fencer"
 
 
-@agent(*(f"stonith:{name}" for name in FENCE_AGENTS), FENCE_STAND_IN)
-class FenceDevice(Agent):
+@register_agent(*(f"stonith:{name}" for name in FENCE_AGENTS), FENCE_STUB)
+class StonithResource(ResourceAgent):
     """A fence device."""
 
     fits_any_server = False
     in_executor: ClassVar[bool] = True
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Always false: a fence device is no process on the machine, only the executor knows that it is started."""
         return False
 
-    def _executor(self, call: Call) -> Executor | None:
+    def _executor(self, call: AgentCall) -> ExecutorState | None:
         return call.stage.stacks[call.node].executor
 
-    def _mark(self, call: Call, started: bool) -> None:
+    def _mark(self, call: AgentCall, started: bool) -> None:
         executor = self._executor(call)
         if executor is not None:
             name = {call.request.resource}
@@ -44,41 +61,41 @@ class FenceDevice(Agent):
                 call.stage.stacks[call.node], executor=replace(executor, devices=devices)
             )
 
-    def _check(self, call: Call) -> Effect:
+    def _check(self, call: AgentCall) -> FenceResult:
         """Run the fence agent's monitor; `pcmk_monitor_retries` is how often a device that does not answer is tried."""
-        kind = fence_agent(call.request.type, call.stage.stand_ins)
+        kind = find_fence_agent(call.request.type, call.stage.stand_ins)
         assert kind is not None, f"no fence agent {call.request.type}"
-        effect = kind.monitor(Use(call.stage, call.node, call.parameters))
+        effect = kind.monitor(FenceCall(call.stage, call.node, call.parameters))
         text = call.parameters.get("pcmk_monitor_retries", "")
         tries = max(1, int(text)) if text.isdecimal() else DEFAULT_RETRIES
-        return Effect(tries * effect.after + (tries - 1) * PAUSE, effect.reason) if effect.reason else effect
+        return FenceResult(tries * effect.after + (tries - 1) * PAUSE, effect.reason) if effect.reason else effect
 
-    def _started(self, call: Call) -> bool:
+    def _started(self, call: AgentCall) -> bool:
         executor = self._executor(call)
         return executor is not None and call.request.resource in executor.devices
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Check once that the device answers, then record it as started."""
         if call.stage.stacks[call.node].fencer is None:
-            return Done(ERROR, NO_FENCER, QUICK, NOT_EXECUTED)
+            return ActionResult(ERROR, NO_FENCER, QUICK, NOT_EXECUTED)
         effect = self._check(call)
         if effect.reason:
-            return Done(ERROR, after=effect.after)
+            return ActionResult(ERROR, after=effect.after)
         self._mark(call, started=True)
-        return Done(OK, after=effect.after)
+        return ActionResult(OK, after=effect.after)
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """Record the device as stopped, which ends its monitoring."""
         self._mark(call, started=False)
-        return Done(OK, after=QUICK)
+        return ActionResult(OK, after=QUICK)
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """NOT_RUNNING if the device was not started here; a monitor that is no probe also asks the device."""
         if call.request.interval and call.stage.stacks[call.node].fencer is None:
-            return Done(ERROR, NO_FENCER, QUICK, NOT_EXECUTED)
+            return ActionResult(ERROR, NO_FENCER, QUICK, NOT_EXECUTED)
         if not self._started(call):
-            return Done(NOT_RUNNING, after=QUICK)
+            return ActionResult(NOT_RUNNING, after=QUICK)
         if call.probe:
-            return Done(OK, after=QUICK)
+            return ActionResult(OK, after=QUICK)
         effect = self._check(call)
-        return Done(ERROR if effect.reason else OK, after=effect.after)
+        return ActionResult(ERROR if effect.reason else OK, after=effect.after)

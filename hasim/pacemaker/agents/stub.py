@@ -11,18 +11,29 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.cib import Element
-from hasim.cib.cache import by_identity
+from hasim.cib.cache import cache_by_identity
 from hasim.cib.score import parse_score
 from hasim.cib.values import is_true
 from hasim.linux.fast_replace import replace
 from hasim.linux.libvirt import MOVED
 from hasim.linux.machine import Machine
 from hasim.linux.process import Process, kill, spawn
-from hasim.pacemaker.agents.base import ERROR, NOT_RUNNING, OK, PROMOTED, Again, Agent, Call, Done, Outcome, agent
-from hasim.pacemaker.agents.prerequisites import lacking, users
+from hasim.pacemaker.agents.base import (
+    ERROR,
+    NOT_RUNNING,
+    OK,
+    PROMOTED,
+    ActionOutcome,
+    ActionPending,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
+    register_agent,
+)
+from hasim.pacemaker.agents.prerequisites import check_prerequisites, find_dependent_processes
 from hasim.pacemaker.daemons import attributes
-from hasim.pacemaker.remote.guest import INSIDE, container_in, guest_in
-from hasim.pacemaker.scheduler.unpack.upgrade import newest_resource
+from hasim.pacemaker.remote.guest import INSIDE, read_container_spec, read_guest_spec
+from hasim.pacemaker.scheduler.unpack.upgrade import upgrade_resource
 
 QUICK, START, STOP, TURN = 50, 500, 300, 200
 AGAIN = 1000
@@ -37,79 +48,81 @@ def pid_file(resource: str) -> str:
     return f"{FOLDER}/{resource}.pid"
 
 
-@agent("stand-in")
-class StandIn(Agent):
+@register_agent("stand-in")
+class StubAgent(ResourceAgent):
     """Acts under any agent's name; of a promotable clone, the promoted instance has the higher promotion score."""
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether a process of the resource, or of one of its instances, is alive."""
         name = parameters.get("#id", "")
         owners = (str(process.data.get("resource", "")) for process in machine.processes.by_pid.values())
         return any(name in (owner, owner.partition(":")[0]) for owner in owners)
 
-    def promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """While a process of the resource that was promoted lives."""
         name, processes = parameters.get("#id", ""), machine.processes.by_pid.values()
         mine = (one for one in processes if str(one.data.get("resource", "")).partition(":")[0] == name)
         return any(one.data.get("promoted") for one in mine)
 
-    def _process(self, call: Call) -> Process | None:
-        found = call.machine.processes.named(call.request.type)
+    def _process(self, call: AgentCall) -> Process | None:
+        found = call.machine.processes.find_by_name(call.request.type)
         return next((one for one in found if one.data.get("resource") == call.request.resource), None)
 
-    def _score(self, call: Call, promoted: bool | None) -> None:
+    def _update_score(self, call: AgentCall, promoted: bool | None) -> None:
         """Set this node's promotion score; with None for `promoted`, delete it because the resource is stopped."""
         resource = call.request.resource
-        if resource.partition(":")[0] in _promotable(call):
+        if resource.partition(":")[0] in _find_promotable(call):
             score = (
-                None if promoted is None else _fitness(call.stage.brought.promotion.get(resource), call.node, promoted)
+                None
+                if promoted is None
+                else _read_promotion_score(call.stage.brought.promotion.get(resource), call.node, promoted)
             )
             attributes.update(call.stage, call.node, call.node, f"master-{resource}", score)
 
-    def _inside(self, call: Call) -> Mapping[str, object]:
+    def _get_guest(self, call: AgentCall) -> Mapping[str, object]:
         """The machine that the process runs: a virtual machine that is a guest node, or a bundle's container."""
-        found = guest_in(call.request.meta) or container_in(call.parameters)
+        found = read_guest_spec(call.request.meta) or read_container_spec(call.parameters)
         return {INSIDE: found, MOVED: call.request.operation == "migrate_from"} if found is not None else {}
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return PROMOTED or OK if the process is alive, else NOT_RUNNING."""
         process = self._process(call)
         if process is None:
-            return Done(NOT_RUNNING, after=QUICK)
+            return ActionResult(NOT_RUNNING, after=QUICK)
         promoted = bool(process.data.get("promoted"))
-        self._score(call, promoted)
-        return Done(PROMOTED if promoted else OK, after=QUICK)
+        self._update_score(call, promoted)
+        return ActionResult(PROMOTED if promoted else OK, after=QUICK)
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Start the process, unpromoted, unless it is running; fails without the storage that it needs."""
         if self._process(call) is None:
-            if missing := lacking(call):
+            if missing := check_prerequisites(call):
                 return missing
             request = call.request
             command = f"{request.type} {request.resource}"
-            data = {"resource": request.resource, **self._inside(call)}
+            data = {"resource": request.resource, **self._get_guest(call)}
             pid = spawn(call.stage, call.node, request.type, command, data=data)
-            call.put(call.machine.with_file(pid_file(request.resource), f"{pid}\n", now=call.stage.now))
-        self._score(call, promoted=False)
-        return Done(OK, after=START)
+            call.set_machine(call.machine.with_file(pid_file(request.resource), f"{pid}\n", now=call.stage.now))
+        self._update_score(call, promoted=False)
+        return ActionResult(OK, after=START)
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the process; OK also if it is not running."""
         process = self._process(call)
-        if process is not None and (waits := self._in_use(call)):
+        if process is not None and (waits := self._check_in_use(call)):
             return waits
         if process is not None:
             kill(call.stage, call.node, process.pid)
-        call.put(call.machine.without_file(pid_file(call.request.resource)))
-        self._score(call, None)
-        return Done(ERROR if self._process(call) else OK, after=STOP)
+        call.set_machine(call.machine.without_file(pid_file(call.request.resource)))
+        self._update_score(call, None)
+        return ActionResult(ERROR if self._process(call) else OK, after=STOP)
 
-    def _in_use(self, call: Call) -> Outcome | None:
+    def _check_in_use(self, call: AgentCall) -> ActionOutcome | None:
         """What storage does while something on the machine needs it; None if nothing does.
 
         Filesystem ends the processes and tries again, as DRBD does without ending any; LVM gives up at some time.
         """
-        needed_by = users(call)
+        needed_by = find_dependent_processes(call)
         if not needed_by:
             return None
         if call.request.type == "Filesystem":
@@ -117,56 +130,60 @@ class StandIn(Agent):
                 kill(call.stage, call.node, process.pid)
         patience = PATIENCE.get(call.request.type)
         if patience is not None and call.elapsed >= patience:
-            return Done(ERROR, f"{call.request.resource} is in use", after=QUICK)
-        return Again("in use", min(AGAIN, patience or AGAIN))
+            return ActionResult(ERROR, f"{call.request.resource} is in use", after=QUICK)
+        return ActionPending("in use", min(AGAIN, patience or AGAIN))
 
-    def _turn(self, call: Call, promoted: bool) -> Outcome:
+    def _change_role(self, call: AgentCall, promoted: bool) -> ActionOutcome:
         process = self._process(call)
         if process is None:
-            return Done(NOT_RUNNING, after=QUICK)
+            return ActionResult(NOT_RUNNING, after=QUICK)
         turned = replace(process, data={**process.data, "promoted": promoted})
-        call.put(replace(call.machine, processes=call.machine.processes.add(turned)))
-        self._score(call, promoted)
-        return Done(OK, after=TURN)
+        call.set_machine(replace(call.machine, processes=call.machine.processes.add(turned)))
+        self._update_score(call, promoted)
+        return ActionResult(OK, after=TURN)
 
-    def promote(self, call: Call) -> Outcome:
+    def promote(self, call: AgentCall) -> ActionOutcome:
         """Promote the running process; NOT_RUNNING if there is none. DRBD waits for another Primary to step down."""
-        return Again("held", AGAIN) if self._held(call) else self._turn(call, promoted=True)
+        return (
+            ActionPending("held", AGAIN) if self._is_promotion_blocked(call) else self._change_role(call, promoted=True)
+        )
 
-    def _held(self, call: Call) -> bool:
+    def _is_promotion_blocked(self, call: AgentCall) -> bool:
         """Whether DRBD refuses a second Primary: it is connected to one, and the clone is to have no more."""
         name = call.request.resource.partition(":")[0]
-        if call.request.type != "drbd" or _promotable(call).get(name, 1) > 1:
+        if call.request.type != "drbd" or _find_promotable(call).get(name, 1) > 1:
             return False
-        others = (one for one in call.stage.machines if one != call.node and call.stage.network.joined(call.node, one))
-        return any(self.promoted(call.stage.machines[one], {"#id": name}) for one in others)
+        others = (
+            one for one in call.stage.machines if one != call.node and call.stage.network.is_connected(call.node, one)
+        )
+        return any(self.is_promoted(call.stage.machines[one], {"#id": name}) for one in others)
 
-    def demote(self, call: Call) -> Outcome:
+    def demote(self, call: AgentCall) -> ActionOutcome:
         """Demote the running process; NOT_RUNNING if there is none."""
-        return self._in_use(call) or self._turn(call, promoted=False)
+        return self._check_in_use(call) or self._change_role(call, promoted=False)
 
-    def notify(self, call: Call) -> Outcome:
+    def notify(self, call: AgentCall) -> ActionOutcome:
         """Ignore notifications."""
-        return Done(OK, after=QUICK)
+        return ActionResult(OK, after=QUICK)
 
-    def migrate_to(self, call: Call) -> Outcome:
+    def migrate_to(self, call: AgentCall) -> ActionOutcome:
         """Stop the resource on the source node; a machine in it goes on running until the target has taken it over."""
-        return Done(OK, after=STOP) if self._inside(call) else self.stop(call)
+        return ActionResult(OK, after=STOP) if self._get_guest(call) else self.stop(call)
 
-    def migrate_from(self, call: Call) -> Outcome:
+    def migrate_from(self, call: AgentCall) -> ActionOutcome:
         """Start the resource on the target node."""
         return self.start(call)
 
-    def reload(self, call: Call) -> Outcome:
+    def reload(self, call: AgentCall) -> ActionOutcome:
         """Accept new values of parameters that need no restart."""
-        return Done(OK, after=QUICK)
+        return ActionResult(OK, after=QUICK)
 
     reload_agent = reload
     validate_all = reload
 
 
-@agent("ocf:heartbeat:docker", "ocf:heartbeat:podman", "ocf:heartbeat:rkt")
-class Container(StandIn):
+@register_agent("ocf:heartbeat:docker", "ocf:heartbeat:podman", "ocf:heartbeat:rkt")
+class ContainerAgent(StubAgent):
     """A container of a bundle: a small machine with the files of its host and Pacemaker Remote."""
 
     fits_any_server = False
@@ -174,7 +191,7 @@ class Container(StandIn):
     required = ("image",)
 
 
-def _fitness(recorded: Mapping[str, str] | None, node: str, promoted: bool) -> str | None:
+def _read_promotion_score(recorded: Mapping[str, str] | None, node: str, promoted: bool) -> str | None:
     """The promotion score of an instance, None if it has none.
 
     If the recorded status has promotion scores, the promoted instance gets the highest of them, and any other instance
@@ -195,16 +212,16 @@ def _number(score: str) -> int:
     return parse_score(score, -1)
 
 
-def _promotable(call: Call) -> Mapping[str, int]:
+def _find_promotable(call: AgentCall) -> Mapping[str, int]:
     """All primitives in promotable clones, from the node's copy of the CIB, with how many may be promoted at once."""
     cib = call.stage.stacks[call.node].cib
     return _promotable_in(cib.resources) if cib is not None else {}
 
 
-@by_identity(16)
+@cache_by_identity(16)
 def _promotable_in(resources: Element) -> Mapping[str, int]:
     found = {}
-    for clone in filter(None, map(newest_resource, resources.walk())):
+    for clone in filter(None, map(upgrade_resource, resources.walk())):
         meta = {
             pair.get("name"): pair.get("value") for block in clone.all("meta_attributes") for pair in block.children
         }

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from hasim.cib.values import is_true
 from hasim.linux import libvirt
-from hasim.linux.libvirt import DomainError, disks_in, name_in, process_of
+from hasim.linux.libvirt import DomainError, find_process, parse_disks, parse_name
 from hasim.linux.machine import Machine
 from hasim.pacemaker.agents.base import (
     ERROR,
@@ -14,22 +14,22 @@ from hasim.pacemaker.agents.base import (
     NOT_INSTALLED,
     NOT_RUNNING,
     OK,
-    Again,
-    Agent,
-    Call,
-    Done,
-    Outcome,
-    agent,
+    ActionOutcome,
+    ActionPending,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
+    register_agent,
 )
-from hasim.pacemaker.remote.guest import INSIDE, guest_in
+from hasim.pacemaker.remote.guest import INSIDE, read_guest_spec
 
 QUICK, START, MIGRATION = 150, 2500, 3500
 RESERVE = 5000
 """Ms before the timeout of a stop at which the agent no longer waits for the guest, but switches it off."""
 
 
-@agent("ocf:heartbeat:VirtualDomain")
-class VirtualDomain(Agent):
+@register_agent("ocf:heartbeat:VirtualDomain")
+class VirtualDomain(ResourceAgent):
     """A virtual machine, which migrates alive if allow-migrate is set. With remote-node it is a node of the cluster."""
 
     fits_any_server = False
@@ -40,93 +40,93 @@ class VirtualDomain(Agent):
         path = parameters.get("config", "")
         return machine.files.read(path) if machine.files.is_file(path) else ""
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether the domain of the configuration file runs."""
-        return process_of(machine, name_in(self._xml(machine, parameters))) is not None
+        return find_process(machine, parse_name(self._xml(machine, parameters))) is not None
 
-    def _lacking(self, call: Call) -> Done | None:
+    def _validate(self, call: AgentCall) -> ActionResult | None:
         """The error for a missing parameter, program or configuration file; a stop without a file is right."""
         if "config" not in call.parameters:
-            return Done(NOT_CONFIGURED, "config: required parameter not set", QUICK)
-        if call.machine.file("/usr/bin/virsh") is None:
+            return ActionResult(NOT_CONFIGURED, "config: required parameter not set", QUICK)
+        if call.machine.find_file("/usr/bin/virsh") is None:
             return self._invalid(call, "virsh: required binary not installed")
         if not self._xml(call.machine, call.parameters):
             path = call.parameters["config"]
             return self._invalid(call, f"Configuration file {path} does not exist or not readable.")
-        if not name_in(self._xml(call.machine, call.parameters)):
+        if not parse_name(self._xml(call.machine, call.parameters)):
             return self._invalid(call, "Unable to determine domain name.")
         return None
 
-    def _invalid(self, call: Call, reason: str) -> Done:
+    def _invalid(self, call: AgentCall, reason: str) -> ActionResult:
         if call.request.operation == "stop":
-            return Done(OK, after=QUICK)
+            return ActionResult(OK, after=QUICK)
         if call.request.operation == "monitor":
-            return Done(NOT_RUNNING, after=QUICK) if call.probe else Done(ERROR, reason, QUICK)
-        return Done(NOT_INSTALLED, reason, QUICK)
+            return ActionResult(NOT_RUNNING, after=QUICK) if call.probe else ActionResult(ERROR, reason, QUICK)
+        return ActionResult(NOT_INSTALLED, reason, QUICK)
 
-    def _name(self, call: Call) -> str:
-        return name_in(self._xml(call.machine, call.parameters))
+    def _name(self, call: AgentCall) -> str:
+        return parse_name(self._xml(call.machine, call.parameters))
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Ask for the domain's state; a paused one counts as running."""
-        up = process_of(call.machine, self._name(call)) is not None
-        return self._lacking(call) or Done(OK if up else NOT_RUNNING, after=QUICK)
+        up = find_process(call.machine, self._name(call)) is not None
+        return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=QUICK)
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Create the domain from its configuration file."""
-        lacking = self._lacking(call)
-        if lacking or process_of(call.machine, self._name(call)) is not None:
-            return lacking or Done(OK, after=QUICK)
+        lacking = self._validate(call)
+        if lacking or find_process(call.machine, self._name(call)) is not None:
+            return lacking or ActionResult(OK, after=QUICK)
         try:
-            guest = guest_in(call.request.meta)
+            guest = read_guest_spec(call.request.meta)
             inside = {INSIDE: guest} if guest is not None else {}
             libvirt.start(call.stage, call.node, self._xml(call.machine, call.parameters), inside)
         except DomainError:
-            return Done(ERROR, f"Failed to start virtual domain {self._name(call)}.", START)
-        self._note_sharing(call)
-        return Done(OK, after=START)
+            return ActionResult(ERROR, f"Failed to start virtual domain {self._name(call)}.", START)
+        self._record_duplicate(call)
+        return ActionResult(OK, after=START)
 
-    def _note_sharing(self, call: Call) -> None:
+    def _record_duplicate(self, call: AgentCall) -> None:
         """Record it if the same virtual machine now runs on two hosts: both write to its disk."""
         name = self._name(call)
         others = [
-            node for node, machine in call.stage.machines.items() if node != call.node and process_of(machine, name)
+            node for node, machine in call.stage.machines.items() if node != call.node and find_process(machine, name)
         ]
         for other in others:
-            disk = next(iter(disks_in(self._xml(call.machine, call.parameters))), name)
+            disk = next(iter(parse_disks(self._xml(call.machine, call.parameters))), name)
             text = f"{disk} is mounted on {other} and {call.node} at the same time: its data is destroyed"
             call.stage.record("double-mount", call.node, text, device=disk, nodes=[other, call.node])
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """Ask the guest to shut down; switch it off if that lasts nearly as long as the timeout, or with force_stop."""
-        lacking, name = self._lacking(call), self._name(call)
-        process = process_of(call.machine, name)
+        lacking, name = self._validate(call), self._name(call)
+        process = find_process(call.machine, name)
         if lacking or process is None:
-            return lacking or Done(OK, after=QUICK)
+            return lacking or ActionResult(OK, after=QUICK)
         late = call.elapsed >= call.request.timeout - RESERVE
         done = call.elapsed >= libvirt.SHUTDOWN and not process.stopped
         if late or done or is_true(call.parameters.get("force_stop")):
             libvirt.destroy(call.stage, call.node, name)
-            return Done(OK, after=QUICK)
-        return Again("shutdown", 1000)
+            return ActionResult(OK, after=QUICK)
+        return ActionPending("shutdown", 1000)
 
-    def migrate_to(self, call: Call) -> Outcome:
+    def migrate_to(self, call: AgentCall) -> ActionOutcome:
         """Move the running domain to the other node; if that does not take it, it goes on here."""
-        lacking, name = self._lacking(call), self._name(call)
+        lacking, name = self._validate(call), self._name(call)
         target = call.request.meta.get("CRM_meta_migrate_target", "")
         if lacking:
             return lacking
-        if process_of(call.machine, name) is None:
-            return Done(ERROR, f"{name}: migrate_to: Not active locally!", QUICK)
+        if find_process(call.machine, name) is None:
+            return ActionResult(ERROR, f"{name}: migrate_to: Not active locally!", QUICK)
         if not call.phase:
-            return Again("copied", MIGRATION)
+            return ActionPending("copied", MIGRATION)
         try:
             libvirt.migrate(call.stage, call.node, name, target)
         except DomainError:
-            return Done(ERROR, f"{name}: live migration to {target} failed: 1", QUICK)
-        return Done(OK, after=QUICK)
+            return ActionResult(ERROR, f"{name}: live migration to {target} failed: 1", QUICK)
+        return ActionResult(OK, after=QUICK)
 
-    def migrate_from(self, call: Call) -> Outcome:
+    def migrate_from(self, call: AgentCall) -> ActionOutcome:
         """Wait until the domain is here."""
-        up = process_of(call.machine, self._name(call)) is not None
-        return self._lacking(call) or (Done(OK, after=QUICK) if up else Again("wait", 1000))
+        up = find_process(call.machine, self._name(call)) is not None
+        return self._validate(call) or (ActionResult(OK, after=QUICK) if up else ActionPending("wait", 1000))

@@ -32,18 +32,18 @@ class ConfError(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Section:
+class ConfSection:
     """A ``name { ... }`` block: its keys and its inner blocks, in order."""
 
     name: str
     keys: Mapping[str, str] = field(default_factory=dict)
-    sections: tuple[Section, ...] = ()
+    sections: tuple[ConfSection, ...] = ()
 
-    def first(self, name: str) -> Section:
+    def first(self, name: str) -> ConfSection:
         """The first inner block of that name, or an empty one."""
-        return next((one for one in self.sections if one.name == name), Section(name))
+        return next((one for one in self.sections if one.name == name), ConfSection(name))
 
-    def all(self, name: str) -> list[Section]:
+    def all(self, name: str) -> list[ConfSection]:
         """All inner blocks of that name."""
         return [one for one in self.sections if one.name == name]
 
@@ -114,7 +114,7 @@ class CorosyncConf:
     """The number of rings, or links of knet."""
     warning: int = 75
     """The part of the token timeout (in %) after which a missing token is logged; 0 for never."""
-    tree: Section = Section("")
+    tree: ConfSection = ConfSection("")
 
     @property
     def encrypted(self) -> bool:
@@ -127,7 +127,7 @@ class CorosyncConf:
         return self.expected or sum(node.votes for node in self.nodes) + (self.device.votes if self.device else 0)
 
 
-def parse(text: str, *, words: bool = False) -> Section:
+def parse(text: str, *, words: bool = False) -> ConfSection:
     """Parse a file into blocks. Raises ConfError on a line that is neither block, key nor end of block.
 
     With ``words``, it also raises ConfError for a value that is not one of the words that Corosync 3 accepts for its
@@ -136,16 +136,16 @@ def parse(text: str, *, words: bool = False) -> Section:
     return _block("", iter(enumerate(text.splitlines(), 1)), 0, words)
 
 
-def _block(name: str, lines: Iterator[tuple[int, str]], depth: int, words: bool) -> Section:
+def _block(name: str, lines: Iterator[tuple[int, str]], depth: int, words: bool) -> ConfSection:
     keys: dict[str, str] = {}
-    inner: list[Section] = []
+    inner: list[ConfSection] = []
     number = 0
     for number, raw in lines:
         line = raw.strip()
         if not line or line.startswith("#"):
             continue
         if line == "}" and depth:
-            return Section(name, keys, tuple(inner))
+            return ConfSection(name, keys, tuple(inner))
         if line == "}":
             raise ConfError(f"parser error: {PATH}:{number}: Unexpected closing brace")
         if line.endswith("{"):
@@ -161,7 +161,7 @@ def _block(name: str, lines: Iterator[tuple[int, str]], depth: int, words: bool)
             raise ConfError(f"parser error: {PATH}:{number}: {text}")
     if depth:
         raise ConfError(f"parser error: {PATH}:{number}: Missing closing brace")
-    return Section(name, keys, tuple(inner))
+    return ConfSection(name, keys, tuple(inner))
 
 
 _BYTES = frozenset({"two_node", "wait_for_all", "last_man_standing", "auto_tie_breaker", "allow_downscale"})
@@ -199,7 +199,7 @@ def _check_word(section: str, key: str, value: str, line: int) -> None:
 _LEAST = {"join": "join timeout", "merge": "merge timeout", "downcheck": "downcheck timeout"}
 
 
-def _check_new(totem: Section) -> None:
+def _check_corosync_3(totem: ConfSection) -> None:
     """Check what only Corosync 3 checks."""
     if totem.keys.get("transport", "knet") not in ("udp", "udpu", "knet"):
         raise ConfError("Invalid transport type. Should be udpu, udp or knet")
@@ -216,23 +216,23 @@ def _check_new(totem: Section) -> None:
             raise ConfError(f"parse error in config: {text}")
 
 
-def understand(text: str, dialect: Dialect) -> CorosyncConf:
+def read_conf(text: str, dialect: Dialect) -> CorosyncConf:
     """Interpret a configuration file. Raises ConfError with corosync's message if corosync would not start."""
     tree = parse(text, words=not dialect.has_corosync_2)
     totem, quorum = tree.first("totem"), tree.first("quorum")
     _check_totem(totem, dialect)
     if not dialect.has_corosync_2:
-        _check_new(totem)
-    nodes = tuple(_entry(node) for node in tree.first("nodelist").all("node"))
+        _check_corosync_3(totem)
+    nodes = tuple(_read_node_entry(node) for node in tree.first("nodelist").all("node"))
     interface = totem.first("interface")
-    token = _token(totem, len(nodes), dialect)
+    token = _read_token(totem, len(nodes), dialect)
     two_node = quorum.number("two_node") == 1
     old = dialect.has_corosync_2
     secauth = totem.keys.get("secauth") == "on"
     provider = quorum.keys.get("provider", "")
     if provider not in ("", "corosync_votequorum"):
         raise ConfError("Service engine 'corosync_quorum' failed to load for reason 'Invalid quorum provider'", 20)
-    device = _device(quorum, nodes)
+    device = _read_device(quorum, nodes)
     _check_quorum(quorum, device, nodes)
     _check_nodes(nodes)
     two_node = two_node and quorum.number("auto_tie_breaker") != 1
@@ -241,7 +241,7 @@ def understand(text: str, dialect: Dialect) -> CorosyncConf:
         token=token,
         consensus=totem.number("consensus", token * 12 // 10),
         nodes=nodes,
-        group=_group(totem, interface),
+        group=_read_multicast_group(totem, interface),
         network=interface.keys.get("bindnetaddr", ""),
         cipher=totem.keys.get("crypto_cipher", "aes256" if secauth else "none"),
         hash=totem.keys.get("crypto_hash", ("sha1" if old else "sha256") if secauth else "none"),
@@ -259,13 +259,13 @@ def understand(text: str, dialect: Dialect) -> CorosyncConf:
         watchdog_device=tree.first("resources").keys.get("watchdog_device", ""),
         logfile=_logfile(tree.first("logging")),
         keyfile=totem.keys.get("keyfile", AUTHKEY),
-        links=_links(totem, nodes, dialect),
+        links=_count_links(totem, nodes, dialect),
         warning=75 if old else totem.number("token_warning", 75),
         tree=tree,
     )
 
 
-def _links(totem: Section, nodes: tuple[NodeEntry, ...], dialect: Dialect) -> int:
+def _count_links(totem: ConfSection, nodes: tuple[NodeEntry, ...], dialect: Dialect) -> int:
     """The number of rings or links. Raises ConfError if the nodes or the transport do not have that many."""
     having = [node for node in nodes if node.second]
     count = 2 if having else 1 if nodes else max(len(totem.all("interface")), 1)
@@ -289,7 +289,7 @@ def _links(totem: Section, nodes: tuple[NodeEntry, ...], dialect: Dialect) -> in
     return count
 
 
-def _device(quorum: Section, nodes: tuple[NodeEntry, ...]) -> DeviceConf | None:
+def _read_device(quorum: ConfSection, nodes: tuple[NodeEntry, ...]) -> DeviceConf | None:
     """The quorum device; by default it has one vote less than all nodes together."""
     section = quorum.first("device")
     if not section.keys.get("model"):
@@ -306,7 +306,7 @@ def _device(quorum: Section, nodes: tuple[NodeEntry, ...]) -> DeviceConf | None:
     )
 
 
-def _logfile(logging: Section) -> str:
+def _logfile(logging: ConfSection) -> str:
     """The log file, or "" if corosync does not write to one."""
     return logging.keys.get("logfile", "") if logging.keys.get("to_logfile") == "yes" else ""
 
@@ -319,7 +319,7 @@ def _check_nodes(nodes: tuple[NodeEntry, ...]) -> None:
         raise ConfError(f"Nodeid {twice} appears twice in corosync.conf")
 
 
-def _check_quorum(quorum: Section, device: DeviceConf | None, nodes: tuple[NodeEntry, ...]) -> None:
+def _check_quorum(quorum: ConfSection, device: DeviceConf | None, nodes: tuple[NodeEntry, ...]) -> None:
     """Raise ConfError for a quorum device together with settings that votequorum does not allow with it."""
     lasting, breaking = quorum.number("last_man_standing") == 1, quorum.number("auto_tie_breaker") == 1
     if device is None:
@@ -339,7 +339,7 @@ def _check_quorum(quorum: Section, device: DeviceConf | None, nodes: tuple[NodeE
         raise ConfError(text, 20)
 
 
-def _token(totem: Section, nodes: int, dialect: Dialect) -> int:
+def _read_token(totem: ConfSection, nodes: int, dialect: Dialect) -> int:
     """The effective token timeout in ms: longer by the coefficient for each node beyond the second."""
     token = totem.number("token", 1000 if dialect.has_corosync_2 else 3000)
     if token == 0:
@@ -352,13 +352,13 @@ def _token(totem: Section, nodes: int, dialect: Dialect) -> int:
     return token + max(0, nodes - 2) * coefficient if nodes >= 3 else token
 
 
-def _group(totem: Section, interface: Section) -> str:
+def _read_multicast_group(totem: ConfSection, interface: ConfSection) -> str:
     """The multicast group (address or cluster name, and port); only nodes with the same one hear each other."""
     address = interface.keys.get("mcastaddr") or totem.keys.get("cluster_name", "")
     return f"{address}:{interface.keys.get('mcastport', '5405')}"
 
 
-def _entry(node: Section) -> NodeEntry:
+def _read_node_entry(node: ConfSection) -> NodeEntry:
     address = node.keys.get("ring0_addr", "")
     if not address:
         raise ConfError("parse error in config: No ring0_addr in a node of the nodelist")
@@ -366,7 +366,7 @@ def _entry(node: Section) -> NodeEntry:
     return NodeEntry(node.keys.get("name", ""), address, node.number("nodeid"), votes, second)
 
 
-def _check_totem(totem: Section, dialect: Dialect) -> None:
+def _check_totem(totem: ConfSection, dialect: Dialect) -> None:
     version = totem.keys.get("version")
     if version != "2":
         raise ConfError("parse error in config: This totem parser can only parse version 2 configurations.")
@@ -382,7 +382,7 @@ def _check_totem(totem: Section, dialect: Dialect) -> None:
         raise ConfError("crypto_cipher requires crypto_hash with value other than none")
 
 
-def node_id_of(address: str) -> int:
+def derive_node_id(address: str) -> int:
     """The node id that corosync derives from an IPv4 address: its 32 bits as a number.
 
     >>> node_id_of("192.168.0.201")

@@ -12,55 +12,55 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from hasim.pacemaker.corosync.conf import DeviceConf
-from hasim.pacemaker.daemon_state import Corosync
+from hasim.pacemaker.daemon_state import CorosyncState
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.world import Stage
+    from hasim.pacemaker.world import MutableCluster
 
 Partition = tuple[str, ...]
 
 
-def silence(device: DeviceConf) -> int:
+def get_loss_delay(device: DeviceConf) -> int:
     """Ms from the loss of the arbiter until its votes are gone: two heartbeat intervals."""
     return 2 * device.timeout * 8 // 10
 
 
-def retry(device: DeviceConf) -> int:
+def get_reconnect_delay(device: DeviceConf) -> int:
     """Ms from the return of the arbiter until a node has its votes again."""
     return device.timeout // 2
 
 
 @dataclass(frozen=True, slots=True)
-class Side:
+class PartitionInfo:
     """A partition as the arbiter sees it: its node ids, and how many of its nodes are connected to the arbiter."""
 
     ids: tuple[int, ...]
     clients: int
 
 
-def reaches(stage: Stage, node: str) -> bool:
+def can_reach_qnetd(stage: MutableCluster, node: str) -> bool:
     """Whether this node's corosync-qdevice can reach its arbiter."""
     corosync = stage.stacks[node].corosync
     if corosync is None or corosync.conf.device is None or not stage.machines[node].on:
         return False
-    return stage.network.host_answers(node, corosync.conf.device.host)
+    return stage.network.is_host_reachable(node, corosync.conf.device.host)
 
 
-def gives_vote(stage: Stage, node: str, group: Partition, groups: Sequence[Partition]) -> bool:
+def gives_vote(stage: MutableCluster, node: str, group: Partition, groups: Sequence[Partition]) -> bool:
     """Whether the arbiter gives its votes to this node, a member of ``group``, if ``groups`` are all partitions."""
     corosync = stage.stacks[node].corosync
-    if corosync is None or corosync.conf.device is None or not reaches(stage, node):
+    if corosync is None or corosync.conf.device is None or not can_reach_qnetd(stage, node):
         return False
-    sides = [_side(stage, one) for one in groups]
-    return preferred(corosync.conf.device, sides, len(corosync.conf.nodes)) == _side(stage, group)
+    sides = [_describe_partition(stage, one) for one in groups]
+    return choose_partition(corosync.conf.device, sides, len(corosync.conf.nodes)) == _describe_partition(stage, group)
 
 
-def _side(stage: Stage, group: Partition) -> Side:
-    corosyncs: list[Corosync] = [c for name in group if (c := stage.stacks[name].corosync) is not None]
-    return Side(tuple(c.node_id for c in corosyncs), sum(reaches(stage, name) for name in group))
+def _describe_partition(stage: MutableCluster, group: Partition) -> PartitionInfo:
+    corosyncs: list[CorosyncState] = [c for name in group if (c := stage.stacks[name].corosync) is not None]
+    return PartitionInfo(tuple(c.node_id for c in corosyncs), sum(can_reach_qnetd(stage, name) for name in group))
 
 
-def preferred(device: DeviceConf, sides: Sequence[Side], nodes: int) -> Side | None:
+def choose_partition(device: DeviceConf, sides: Sequence[PartitionInfo], nodes: int) -> PartitionInfo | None:
     """The partition that gets the votes, or None. ``nodes`` is the size of the nodelist.
 
     With ffsplit it is the largest partition, which must have at least half of the nodes; with lms the largest that is
@@ -78,10 +78,10 @@ def preferred(device: DeviceConf, sides: Sequence[Side], nodes: int) -> Side | N
     if not able:
         return None
     everyone = [number for side in able for number in side.ids]
-    return max(able, key=lambda side: (len(side.ids), side.clients, _breaker(device, everyone) in side.ids))
+    return max(able, key=lambda side: (len(side.ids), side.clients, _get_tie_breaker(device, everyone) in side.ids))
 
 
-def _breaker(device: DeviceConf, ids: Sequence[int]) -> int:
+def _get_tie_breaker(device: DeviceConf, ids: Sequence[int]) -> int:
     if device.tie_breaker == "highest":
         return max(ids)
     return int(device.tie_breaker) if device.tie_breaker.isdecimal() else min(ids)

@@ -4,47 +4,55 @@ from __future__ import annotations
 
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
-from hasim.linux.world import Event
-from hasim.pacemaker.corosync.qdevice import gives_vote, reaches, retry, silence
-from hasim.pacemaker.corosync.totem import partitions
-from hasim.pacemaker.corosync.votequorum import counted
-from hasim.pacemaker.daemon_state import change
-from hasim.pacemaker.world import Stage
+from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker.corosync.qdevice import can_reach_qnetd, get_loss_delay, get_reconnect_delay, gives_vote
+from hasim.pacemaker.corosync.totem import find_partitions
+from hasim.pacemaker.corosync.votequorum import recalculate_quorum
+from hasim.pacemaker.daemon_state import update_stack
+from hasim.pacemaker.world import MutableCluster
 
 
 @on("network-changed")
-def look(stage: Stage, event: Event) -> None:
+def check_reachability(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Schedule the moment at which each node notices that its arbiter can, or cannot, be reached."""
     for node in stage.nodes:
         corosync = stage.stacks[node].corosync
         if corosync is None or corosync.conf.device is None:
             continue
-        there = reaches(stage, node)
+        there = can_reach_qnetd(stage, node)
         if there != corosync.device:
-            change(stage, node, corosync=replace(corosync, device=there))
-            delay = retry(corosync.conf.device) if there else silence(corosync.conf.device)
-            stage.after(delay, "arbiter", node, pid=corosync.pid, there=there)
+            update_stack(stage, node, corosync=replace(corosync, device=there))
+            delay = get_reconnect_delay(corosync.conf.device) if there else get_loss_delay(corosync.conf.device)
+            stage.schedule(delay, "arbiter", node, pid=corosync.pid, there=there)
 
 
 @on("membership")
-def connect(stage: Stage, event: Event) -> None:
+def connect(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Connect a node's quorum device to the arbiter, or disconnect it, when the membership changes."""
     corosync = stage.stacks[event.node].corosync
-    if corosync is not None and corosync.conf.device is not None and corosync.device != reaches(stage, event.node):
-        change(stage, event.node, corosync=replace(corosync, device=reaches(stage, event.node)))
+    if (
+        corosync is not None
+        and corosync.conf.device is not None
+        and corosync.device != can_reach_qnetd(stage, event.node)
+    ):
+        update_stack(stage, event.node, corosync=replace(corosync, device=can_reach_qnetd(stage, event.node)))
 
 
 @on("arbiter")
-def noticed(stage: Stage, event: Event) -> None:
+def update_votes(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Add or remove the arbiter's votes, unless the situation has changed again meanwhile."""
     corosync = stage.stacks[event.node].corosync
-    if corosync is None or corosync.pid != event.data["pid"] or reaches(stage, event.node) != event.data["there"]:
+    if (
+        corosync is None
+        or corosync.pid != event.data["pid"]
+        or can_reach_qnetd(stage, event.node) != event.data["there"]
+    ):
         return
-    cast = gives_vote(stage, event.node, corosync.members, partitions(stage))
+    cast = gives_vote(stage, event.node, corosync.members, find_partitions(stage))
     if cast == corosync.cast:
         return
     ids = [corosync.seen[name].node_id for name in corosync.members]
-    new = counted(replace(corosync, cast=cast), corosync.members, ids)
-    change(stage, event.node, corosync=new)
+    new = recalculate_quorum(replace(corosync, cast=cast), corosync.members, ids)
+    update_stack(stage, event.node, corosync=new)
     turned = new.quorate != corosync.quorate
-    stage.tell("membership", event.node, joined=(), left=(), quorum_changed=turned)
+    stage.emit("membership", event.node, joined=(), left=(), quorum_changed=turned)

@@ -1,6 +1,6 @@
 """Membership: which Corosyncs hear each other, and when they form a new ring.
 
-Code that changes who can hear whom (a process, a cable, a firewall) calls :func:`recheck`. The loss of a node is
+Code that changes who can hear whom (a process, a cable, a firewall) calls :func:`update_membership`. The loss of a node is
 noticed after the token and consensus timeouts, an orderly leave or a new node at once. Then all nodes of the partition
 get the same new ring at the same moment.
 """
@@ -11,14 +11,14 @@ from collections.abc import Sequence
 
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
-from hasim.linux.reachability import listed
-from hasim.linux.world import Event
+from hasim.linux.reachability import lookup_hosts_file
+from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker.corosync.conf import NodeEntry, is_loopback
 from hasim.pacemaker.corosync.qdevice import gives_vote
-from hasim.pacemaker.corosync.votequorum import adopted, counted, may_shrink
-from hasim.pacemaker.daemon_log import corosync_log
-from hasim.pacemaker.daemon_state import Corosync, Seen, change
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.corosync.votequorum import adopt_expected_votes, can_lower_expected_votes, recalculate_quorum
+from hasim.pacemaker.daemon_log import log_corosync
+from hasim.pacemaker.daemon_state import CorosyncState, KnownPeer, update_stack
+from hasim.pacemaker.world import MutableCluster
 
 LEAVE = 60
 """Ms from an announced leave to the new ring."""
@@ -30,7 +30,7 @@ RELINK = 1400
 """The same, in ms, if the link between the nodes had been lost."""
 
 
-def hears(stage: Stage, one: str, other: str) -> bool:
+def can_communicate(stage: MutableCluster, one: str, other: str) -> bool:
     """Whether two running Corosyncs can reach each other and accept each other's messages."""
     if one == other:
         return True
@@ -39,59 +39,64 @@ def hears(stage: Stage, one: str, other: str) -> bool:
         return False
     if is_loopback(a.bound) or is_loopback(b.bound):
         return False
-    return _reach(stage, one, other) and _alike(a, b) and _listed(stage, one, other) and _listed(stage, other, one)
+    return (
+        _has_working_link(stage, one, other)
+        and _is_compatible(a, b)
+        and _is_listed(stage, one, other)
+        and _is_listed(stage, other, one)
+    )
 
 
-def _reach(stage: Stage, one: str, other: str) -> bool:
+def _has_working_link(stage: MutableCluster, one: str, other: str) -> bool:
     """Whether one of the links that both have works: it does not matter how many are left."""
-    links = range(min(links_of(stage, one), links_of(stage, other)))
-    return any(link_works(stage, one, other, link) for link in links)
+    links = range(min(count_links(stage, one), count_links(stage, other)))
+    return any(is_link_up(stage, one, other, link) for link in links)
 
 
-def links_of(stage: Stage, node: str) -> int:
+def count_links(stage: MutableCluster, node: str) -> int:
     """The number of rings or links of a node's Corosync."""
     corosync = stage.stacks[node].corosync
     return min(corosync.conf.links, len(stage.network.links)) if corosync else 0
 
 
-def link_works(stage: Stage, one: str, other: str, link: int) -> bool:
+def is_link_up(stage: MutableCluster, one: str, other: str, link: int) -> bool:
     """Whether packets pass between two machines in the network of a link."""
     network = stage.network.links[link]
     for name in (one, other):
         machine = stage.machines[name]
         if not machine.on or machine.firewall or network.addresses[name] not in machine.addresses:
             return False
-    return network.joined(one, other)
+    return network.is_connected(one, other)
 
 
-def _alike(a: Corosync, b: Corosync) -> bool:
+def _is_compatible(a: CorosyncState, b: CorosyncState) -> bool:
     """Whether both have the same transport, multicast group and, if messages are signed, the same key."""
     if (a.conf.transport, a.conf.cipher, a.conf.hash, a.key) != (b.conf.transport, b.conf.cipher, b.conf.hash, b.key):
         return False
     return a.conf.transport != "udp" or a.conf.group == b.conf.group
 
 
-def _listed(stage: Stage, one: str, other: str) -> bool:
+def _is_listed(stage: MutableCluster, one: str, other: str) -> bool:
     """Whether `one` accepts the other node: always with multicast, else only if its nodelist has it."""
     corosync = stage.stacks[one].corosync
     if corosync is None or corosync.conf.transport == "udp":
         return True
-    return any(means(stage, one, entry, other) for entry in corosync.conf.nodes)
+    return any(is_entry_for(stage, one, entry, other) for entry in corosync.conf.nodes)
 
 
-def means(stage: Stage, reader: str, entry: NodeEntry, node: str) -> bool:
+def is_entry_for(stage: MutableCluster, reader: str, entry: NodeEntry, node: str) -> bool:
     """Whether an entry of `reader`'s nodelist means `node`: by its address, or by a name that resolves to it.
 
     A machine knows its own name, whatever /etc/hosts says. Names that are not in /etc/hosts are resolved by other
     means.
     """
-    address = listed(stage, reader, entry.address)
+    address = lookup_hosts_file(stage, reader, entry.address)
     if entry.address == node and (address is None or reader == node):
         return True
     return (address or entry.address) == stage.network.addresses[node]
 
 
-def partitions(stage: Stage) -> list[tuple[str, ...]]:
+def find_partitions(stage: MutableCluster) -> list[tuple[str, ...]]:
     """The groups of nodes that all hear each other, each in the order of node ids.
 
     If hearing is not transitive (one of three connections is cut), the node with the lowest id forms its group first.
@@ -102,21 +107,21 @@ def partitions(stage: Stage) -> list[tuple[str, ...]]:
     while rest:
         group: list[str] = []
         for name in rest:
-            if all(hears(stage, name, one) for one in group):
+            if all(can_communicate(stage, name, one) for one in group):
                 group.append(name)
         groups.append(tuple(group))
         rest = [name for name in rest if name not in group]
     return groups
 
 
-def _id(stage: Stage, node: str) -> int:
+def _id(stage: MutableCluster, node: str) -> int:
     corosync = stage.stacks[node].corosync
     return corosync.node_id if corosync else 0
 
 
-def recheck(stage: Stage, orderly: str = "") -> None:
+def update_membership(stage: MutableCluster, orderly: str = "") -> None:
     """Compare who hears whom with the present rings, and schedule the new rings that follow."""
-    for group in partitions(stage):
+    for group in find_partitions(stage):
         rings = {name: set(_members(stage, name)) for name in group}
         if all(members == set(group) for members in rings.values()):
             continue
@@ -125,85 +130,85 @@ def recheck(stage: Stage, orderly: str = "") -> None:
         if lost and delay > LEAVE:
             for name in group:
                 _log_token_loss(stage, name)
-        stage.after(delay, "ring", group[0], group=group, announced=orderly)
+        stage.schedule(delay, "ring", group[0], group=group, announced=orderly)
 
 
-def stalled(stage: Stage, node: str) -> int:
+def get_delivery_delay(stage: MutableCluster, node: str) -> int:
     """Ms until messages from a node are delivered again: a ring that has lost its token delivers nothing."""
     members = set(_members(stage, node))
-    rings = [event for event in stage.pending("ring") if node in event.data["group"]]
+    rings = [event for event in stage.list_pending("ring") if node in event.data["group"]]
     ends = [event.time for event in rings if members - set(event.data["group"])]
     return max(ends) - stage.time + 1 if ends else 0
 
 
-def _members(stage: Stage, node: str) -> tuple[str, ...]:
+def _members(stage: MutableCluster, node: str) -> tuple[str, ...]:
     corosync = stage.stacks[node].corosync
     return corosync.members if corosync else ()
 
 
-def _delay(stage: Stage, group: tuple[str, ...], lost: set[str]) -> int:
+def _delay(stage: MutableCluster, group: tuple[str, ...], lost: set[str]) -> int:
     confs = [c.conf for n in group if (c := stage.stacks[n].corosync)]
     if lost:
         return max(conf.token + conf.consensus for conf in confs) - ROTATION
     if set(_members(stage, group[0])) - set(group):
         return LEAVE
-    return RELINK if _relinked(stage, group) else MERGE
+    return RELINK if _needs_relink(stage, group) else MERGE
 
 
-def _seen(stage: Stage, node: str) -> list[Seen]:
+def _seen(stage: MutableCluster, node: str) -> list[KnownPeer]:
     corosync = stage.stacks[node].corosync
     return list(corosync.seen.values()) if corosync else []
 
 
-def _relinked(stage: Stage, group: tuple[str, ...]) -> bool:
+def _needs_relink(stage: MutableCluster, group: tuple[str, ...]) -> bool:
     """Whether knet first has to detect that its links to known nodes are up again, which takes longer."""
     knet = any(c.conf.transport == "knet" for n in group if (c := stage.stacks[n].corosync))
     return knet and all({seen.name for seen in _seen(stage, name)} >= set(group) for name in group)
 
 
-def _log_token_loss(stage: Stage, node: str) -> None:
+def _log_token_loss(stage: MutableCluster, node: str) -> None:
     corosync = stage.stacks[node].corosync
     if corosync is None:
         return
     conf = corosync.conf
     if waited := conf.token * conf.warning // 100:
-        stage.after(waited, "token-warning", node, pid=corosync.pid, waited=waited)
-    stage.after(conf.token, "token-lost", node, pid=corosync.pid)
+        stage.schedule(waited, "token-warning", node, pid=corosync.pid, waited=waited)
+    stage.schedule(conf.token, "token-lost", node, pid=corosync.pid)
 
 
 @on("token-warning")
-def token_warning(stage: Stage, event: Event) -> None:
+def on_token_warning(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Log that the token is late, by default after three quarters of its timeout."""
-    if _still_lost(stage, event):
-        corosync_log(stage, event.node, "TOTEM", f"Token has not been received in {event.data['waited']} ms ")
+    if _is_token_still_lost(stage, event):
+        log_corosync(stage, event.node, "TOTEM", f"Token has not been received in {event.data['waited']} ms ")
 
 
 @on("token-lost")
-def token_lost(stage: Stage, event: Event) -> None:
+def on_token_loss(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Log that the token has timed out; the remaining nodes then agree on the new membership."""
     corosync = stage.stacks[event.node].corosync
-    if corosync is not None and _still_lost(stage, event):
+    if corosync is not None and _is_token_still_lost(stage, event):
         conf = corosync.conf
         text = f"token timed out ({conf.token}ms), waiting {conf.consensus}ms for consensus."
-        corosync_log(stage, event.node, "TOTEM", f"A processor failed, forming new configuration: {text}")
+        log_corosync(stage, event.node, "TOTEM", f"A processor failed, forming new configuration: {text}")
 
 
-def _still_lost(stage: Stage, event: Event) -> bool:
+def _is_token_still_lost(stage: MutableCluster, event: ScheduledEvent) -> bool:
     corosync = stage.stacks[event.node].corosync
     if corosync is None or corosync.pid != event.data["pid"]:
         return False
-    return not all(hears(stage, event.node, member) for member in corosync.members)
+    return not all(can_communicate(stage, event.node, member) for member in corosync.members)
 
 
 @on("ring")
-def ring(stage: Stage, event: Event) -> None:
+def on_ring_due(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Form the new ring that was scheduled, unless the partition has changed again."""
     group = event.data["group"]
-    if group in partitions(stage) and any(set(_members(stage, name)) != set(group) for name in group):
+    if group in find_partitions(stage) and any(set(_members(stage, name)) != set(group) for name in group):
         form_ring(stage, group, event.data["announced"])
 
 
-def form_ring(stage: Stage, group: tuple[str, ...], announced: str = "") -> None:
+def form_ring(stage: MutableCluster, group: tuple[str, ...], announced: str = "") -> None:
     """Give all nodes of a partition the same new ring, then notify the daemons on each of them.
 
     ``announced`` is a node that said it would leave.
@@ -216,41 +221,43 @@ def form_ring(stage: Stage, group: tuple[str, ...], announced: str = "") -> None
         old = stage.stacks[name].corosync
         assert old is not None
         if leader is not None:
-            old = adopted(old, leader)
+            old = adopt_expected_votes(old, leader)
         left = [m for m in old.members if m not in group]
         joined = [m for m in group if m not in old.members]
-        old = replace(old, cast=gives_vote(stage, name, group, partitions(stage)))
+        old = replace(old, cast=gives_vote(stage, name, group, find_partitions(stage)))
         orderly = bool(left) and left == [announced]
-        votes = counted(old, group, ids, orderly=orderly)
-        new = replace(votes, ring=(min(ids), sequence), seen=_seen_now(old, group, ids))
-        change(stage, name, corosync=new, ring_sequence=sequence)
+        votes = recalculate_quorum(old, group, ids, orderly=orderly)
+        new = replace(votes, ring=(min(ids), sequence), seen=_update_known_peers(old, group, ids))
+        update_stack(stage, name, corosync=new, ring_sequence=sequence)
         _log_ring(stage, name, old, joined, left, announced)
-        _shrink_later(stage, name, new)
+        _schedule_last_man_standing(stage, name, new)
         changes.append((name, tuple(joined), tuple(left), old.quorate != new.quorate))
     for name, joined_now, left_now, turned in changes:
-        _record(stage, name, group, joined_now, left_now)
-        stage.tell("membership", name, joined=joined_now, left=left_now, quorum_changed=turned)
+        _record_membership(stage, name, group, joined_now, left_now)
+        stage.emit("membership", name, joined=joined_now, left=left_now, quorum_changed=turned)
 
 
-def _seen_now(old: Corosync, group: tuple[str, ...], ids: list[int]) -> dict[str, Seen]:
+def _update_known_peers(old: CorosyncState, group: tuple[str, ...], ids: list[int]) -> dict[str, KnownPeer]:
     seen = {name: replace(one, joined=name in group) for name, one in old.seen.items()}
     for name, number in zip(group, ids, strict=True):
         before = old.seen.get(name)
         if before is None:
-            seen[name] = Seen(name, number, True)
+            seen[name] = KnownPeer(name, number, True)
         elif not before.joined:
-            seen[name] = Seen(name, number, True, before.join_count + 1)
+            seen[name] = KnownPeer(name, number, True, before.join_count + 1)
     return seen
 
 
-def _shrink_later(stage: Stage, node: str, corosync: Corosync) -> None:
+def _schedule_last_man_standing(stage: MutableCluster, node: str, corosync: CorosyncState) -> None:
     stage.cancel(corosync.shrink)
-    if may_shrink(corosync):
-        number = stage.after(corosync.conf.last_man_standing_window, "shrink-expected", node)
-        change(stage, node, corosync=replace(corosync, shrink=number))
+    if can_lower_expected_votes(corosync):
+        number = stage.schedule(corosync.conf.last_man_standing_window, "shrink-expected", node)
+        update_stack(stage, node, corosync=replace(corosync, shrink=number))
 
 
-def _record(stage: Stage, node: str, group: tuple[str, ...], joined: tuple[str, ...], left: tuple[str, ...]) -> None:
+def _record_membership(
+    stage: MutableCluster, node: str, group: tuple[str, ...], joined: tuple[str, ...], left: tuple[str, ...]
+) -> None:
     if joined == (node,):
         return
     verb = f"{', '.join(left)} left" if left else f"{', '.join(joined)} joined"
@@ -258,7 +265,9 @@ def _record(stage: Stage, node: str, group: tuple[str, ...], joined: tuple[str, 
     stage.record("membership", node, text, members=list(group), joined=list(joined), left=list(left))
 
 
-def _log_ring(stage: Stage, node: str, old: Corosync, joined: list[str], left: list[str], announced: str) -> None:
+def _log_ring(
+    stage: MutableCluster, node: str, old: CorosyncState, joined: list[str], left: list[str], announced: str
+) -> None:
     new = stage.stacks[node].corosync
     assert new is not None
     ids = {name: str(seen.node_id) for name, seen in new.seen.items()}
@@ -269,28 +278,28 @@ def _log_ring(stage: Stage, node: str, old: Corosync, joined: list[str], left: l
     if not stage.dialect.has_corosync_2:
         for word, found in (("members", members), ("joined", come), ("left", gone)):
             if found:
-                corosync_log(stage, node, "QUORUM", f"Sync {word}[{len(found.split())}]: {found}")
-    corosync_log(stage, node, "TOTEM", f"A new membership ({ring_id}) was formed.{changes}")
+                log_corosync(stage, node, "QUORUM", f"Sync {word}[{len(found.split())}]: {found}")
+    log_corosync(stage, node, "TOTEM", f"A new membership ({ring_id}) was formed.{changes}")
     if gone and left != [announced]:
-        corosync_log(stage, node, "TOTEM", f"Failed to receive the leave message. failed: {gone}")
+        log_corosync(stage, node, "TOTEM", f"Failed to receive the leave message. failed: {gone}")
     if new.waiting:
         text = f"Waiting for all cluster members. Current votes: {new.total} expected_votes: {new.expected}"
-        corosync_log(stage, node, "VOTEQ", text)
+        log_corosync(stage, node, "VOTEQ", text)
     if old.quorate and not new.quorate:
         text = "This node is within the non-primary component and will NOT provide any services."
-        corosync_log(stage, node, "QUORUM", text)
+        log_corosync(stage, node, "QUORUM", text)
     if new.quorate and not old.quorate:
-        corosync_log(stage, node, "QUORUM", "This node is within the primary component and will provide service.")
-    corosync_log(stage, node, "QUORUM", f"Members[{len(new.members)}]: {members}")
-    corosync_log(stage, node, "MAIN", "Completed service synchronization, ready to provide service.")
+        log_corosync(stage, node, "QUORUM", "This node is within the primary component and will provide service.")
+    log_corosync(stage, node, "QUORUM", f"Members[{len(new.members)}]: {members}")
+    log_corosync(stage, node, "MAIN", "Completed service synchronization, ready to provide service.")
 
 
-def expect(stage: Stage, members: Sequence[str], votes: int) -> None:
+def set_expected_votes(stage: MutableCluster, members: Sequence[str], votes: int) -> None:
     """Set the expected votes on all Corosyncs of a partition, and publish how that changes the quorum."""
     for name in members:
         old = stage.stacks[name].corosync
         if old is not None:
             ids = [old.seen[one].node_id for one in old.members]
-            new = counted(replace(old, expected=votes), old.members, ids)
-            change(stage, name, corosync=new)
-            stage.tell("membership", name, joined=(), left=(), quorum_changed=new.quorate != old.quorate)
+            new = recalculate_quorum(replace(old, expected=votes), old.members, ids)
+            update_stack(stage, name, corosync=new)
+            stage.emit("membership", name, joined=(), left=(), quorum_changed=new.quorate != old.quorate)

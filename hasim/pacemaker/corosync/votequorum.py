@@ -1,6 +1,6 @@
 """Counts the votes of a partition and decides whether it has quorum, as votequorum(5) describes it.
 
-The functions are pure: they take a :class:`~hasim.pacemaker.daemon_state.Corosync` and return a changed one or a fact about
+The functions are pure: they take a :class:`~hasim.pacemaker.daemon_state.CorosyncState` and return a changed one or a fact about
 it.
 """
 
@@ -10,10 +10,10 @@ from collections.abc import Sequence
 
 from hasim.linux.fast_replace import replace
 from hasim.pacemaker.corosync.conf import CorosyncConf
-from hasim.pacemaker.daemon_state import Corosync
+from hasim.pacemaker.daemon_state import CorosyncState
 
 
-def votes_of(corosync: Corosync, members: Sequence[str], ids: Sequence[int]) -> int:
+def count_votes(corosync: CorosyncState, members: Sequence[str], ids: Sequence[int]) -> int:
     """The votes of these members according to this node's nodelist; a node that is not in it has one vote."""
     votes: dict[str | int, int] = {}
     for entry in corosync.conf.nodes:
@@ -22,14 +22,16 @@ def votes_of(corosync: Corosync, members: Sequence[str], ids: Sequence[int]) -> 
     return sum(votes.get(number, votes.get(name, 1)) for name, number in zip(members, ids, strict=True))
 
 
-def counted(corosync: Corosync, members: tuple[str, ...], ids: Sequence[int], *, orderly: bool = False) -> Corosync:
+def recalculate_quorum(
+    corosync: CorosyncState, members: tuple[str, ...], ids: Sequence[int], *, orderly: bool = False
+) -> CorosyncState:
     """Return the Corosync with new members, and with its votes and quorum calculated anew.
 
     ``orderly`` says that the missing members announced their leave; with allow_downscale, this lowers the expected
     votes.
     """
     conf = corosync.conf
-    total = votes_of(corosync, members, ids) + (device_votes(corosync) if corosync.cast else 0)
+    total = count_votes(corosync, members, ids) + (device_votes(corosync) if corosync.cast else 0)
     if not conf.provider or not conf.votes:
         return replace(corosync, members=members, total=total, quorate=False)
     expected = max(corosync.expected or conf.votes, total)
@@ -38,7 +40,7 @@ def counted(corosync: Corosync, members: tuple[str, ...], ids: Sequence[int], *,
     quorum = 1 if conf.two_node and len(members) <= 2 else max(expected // 2 + 1, (total + 2) // 2)
     waiting = corosync.waiting and total != expected
     by_votes = total >= quorum and not waiting
-    quorate = by_votes or (breaks_ties(conf) and not waiting and _holds_tie(corosync, ids, total, expected))
+    quorate = by_votes or (has_tie_breaker(conf) and not waiting and _wins_tie(corosync, ids, total, expected))
     return replace(
         corosync,
         members=members,
@@ -53,24 +55,24 @@ def counted(corosync: Corosync, members: tuple[str, ...], ids: Sequence[int], *,
     )
 
 
-def adopted(corosync: Corosync, quorate: Corosync) -> Corosync:
+def adopt_expected_votes(corosync: CorosyncState, quorate: CorosyncState) -> CorosyncState:
     """Give a new node the expected votes of a member of a quorate partition; it need not wait for all nodes either."""
     if corosync.quorate or not corosync.conf.votes:
         return corosync
     return replace(corosync, expected=quorate.expected, waiting=False)
 
 
-def device_votes(corosync: Corosync) -> int:
+def device_votes(corosync: CorosyncState) -> int:
     """The number of votes that the quorum device can give; 0 without one."""
     return corosync.conf.device.votes if corosync.conf.device else 0
 
 
-def breaks_ties(conf: CorosyncConf) -> bool:
+def has_tie_breaker(conf: CorosyncConf) -> bool:
     """Whether auto_tie_breaker has an effect: with an odd number of votes, only together with wait_for_all."""
     return conf.auto_tie_breaker and (conf.wait_for_all or conf.votes % 2 == 0)
 
 
-def _holds_tie(corosync: Corosync, ids: Sequence[int], total: int, expected: int) -> bool:
+def _wins_tie(corosync: CorosyncState, ids: Sequence[int], total: int, expected: int) -> bool:
     """Whether the partition has exactly half of the votes and contains the node that breaks the tie.
 
     That node is chosen among those that last had quorum together: the lowest or highest id, or the first of a
@@ -87,7 +89,7 @@ def _holds_tie(corosync: Corosync, ids: Sequence[int], total: int, expected: int
     return next((one for one in listed if one in corosync.majority), 0) in ids
 
 
-def may_shrink(corosync: Corosync) -> bool:
+def can_lower_expected_votes(corosync: CorosyncState) -> bool:
     """Whether last_man_standing may lower the expected votes to the present ones.
 
     All nodes must have one vote each. From 2 votes to 1 it is only possible with auto_tie_breaker.
@@ -99,14 +101,14 @@ def may_shrink(corosync: Corosync) -> bool:
     return conf.last_man_standing and alike and corosync.quorate and smaller and enough
 
 
-def shrunk(corosync: Corosync) -> Corosync:
+def lower_expected_votes(corosync: CorosyncState) -> CorosyncState:
     """Lower the expected votes to those of the present members, after the last_man_standing window."""
     ids = [corosync.seen[name].node_id for name in corosync.members]
     lowered = replace(corosync, expected=corosync.total, highest=corosync.total, majority=tuple(ids))
-    return counted(lowered, corosync.members, ids)
+    return recalculate_quorum(lowered, corosync.members, ids)
 
 
-def may_expect(corosync: Corosync, votes: int) -> bool:
+def can_set_expected_votes(corosync: CorosyncState, votes: int) -> bool:
     """Whether an administrator may set the expected votes to this number.
 
     It must not be lower than the present votes, nor so high that the partition would lose its quorum.
@@ -114,7 +116,7 @@ def may_expect(corosync: Corosync, votes: int) -> bool:
     return votes >= corosync.total >= votes // 2 + 1
 
 
-def flags(corosync: Corosync) -> list[str]:
+def list_flags(corosync: CorosyncState) -> list[str]:
     """The words of corosync-quorumtool's Flags line, in its order."""
     conf = corosync.conf
     choice = {
@@ -122,7 +124,7 @@ def flags(corosync: Corosync) -> list[str]:
         "Quorate": corosync.quorate,
         "WaitForAll": conf.wait_for_all,
         "LastManStanding": conf.last_man_standing,
-        "AutoTieBreaker": breaks_ties(conf),
+        "AutoTieBreaker": has_tie_breaker(conf),
         "AllowDownscale": conf.allow_downscale,
         "Qdevice": conf.device is not None,
     }

@@ -1,4 +1,4 @@
-"""Alerts: the programs in the section ``alerts`` of the CIB, which are told of events by ``CRM_alert_...`` variables.
+"""Alerts: the programs in the section ``read_alerts`` of the CIB, which are told of events by ``CRM_alert_...`` variables.
 
 The controller of each node sends alerts about nodes and fencing and about the operations of its own executor; the
 attribute daemon that writes to the CIB sends those about attributes. Without a ``select``, an alert gets all but the
@@ -15,15 +15,15 @@ from hasim.cib.values import is_true
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.services.launch import EXEC_FAILED, run_command
-from hasim.linux.time_formats import local
-from hasim.linux.world import Event
-from hasim.pacemaker.daemon_log import pacemaker_log
-from hasim.pacemaker.daemon_state import change
-from hasim.pacemaker.daemons.executor import CANCELLED, COMPLETE, MISSING, TIMED_OUT, Result
-from hasim.pacemaker.daemons.operation_history import rc_text
+from hasim.linux.time_formats import to_local_time
+from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker.daemon_log import log_pacemaker
+from hasim.pacemaker.daemon_state import update_stack
+from hasim.pacemaker.daemons.executor import CANCELLED, COMPLETE, MISSING, TIMED_OUT, OperationResult
+from hasim.pacemaker.daemons.operation_history import describe_rc
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
-from hasim.pacemaker.fencing.state import FenceOperation, Phase
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.fencing.state import FenceOperation, FencePhase
+from hasim.pacemaker.world import MutableCluster
 
 SENT = 10
 """Ms from an event until the program is run."""
@@ -47,13 +47,13 @@ class Alert:
     timestamp: str
 
 
-def alerts(stage: Stage, node: str) -> Iterator[Alert]:
+def read_alerts(stage: MutableCluster, node: str) -> Iterator[Alert]:
     """The alerts of a node's CIB that are enabled, one for each recipient."""
     cib = stage.stacks[node].cib
     section = cib.configuration.first("alerts") if cib is not None else None
     for alert in section.all("alert") if section is not None else ():
         meta, own = _pairs(alert, "meta_attributes"), _pairs(alert, "instance_attributes")
-        kinds, names = _selected(alert)
+        kinds, names = _read_selection(alert)
         recipients: list[Element | None] = [*alert.all("recipient")]
         for one in recipients or [None]:
             inner = {**meta, **(_pairs(one, "meta_attributes") if one is not None else {})}
@@ -69,7 +69,7 @@ def _pairs(element: Element, tag: str) -> dict[str, str]:
     return {pair.get("name") or "": pair.get("value") or "" for pair in pairs}
 
 
-def _selected(alert: Element) -> tuple[frozenset[str], frozenset[str]]:
+def _read_selection(alert: Element) -> tuple[frozenset[str], frozenset[str]]:
     """The kinds of events that an alert selects, and the attributes if it selects some by name."""
     select = alert.first("select")
     if select is None:
@@ -80,39 +80,41 @@ def _selected(alert: Element) -> tuple[frozenset[str], frozenset[str]]:
     return kinds or USUAL, frozenset(names)
 
 
-def send(stage: Stage, node: str, kind: str, values: Mapping[str, object], attribute: str = "") -> None:
+def send(stage: MutableCluster, node: str, kind: str, values: Mapping[str, object], attribute: str = "") -> None:
     """Have the executor of a node run all alerts that are told of such an event; ``kind`` is as in a selection."""
-    for alert in alerts(stage, node):
+    for alert in read_alerts(stage, node):
         executor = stage.stacks[node].executor
         if executor is None or kind not in alert.kinds:
             continue
         if attribute and alert.attributes and attribute not in alert.attributes:
             continue
         number = executor.alerts + 1
-        change(stage, node, executor=replace(executor, alerts=number))
+        update_stack(stage, node, executor=replace(executor, alerts=number))
         told = {
             "kind": {"nodes": "node", "resources": "resource", "attributes": "attribute"}.get(kind, kind),
             "version": stage.machines[node].packages.get("pacemaker", "2").partition("-")[0],
             "node_sequence": number,
-            "timestamp": _written(stage, alert.timestamp),
+            "timestamp": _format_time(stage, alert.timestamp),
             "timestamp_epoch": int(stage.now),
             "timestamp_usec": int(stage.now * 1000) % 1000 * 1000,
             **({"recipient": alert.recipient} if alert.recipient else {}),
             **values,
         }
         variables = {f"CRM_alert_{name}": str(value) for name, value in told.items()}
-        stage.after(SENT, "alert", node, alert=alert.id, path=alert.path, variables={**alert.environment, **variables})
+        stage.schedule(
+            SENT, "alert", node, alert=alert.id, path=alert.path, variables={**alert.environment, **variables}
+        )
 
 
-def _written(stage: Stage, form: str) -> str:
+def _format_time(stage: MutableCluster, form: str) -> str:
     """The present time in a format of date(1), with %N for nanoseconds and %06N for microseconds."""
-    moment = local(stage.now, stage.timezone)
+    moment = to_local_time(stage.now, stage.timezone)
     micro = f"{moment.microsecond:06d}"
     return moment.strftime(form.replace("%06N", micro).replace("%03N", micro[:3]).replace("%N", f"{micro}000"))
 
 
 @on("alert")
-def run(stage: Stage, event: Event) -> None:
+def run(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Run an alert's program; a program that is missing or fails changes nothing but the log."""
     if not stage.machines[event.node].on or stage.stacks[event.node].executor is None:
         return
@@ -121,14 +123,14 @@ def run(stage: Stage, event: Event) -> None:
     if status == EXEC_FAILED and executor is not None:
         text = f"Alert {event.data['alert']} could not run {event.data['path']}: No such file or directory"
         name = daemon_name(stage.dialect, "execd")
-        pacemaker_log(stage, event.node, name, executor.pid, "alert_complete", text, "warning")
+        log_pacemaker(stage, event.node, name, executor.pid, "alert_complete", text, "warning")
 
 
 # -- events ------------------------------------------------------------------------------------------------------------
 
 
 @on("membership")
-def _members(stage: Stage, event: Event) -> None:
+def _alert_membership(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Tell of nodes that have joined or are lost, on each node that sees it."""
     corosync = stage.stacks[event.node].corosync
     if stage.stacks[event.node].controller is None or corosync is None:
@@ -140,13 +142,13 @@ def _members(stage: Stage, event: Event) -> None:
 
 
 @on("operation-result")
-def _operation(stage: Stage, event: Event) -> None:
+def _alert_operation(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Tell of the result of an operation, unless it is a probe with the result that was expected."""
-    result: Result = event.data["result"]
+    result: OperationResult = event.data["result"]
     request = result.request
     if request.operation == "monitor" and not request.interval and result.rc == request.target:
         return
-    said = rc_text(result.rc) if result.status == COMPLETE else STATUSES.get(result.status, "Error")
+    said = describe_rc(result.rc) if result.status == COMPLETE else STATUSES.get(result.status, "Error")
     values = {
         "node": event.node,
         "rsc": request.resource,
@@ -162,21 +164,21 @@ def _operation(stage: Stage, event: Event) -> None:
 
 
 @on("fencing-ended")
-def _fenced(stage: Stage, event: Event) -> None:
+def _alert_fencing(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Tell of the end of a fencing operation, on every node that hears of it."""
     done: FenceOperation = event.data["operation"]
     corosync = stage.stacks[event.node].corosync
-    said = "OK" if done.phase is Phase.DONE else done.reason
+    said = "OK" if done.phase is FencePhase.DONE else done.reason
     by = f"{done.delegate or '<no-one>'} for {done.client}@{done.origin}"
     text = f"Operation {done.action} of {done.target} by {by}: {said} (ref={done.id})"
-    values = {"node": done.target, "task": done.action, "desc": text, "rc": 0 if done.phase is Phase.DONE else 1}
+    values = {"node": done.target, "task": done.action, "desc": text, "rc": 0 if done.phase is FencePhase.DONE else 1}
     for name in corosync.members if corosync else ():
         if stage.stacks[name].controller is not None:
             send(stage, name, "fencing", values)
 
 
 @on("attribute-written")
-def _attribute(stage: Stage, event: Event) -> None:
+def _alert_attribute(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Tell of attributes whose values were written to the CIB."""
     corosync = stage.stacks[event.node].corosync
     name = event.data["name"]

@@ -14,26 +14,26 @@ from collections.abc import Mapping
 from hasim.cib import INFINITY, Cib, Element
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
-from hasim.linux.world import Event
-from hasim.pacemaker.corosync.totem import stalled
-from hasim.pacemaker.daemon_log import pacemaker_log
-from hasim.pacemaker.daemon_state import Attribute, AttributeDaemon, change, peers
+from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker.corosync.totem import get_delivery_delay
+from hasim.pacemaker.daemon_log import log_pacemaker
+from hasim.pacemaker.daemon_state import AttrdState, TransientAttribute, list_peers, update_stack
 from hasim.pacemaker.daemons import status_edits
 from hasim.pacemaker.daemons.cibstore import update_status
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
-from hasim.pacemaker.remote.router_node import is_remote, keeper
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.remote.router_node import find_router_node, is_remote
+from hasim.pacemaker.world import MutableCluster
 
 FAIL_COUNT = "fail-count-"
 LAST_FAILURE = "last-failure-"
 
 
-def daemons(stage: Stage, node: str) -> list[str]:
+def list_attrd_nodes(stage: MutableCluster, node: str) -> list[str]:
     """The nodes of the partition that have a running attribute daemon, this node included."""
-    return [name for name in peers(stage, node) if stage.stacks[name].attributes is not None]
+    return [name for name in list_peers(stage, node) if stage.stacks[name].attributes is not None]
 
 
-def value(stage: Stage, node: str, host: str, name: str) -> str | None:
+def get_value(stage: MutableCluster, node: str, host: str, name: str) -> str | None:
     """The value of an attribute for ``host``, as the daemon on ``node`` holds it; None if it is not set."""
     daemon = stage.stacks[node].attributes
     found = daemon.attributes.get(name) if daemon else None
@@ -60,7 +60,7 @@ def expand(text: str, old: str | None) -> str:
 
 
 def update(
-    stage: Stage,
+    stage: MutableCluster,
     node: str,
     host: str,
     name: str,
@@ -78,77 +78,81 @@ def update(
     The daemon sends the change to all members, itself included. While the ring has lost its token, the change waits;
     then it reaches the members that are left.
     """
-    node = keeper(stage, node)
+    node = find_router_node(stage, node)
     daemon = stage.stacks[node].attributes if node else None
     if daemon is None:
         return
-    if wait := stalled(stage, node):
+    if wait := get_delivery_delay(stage, node):
         change_sent = {"delay": delay, "set_delay": set_delay, "cause": cause}
-        stage.after(wait, "attribute-sent", node, pid=daemon.pid, host=host, name=name, text=text, options=change_sent)
+        stage.schedule(
+            wait, "attribute-sent", node, pid=daemon.pid, host=host, name=name, text=text, options=change_sent
+        )
         return
     old = daemon.attributes.get(name)
-    current = old or Attribute(delay or 0)
+    current = old or TransientAttribute(delay or 0)
     new_text = None if text is None else expand(text, current.values.get(host))
     redelayed = set_delay and delay is not None and delay != current.delay
     if redelayed and delay is not None:
         current = replace(current, delay=delay)
     if current.values.get(host) == new_text:
         if redelayed:
-            _hold(stage, node, name, current)
+            _store(stage, node, name, current)
             write(stage, node, name)
         elif old is None and text is not None:
-            _hold(stage, node, name, current)
+            _store(stage, node, name, current)
         return
     _log(stage, node, host, name, current.values.get(host), new_text, current.delay)
     _set(stage, node, host, name, new_text, current, cause)
 
 
 @on("attribute-sent")
-def sent(stage: Stage, event: Event) -> None:
+def on_update_delivered(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Deliver a change that waited for the ring, if the daemon that sent it is still running."""
     daemon, data = stage.stacks[event.node].attributes, event.data
     if daemon is not None and daemon.pid == data["pid"]:
         update(stage, event.node, data["host"], data["name"], data["text"], **data["options"])
 
 
-def _set(stage: Stage, node: str, host: str, name: str, text: str | None, current: Attribute, cause: str) -> None:
+def _set(
+    stage: MutableCluster, node: str, host: str, name: str, text: str | None, current: TransientAttribute, cause: str
+) -> None:
     values = {one: kept for one, kept in current.values.items() if one != host}
     if text is not None:
         values[host] = text
     if current.delay == 0:
-        _hold(stage, node, name, replace(current, values=values))
+        _store(stage, node, name, replace(current, values=values))
         write(stage, node, name, cause)
         return
     stage.cancel(current.timer)
-    timer = stage.after(current.delay, "attribute-write", node, name=name)
-    _hold(stage, node, name, replace(current, values=values, timer=timer))
+    timer = stage.schedule(current.delay, "attribute-write", node, name=name)
+    _store(stage, node, name, replace(current, values=values, timer=timer))
 
 
-def _hold(stage: Stage, node: str, name: str, attribute: Attribute) -> None:
+def _store(stage: MutableCluster, node: str, name: str, attribute: TransientAttribute) -> None:
     """Store an attribute in every daemon of the partition."""
-    for one in daemons(stage, node):
+    for one in list_attrd_nodes(stage, node):
         daemon = stage.stacks[one].attributes
         if daemon is not None:
-            change(stage, one, attributes=replace(daemon, attributes={**daemon.attributes, name: attribute}))
+            update_stack(stage, one, attributes=replace(daemon, attributes={**daemon.attributes, name: attribute}))
 
 
-def _log(stage: Stage, node: str, host: str, name: str, old: str | None, new: str | None, delay: int) -> None:
+def _log(stage: MutableCluster, node: str, host: str, name: str, old: str | None, new: str | None, delay: int) -> None:
     wait = f"{delay // 1000}s" if delay else "no"
     text = f"Setting {name}[{host}]: {old or '(unset)'} -> {new or '(unset)'} | from {host} with {wait} write delay"
-    for one in daemons(stage, node):
+    for one in list_attrd_nodes(stage, node):
         daemon = stage.stacks[one].attributes
         pid = daemon.pid if daemon else 0
-        pacemaker_log(stage, one, daemon_name(stage.dialect, "attrd"), pid, "update_attr_on_host", text)
+        log_pacemaker(stage, one, daemon_name(stage.dialect, "attrd"), pid, "update_attr_on_host", text)
 
 
 @on("attribute-write")
-def dampened(stage: Stage, event: Event) -> None:
+def on_dampening_expired(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Write an attribute when its delay is over, through another node if the daemon that started the timer is gone."""
     if stage.stacks[event.node].attributes is not None:
         write(stage, event.node, event.data["name"])
 
 
-def write(stage: Stage, node: str, name: str, cause: str = "lost") -> None:
+def write(stage: MutableCluster, node: str, name: str, cause: str = "lost") -> None:
     """Write all values of an attribute to the CIB; tells "attribute-written" if that changed anything.
 
     The CIB's value for a node without a daemon is left as it is, unless the daemons hold a value for that node.
@@ -157,11 +161,11 @@ def write(stage: Stage, node: str, name: str, cause: str = "lost") -> None:
     cib = stage.stacks[node].cib
     if daemon is None or cib is None:
         return
-    values = daemon.attributes.get(name, Attribute()).values
-    known = {*values, *daemons(stage, node)}
+    values = daemon.attributes.get(name, TransientAttribute()).values
+    known = {*values, *list_attrd_nodes(stage, node)}
     states = [state for state in cib.status.all("node_state") if state.get("uname") in known or is_remote(state)]
     hosts: dict[str, str] = {state.get("uname") or "": state.id for state in states}
-    before = _stored(states, name)
+    before = _read_from_cib(states, name)
     wanted = {host: values.get(host) for host in hosts}
     if before == wanted:
         return
@@ -174,10 +178,10 @@ def write(stage: Stage, node: str, name: str, cause: str = "lost") -> None:
     update_status(stage, node, edit)
     changes = {host: text for host, text in wanted.items() if before[host] != text}
     _record(stage, node, name, changes, cause)
-    stage.tell("attribute-written", node, name=name, changes=changes)
+    stage.emit("attribute-written", node, name=name, changes=changes)
 
 
-def _stored(states: list[Element], name: str) -> dict[str, str | None]:
+def _read_from_cib(states: list[Element], name: str) -> dict[str, str | None]:
     """The values of an attribute in the CIB, by node."""
     found: dict[str, str | None] = {}
     for state in states:
@@ -187,7 +191,7 @@ def _stored(states: list[Element], name: str) -> dict[str, str | None]:
     return found
 
 
-def _record(stage: Stage, node: str, name: str, changes: Mapping[str, str | None], cause: str) -> None:
+def _record(stage: MutableCluster, node: str, name: str, changes: Mapping[str, str | None], cause: str) -> None:
     if name.startswith(FAIL_COUNT):
         for host, text in changes.items():
             record_fail_count(stage, node, host, name, "failure" if text is not None else cause)
@@ -197,16 +201,16 @@ def _record(stage: Stage, node: str, name: str, changes: Mapping[str, str | None
             stage.record("attribute", host, said, name=name, value=text)
 
 
-def record_fail_count(stage: Stage, node: str, host: str, name: str, cause: str) -> None:
+def record_fail_count(stage: MutableCluster, node: str, host: str, name: str, cause: str) -> None:
     """Record a resource's new total fail count on a host, after the attribute ``name`` was written or deleted."""
     resource = name.removeprefix(FAIL_COUNT).partition("#")[0]
     cib = stage.stacks[node].cib
-    total = fail_count(cib, host, resource) if cib else 0
+    total = sum_fail_counts(cib, host, resource) if cib else 0
     text = f"fail count of {resource} on {host} is now {'INFINITY' if total >= INFINITY else total}"
     stage.record("fail-count", host, text, resource=resource, value=total, cause=cause)
 
 
-def fail_count(cib: Cib, host: str, resource: str) -> int:
+def sum_fail_counts(cib: Cib, host: str, resource: str) -> int:
     """The sum of a resource's fail counts on a host over all its operations, at most INFINITY."""
     total = 0
     for state in cib.status.all("node_state"):
@@ -219,36 +223,38 @@ def fail_count(cib: Cib, host: str, resource: str) -> int:
     return min(total, INFINITY)
 
 
-def write_all(stage: Stage, node: str) -> None:
+def write_all(stage: MutableCluster, node: str) -> None:
     """Write all attributes that the daemon holds, for example after the CIB was replaced or on a refresh."""
     daemon = stage.stacks[node].attributes
     for name in list(daemon.attributes) if daemon else []:
         write(stage, node, name)
 
 
-def forget_host(stage: Stage, node: str, host: str) -> None:
+def forget_host(stage: MutableCluster, node: str, host: str) -> None:
     """Remove all attributes of a host from the daemons in the partition of ``node``."""
-    for one in daemons(stage, node):
+    for one in list_attrd_nodes(stage, node):
         daemon = stage.stacks[one].attributes
         if daemon is None or one == host:
             continue
         kept = {name: _without(attribute, host) for name, attribute in daemon.attributes.items()}
-        change(stage, one, attributes=replace(daemon, attributes=kept))
+        update_stack(stage, one, attributes=replace(daemon, attributes=kept))
 
 
-def _without(attribute: Attribute, host: str) -> Attribute:
+def _without(attribute: TransientAttribute, host: str) -> TransientAttribute:
     if host not in attribute.values:
         return attribute
     return replace(attribute, values={one: text for one, text in attribute.values.items() if one != host})
 
 
-def _elect_writer(stage: Stage, node: str) -> None:
+def _elect_writer(stage: MutableCluster, node: str) -> None:
     """Elect a writer unless there is exactly one.
 
     The daemon that has been running longest wins, then the first name in alphabetical order (`attrd_election_cb` in
     daemons/attrd/attrd_elections.c).
     """
-    running = {name: daemon for name in daemons(stage, node) if (daemon := stage.stacks[name].attributes) is not None}
+    running = {
+        name: daemon for name in list_attrd_nodes(stage, node) if (daemon := stage.stacks[name].attributes) is not None
+    }
     if not running or sum(daemon.writer for daemon in running.values()) == 1:
         return
 
@@ -258,12 +264,12 @@ def _elect_writer(stage: Stage, node: str) -> None:
 
     winner = min(running, key=rank)
     for name, daemon in running.items():
-        change(stage, name, attributes=replace(daemon, writer=name == winner))
+        update_stack(stage, name, attributes=replace(daemon, writer=name == winner))
     write_all(stage, winner)
 
 
 @on("attrd-started")
-def started(stage: Stage, event: Event) -> None:
+def on_start(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Initialise a new attribute daemon.
 
     It takes over the values that the other daemons hold, and removes all other attributes of its node from the CIB, as
@@ -272,10 +278,10 @@ def started(stage: Stage, event: Event) -> None:
     merge(stage, event.node)
     _clear(stage, event.node)
     _elect_writer(stage, event.node)
-    stage.rouse(event.node)
+    stage.wake_dormant(event.node)
 
 
-def _clear(stage: Stage, node: str) -> None:
+def _clear(stage: MutableCluster, node: str) -> None:
     """Write every attribute that the CIB has for a node, which removes those that no daemon holds."""
     cib = stage.stacks[node].cib
     for state in cib.status.all("node_state") if cib is not None else ():
@@ -284,39 +290,39 @@ def _clear(stage: Stage, node: str) -> None:
             write(stage, node, pair.get("name") or "")
 
 
-def merge(stage: Stage, node: str) -> None:
+def merge(stage: MutableCluster, node: str) -> None:
     """Let all daemons of a partition have the same values; each one's own values count for its node."""
-    names = daemons(stage, node)
-    merged: dict[str, Attribute] = {}
+    names = list_attrd_nodes(stage, node)
+    merged: dict[str, TransientAttribute] = {}
     for one in names:
         daemon = stage.stacks[one].attributes
         for name, attribute in (daemon.attributes if daemon else {}).items():
-            known = merged.get(name, Attribute(attribute.delay, {}, attribute.timer))
+            known = merged.get(name, TransientAttribute(attribute.delay, {}, attribute.timer))
             own = {host: text for host, text in attribute.values.items() if host == one or host not in names}
             merged[name] = replace(known, values={**known.values, **own})
     for one in names:
         daemon = stage.stacks[one].attributes
         if daemon is not None:
-            change(stage, one, attributes=replace(daemon, attributes=merged))
+            update_stack(stage, one, attributes=replace(daemon, attributes=merged))
 
 
 @on("attrd-gone")
-def gone(stage: Stage, event: Event) -> None:
+def on_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Remove a dead daemon's node from the memory of the other daemons.
 
     In the CIB its attributes stay until a new daemon clears them, so a node that is shutting down is not asked to do so
     again.
     """
-    for one in daemons(stage, event.node):
+    for one in list_attrd_nodes(stage, event.node):
         forget_host(stage, one, event.node)
         _elect_writer(stage, one)
         break
 
 
 @on("membership")
-def membership(stage: Stage, event: Event) -> None:
+def on_membership_change(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Remove the attributes of nodes that have left from memory, and add those of nodes that have joined."""
-    daemon: AttributeDaemon | None = stage.stacks[event.node].attributes
+    daemon: AttrdState | None = stage.stacks[event.node].attributes
     if daemon is None:
         return
     for host in event.data["left"]:

@@ -9,71 +9,71 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Cib, Dialect, Element
-from hasim.linux.time_formats import local
-from hasim.pacemaker.daemon_state import change, peers
-from hasim.pacemaker.world import Stage
+from hasim.linux.time_formats import to_local_time
+from hasim.pacemaker.daemon_state import list_peers, update_stack
+from hasim.pacemaker.world import MutableCluster
 
 FEATURE_SETS = {Dialect.V1_1: "3.0.14", Dialect.V2_1: "3.16.1", Dialect.V3_0: "3.20.1"}
 PATH = "/var/lib/pacemaker/cib/cib.xml"
 SCHEMAS = {Dialect.V1_1: "pacemaker-2.10", Dialect.V2_1: "pacemaker-3.9", Dialect.V3_0: "pacemaker-4.0"}
 
 
-def fresh(dialect: Dialect) -> Cib:
+def create_empty_cib(dialect: Dialect) -> Cib:
     """The CIB of a node that has never had one."""
     return Cib.empty(FEATURE_SETS[dialect], SCHEMAS[dialect])
 
 
-def cib_of(stage: Stage, node: str) -> Cib:
+def get_cib(stage: MutableCluster, node: str) -> Cib:
     """The node's copy of the CIB. A CIB manager must be running there."""
     found = stage.stacks[node].cib
     assert found is not None, f"no CIB manager on {node}"
     return found
 
 
-def start_manager(stage: Stage, node: str) -> None:
+def start_manager(stage: MutableCluster, node: str) -> None:
     """Load the saved configuration, without status and DC.
 
     It is ignored if its file is missing or was edited by hand, so that the real file's digest would not match.
     """
     saved = stage.stacks[node].disk
-    file = stage.machines[node].file(PATH)
-    if saved is None or file is None or str(file.content) != _on_disk(saved):
-        saved = fresh(stage.dialect)
+    file = stage.machines[node].find_file(PATH)
+    if saved is None or file is None or str(file.content) != _load_saved(saved):
+        saved = create_empty_cib(stage.dialect)
     root = saved.root.with_attributes({"dc-uuid": None, "have-quorum": None})
-    change(stage, node, cib=Cib(root).with_section(Element("status")))
+    update_stack(stage, node, cib=Cib(root).with_section(Element("status")))
 
 
-def _on_disk(cib: Cib) -> str:
+def _load_saved(cib: Cib) -> str:
     return cib.with_section(Element("status")).text()
 
 
-def _save(stage: Stage, nodes: list[str], cib: Cib) -> None:
+def _save(stage: MutableCluster, nodes: list[str], cib: Cib) -> None:
     """Write the CIB to the disk of these nodes, as the CIB manager does after every change of the configuration."""
-    text = _on_disk(cib)
+    text = _load_saved(cib)
     for name in nodes:
-        change(stage, name, disk=cib)
+        update_stack(stage, name, disk=cib)
         stage.machines[name] = stage.machines[name].with_file(PATH, text, now=stage.now, mode=0o600)
 
 
-def sharing(stage: Stage, node: str) -> list[str]:
+def list_synced_nodes(stage: MutableCluster, node: str) -> list[str]:
     """The nodes of the partition that have the same copy of the CIB as this node, itself included."""
     cib = stage.stacks[node].cib
-    return [name for name in peers(stage, node) or [node] if stage.stacks[name].cib is cib]
+    return [name for name in list_peers(stage, node) or [node] if stage.stacks[name].cib is cib]
 
 
-def store(stage: Stage, node: str, cib: Cib) -> None:
+def store(stage: MutableCluster, node: str, cib: Cib) -> None:
     """Store a changed CIB on every node that shares this node's copy."""
-    save = cib.configuration is not cib_of(stage, node).configuration
-    nodes = sharing(stage, node)
+    save = cib.configuration is not get_cib(stage, node).configuration
+    nodes = list_synced_nodes(stage, node)
     for name in nodes:
-        change(stage, name, cib=cib)
+        update_stack(stage, name, cib=cib)
     if save:
         _save(stage, nodes, cib)
 
 
-def update_status(stage: Stage, node: str, edit: Callable[[Element], Element]) -> None:
+def update_status(stage: MutableCluster, node: str, edit: Callable[[Element], Element]) -> None:
     """Replace the status section by the result of ``edit``; `num_updates` is incremented if that changes it."""
-    cib = cib_of(stage, node)
+    cib = get_cib(stage, node)
     status = edit(cib.status)
     if status is cib.status:
         return
@@ -81,26 +81,26 @@ def update_status(stage: Stage, node: str, edit: Callable[[Element], Element]) -
     store(stage, node, Cib(cib.root.with_attributes({"num_updates": updates})).with_section(status))
 
 
-def update_root(stage: Stage, node: str, **values: str) -> None:
+def update_root(stage: MutableCluster, node: str, **values: str) -> None:
     """Set attributes of the CIB's root such as have-quorum and dc-uuid (with underscores instead of hyphens)."""
-    cib = cib_of(stage, node)
+    cib = get_cib(stage, node)
     changes: dict[str, str | None] = {name.replace("_", "-"): value for name, value in values.items()}
     if any(cib.root.get(name) != value for name, value in changes.items()):
         updates = str(cib.version[2] + 1)
         store(stage, node, cib.with_root_attributes({**changes, "num_updates": updates}))
 
 
-def update_configuration(stage: Stage, node: str, cib: Cib, client: str, user: str) -> bool:
+def update_configuration(stage: MutableCluster, node: str, cib: Cib, client: str, user: str) -> bool:
     """Store a changed CIB with a new version and a note of who changed it; return whether anything was new.
 
     It tells "configuration" if the configuration has changed, else "status-written".
     """
-    old = cib_of(stage, node)
+    old = get_cib(stage, node)
     if cib.configuration == old.configuration:
         if cib.status == old.status and _plain(cib) == _plain(old):
             return False
         update_status(stage, node, lambda _: cib.status)
-        stage.tell("status-written", node)
+        stage.emit("status-written", node)
         return True
     admin, epoch, _ = old.version
     wanted = cib.version
@@ -110,8 +110,8 @@ def update_configuration(stage: Stage, node: str, cib: Cib, client: str, user: s
     properties = cib.crm_config != old.crm_config
     store(stage, node, cib.with_root_attributes({**versions, **noted}))
     if old.status.children and not cib.status.children:
-        stage.tell("status-erased", node)
-    stage.tell("configuration", node, properties=properties)
+        stage.emit("status-erased", node)
+    stage.emit("configuration", node, properties=properties)
     return True
 
 
@@ -119,19 +119,19 @@ def _plain(cib: Cib) -> dict[str, str]:
     return {k: v for k, v in cib.root.attributes.items() if k not in ("epoch", "num_updates", "admin_epoch")}
 
 
-def _written(stage: Stage) -> str:
-    moment = local(stage.now, stage.timezone)
+def _written(stage: MutableCluster) -> str:
+    moment = to_local_time(stage.now, stage.timezone)
     return f"{moment:%a %b} {moment.day:2d} {moment:%H:%M:%S %Y}"
 
 
-def newest(stage: Stage, nodes: list[str], own: str) -> str:
+def find_newest(stage: MutableCluster, nodes: list[str], own: str) -> str:
     """The node with the newest copy of the CIB; on a tie ``own`` wins, then the first one."""
-    return max(nodes, key=lambda name: (cib_of(stage, name).version, name == own))
+    return max(nodes, key=lambda name: (get_cib(stage, name).version, name == own))
 
 
-def synchronise(stage: Stage, nodes: list[str], source: str) -> None:
+def synchronise(stage: MutableCluster, nodes: list[str], source: str) -> None:
     """Give all these nodes the copy of the node `source`."""
-    cib = cib_of(stage, source)
+    cib = get_cib(stage, source)
     for name in nodes:
-        change(stage, name, cib=cib)
+        update_stack(stage, name, cib=cib)
     _save(stage, nodes, cib)

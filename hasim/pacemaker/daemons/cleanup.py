@@ -3,94 +3,96 @@
 from __future__ import annotations
 
 from hasim.linux.mutable_world import on
-from hasim.linux.world import Event
-from hasim.pacemaker.daemon_state import Request, change, controller_of
+from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker.daemon_state import OperationRequest, get_controller, update_stack
 from hasim.pacemaker.daemons import executor
-from hasim.pacemaker.daemons.cibstore import cib_of, update_configuration
-from hasim.pacemaker.daemons.controller import controllers
+from hasim.pacemaker.daemons.cibstore import get_cib, update_configuration
+from hasim.pacemaker.daemons.controller import list_controllers
 from hasim.pacemaker.daemons.election import put_property
-from hasim.pacemaker.daemons.executor import COMPLETE, Result
-from hasim.pacemaker.daemons.operation_history import drop, history_of
-from hasim.pacemaker.remote.router_node import keeper
+from hasim.pacemaker.daemons.executor import COMPLETE, OperationResult
+from hasim.pacemaker.daemons.operation_history import drop_history, get_history
+from hasim.pacemaker.remote.router_node import find_router_node
 from hasim.pacemaker.scheduler.transition import PrimitiveReference
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.world import MutableCluster
 
 REPLY = 40
 """Ms from a request to the controller's reply."""
 
 
-def request_delete(stage: Stage, asker: str, resource: str, node: str) -> None:
+def request_delete(stage: MutableCluster, asker: str, resource: str, node: str) -> None:
     """Ask a node's controller to delete a resource's history; the asker gets one reply."""
-    stage.after(REPLY // 2, "forget-history", node, resource=resource, asker=asker)
+    stage.schedule(REPLY // 2, "forget-history", node, resource=resource, asker=asker)
 
 
 @on("forget-history")
-def forget_history(stage: Stage, event: Event) -> None:
+def delete_history(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Delete a resource's history, and set `last-lrm-refresh` to the time, which makes the DC schedule again."""
     node, resource = event.node, event.data["resource"]
-    host = keeper(stage, node)
+    host = find_router_node(stage, node)
     if host and stage.stacks[host].controller is not None and stage.stacks[host].cib is not None:
-        executor.forget(stage, node, resource)
-        drop(stage, node, resource)
+        executor.unregister(stage, node, resource)
+        drop_history(stage, node, resource)
         stage.brought = stage.brought.without(node, resource)
         stage.record("cleanup", node, f"the history of {resource} on {node} is cleaned up", resource=resource)
-        cib = cib_of(stage, host)
+        cib = get_cib(stage, host)
         section = put_property(cib.crm_config, "last-lrm-refresh", str(int(stage.now)))
         if section is not cib.crm_config:
             update_configuration(stage, host, cib.with_section(section), "crmd", "hacluster")
         else:
-            stage.tell("status-written", host)
-    stage.after(REPLY // 2, "controller-reply", event.data["asker"])
+            stage.emit("status-written", host)
+    stage.schedule(REPLY // 2, "controller-reply", event.data["asker"])
 
 
 @on("controller-reply")
-def reply(stage: Stage, event: Event) -> None:
+def on_reply(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Count a reply that has arrived at the node of the tool."""
-    change(stage, event.node, replies=stage.stacks[event.node].replies + 1)
+    update_stack(stage, event.node, replies=stage.stacks[event.node].replies + 1)
 
 
-def request_failure(stage: Stage, asker: str, reference: PrimitiveReference, node: str) -> None:
+def request_failure(stage: MutableCluster, asker: str, reference: PrimitiveReference, node: str) -> None:
     """Ask a node's controller to record a failed ``asyncmon`` operation of a resource."""
-    stage.after(REPLY // 2, "record-failure", node, reference=reference, asker=asker)
+    stage.schedule(REPLY // 2, "record-failure", node, reference=reference, asker=asker)
 
 
 @on("record-failure")
-def record_failure(stage: Stage, event: Event) -> None:
+def record_failure(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Make the controller handle a failed operation that never ran."""
     node, reference = event.node, event.data["reference"]
-    host = keeper(stage, node)
+    host = find_router_node(stage, node)
     controller = stage.stacks[host].controller if host else None
     if controller is not None:
         key = f"0:-1:0:{controller.uuid}"
-        asked = Request(
+        asked = OperationRequest(
             reference.id, reference.agent_class, reference.provider, reference.type, "asyncmon", 0, 0, key, 0
         )
-        outcome = Result(asked, 1, COMPLETE, "Simulated failure", stage.time, 0)
-        stage.tell("operation-result", node, result=outcome)
-    stage.after(REPLY // 2, "controller-reply", event.data["asker"])
+        outcome = OperationResult(asked, 1, COMPLETE, "Simulated failure", stage.time, 0)
+        stage.emit("operation-result", node, result=outcome)
+    stage.schedule(REPLY // 2, "controller-reply", event.data["asker"])
 
 
-def request_reprobe(stage: Stage, asker: str, node: str | None) -> None:
+def request_reprobe(stage: MutableCluster, asker: str, node: str | None) -> None:
     """Ask the controllers of one node, or of the whole partition, to delete all histories.
 
     The asker gets one reply only: from its own controller, or else from the first.
     """
-    served = [name for host in controllers(stage, asker) for name in (host, *controller_of(stage, host).connections)]
+    served = [
+        name for host in list_controllers(stage, asker) for name in (host, *get_controller(stage, host).connections)
+    ]
     chosen = [name for name in served if node in (None, name)]
     first = asker if asker in chosen else next(iter(chosen), "")
     for name in chosen:
-        stage.after(REPLY // 2, "forget-all", name, asker=asker if name == first else "")
+        stage.schedule(REPLY // 2, "forget-all", name, asker=asker if name == first else "")
 
 
 @on("forget-all")
-def forget_all(stage: Stage, event: Event) -> None:
+def delete_all_histories(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Delete the histories of all resources on a node."""
-    node, host = event.node, keeper(stage, event.node)
+    node, host = event.node, find_router_node(stage, event.node)
     if host and stage.stacks[host].controller is not None:
-        for resource in list(history_of(stage, node)):
-            executor.forget(stage, node, resource)
-            drop(stage, node, resource)
+        for resource in list(get_history(stage, node)):
+            executor.unregister(stage, node, resource)
+            drop_history(stage, node, resource)
             stage.brought = stage.brought.without(node, resource)
-        stage.tell("status-written", host)
+        stage.emit("status-written", host)
     if event.data["asker"]:
-        stage.after(REPLY // 2, "controller-reply", event.data["asker"])
+        stage.schedule(REPLY // 2, "controller-reply", event.data["asker"])

@@ -9,14 +9,14 @@ from hasim.cib import Element
 from hasim.cib.duration import parse_duration
 from hasim.linux.mutable_world import on
 from hasim.linux.process import finish
-from hasim.linux.world import Event
-from hasim.pacemaker.daemon_log import pacemaker_log
-from hasim.pacemaker.daemon_state import Controller, change, controller_of, peers, set_controller
+from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker.daemon_log import log_pacemaker
+from hasim.pacemaker.daemon_state import ControllerState, get_controller, list_peers, set_controller, update_stack
 from hasim.pacemaker.daemons import attributes
-from hasim.pacemaker.daemons.cibstore import FEATURE_SETS, cib_of, store
-from hasim.pacemaker.daemons.membership_log import log_first_sight
-from hasim.pacemaker.daemons.pacemakerd import child, daemon_name
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.daemons.cibstore import FEATURE_SETS, get_cib, store
+from hasim.pacemaker.daemons.membership_log import log_initial_membership
+from hasim.pacemaker.daemons.pacemakerd import daemon_name, get_child_pid
+from hasim.pacemaker.world import MutableCluster
 
 STARTUP, RETRY = 130, 1100
 """Ms until a new controller is connected, and the additional time if the CIB manager is not yet running."""
@@ -28,14 +28,14 @@ DC_STATES = frozenset(
 )
 
 
-def log(stage: Stage, node: str, function: str, text: str, severity: str = "notice") -> None:
+def log(stage: MutableCluster, node: str, function: str, text: str, severity: str = "notice") -> None:
     """Write a log line of the controller."""
     controller = stage.stacks[node].controller
     name = daemon_name(stage.dialect, "controld")
-    pacemaker_log(stage, node, name, controller.pid if controller else 0, function, text, severity)
+    log_pacemaker(stage, node, name, controller.pid if controller else 0, function, text, severity)
 
 
-_TURNS: Mapping[tuple[str, str], str] = {
+_STATE_CHANGES: Mapping[tuple[str, str], str] = {
     ("S_STARTING", "S_PENDING"): "I_PENDING C_FSA_INTERNAL do_started",
     ("S_IDLE", "S_POLICY_ENGINE"): "I_PE_CALC C_FSA_INTERNAL abort_transition_graph",
     ("S_TRANSITION_ENGINE", "S_IDLE"): "I_TE_SUCCESS C_FSA_INTERNAL notify_crmd",
@@ -49,13 +49,13 @@ _TURNS: Mapping[tuple[str, str], str] = {
 """Input, cause and origin of the state changes that are logged as notices; all others are logged as info."""
 
 
-def turn(stage: Stage, node: str, state: str, why: str = "") -> None:
+def set_state(stage: MutableCluster, node: str, state: str, why: str = "") -> None:
     """Change the controller's state and log it; ``why`` replaces the usual input, cause and origin in the log line."""
     controller = stage.stacks[node].controller
     if controller is None or controller.state == state:
         return
     set_controller(stage, node, state=state)
-    reason = why or _TURNS.get((controller.state, state))
+    reason = why or _STATE_CHANGES.get((controller.state, state))
     text = f"State transition {controller.state} -> {state}"
     if reason is None:
         log(stage, node, "do_state_transition", text, "info")
@@ -64,28 +64,28 @@ def turn(stage: Stage, node: str, state: str, why: str = "") -> None:
         log(stage, node, "do_state_transition", f"{text} | input={given} cause={cause} origin={origin}")
 
 
-def is_dc(stage: Stage, node: str) -> bool:
+def is_dc(stage: MutableCluster, node: str) -> bool:
     """Whether the controller of this node is the DC."""
     controller = stage.stacks[node].controller
     return controller is not None and controller.state in DC_STATES
 
 
-def controllers(stage: Stage, node: str) -> list[str]:
+def list_controllers(stage: MutableCluster, node: str) -> list[str]:
     """The nodes of the partition whose controllers have started, by node id."""
     found = []
-    for name in peers(stage, node):
+    for name in list_peers(stage, node):
         controller = stage.stacks[name].controller
         if controller is not None and controller.state != "S_STARTING":
             found.append(name)
     return found
 
 
-def dc_of(stage: Stage, node: str) -> str:
+def find_dc(stage: MutableCluster, node: str) -> str:
     """The DC of the node's partition, or "" if there is none."""
-    return next((name for name in controllers(stage, node) if is_dc(stage, name)), "")
+    return next((name for name in list_controllers(stage, node) if is_dc(stage, name)), "")
 
 
-def option(stage: Stage, node: str, name: str, default: str) -> str:
+def get_cluster_option(stage: MutableCluster, node: str, name: str, default: str) -> str:
     """The value of a cluster property in the node's copy of the CIB."""
     cib = stage.stacks[node].cib
     for group in cib.crm_config.all("cluster_property_set") if cib else []:
@@ -96,26 +96,29 @@ def option(stage: Stage, node: str, name: str, default: str) -> str:
 
 
 @on("controld-started")
-def started(stage: Stage, event: Event) -> None:
+def on_start(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Initialise a new controller process, which then needs a moment to connect to the other daemons."""
     node = event.node
     seed = md5(f"{node} {stage.time} {event.data['pid']}".encode(), usedforsecurity=False).hexdigest()
     uuid = f"{seed[:8]}-{seed[8:12]}-4{seed[13:16]}-a{seed[17:20]}-{seed[20:]}"
-    change(stage, node, controller=Controller(event.data["pid"], stage.time, uuid))
+    update_stack(stage, node, controller=ControllerState(event.data["pid"], stage.time, uuid))
     log(stage, node, "main", "Starting Pacemaker controller")
     log(stage, node, "crm_cluster_connect", "Connecting to corosync cluster infrastructure")
-    stage.after(STARTUP + (RETRY if _too_early(stage, node) else 0), "controller-up", node, pid=event.data["pid"])
+    stage.schedule(STARTUP + (RETRY if _is_too_early(stage, node) else 0), "controller-up", node, pid=event.data["pid"])
 
 
-def _too_early(stage: Stage, node: str) -> bool:
+def _is_too_early(stage: MutableCluster, node: str) -> bool:
     """Whether the CIB manager has just died together with the controller, and is only starting again."""
-    launcher, based = stage.stacks[node].launcher, stage.machines[node].process(child(stage, node, "based"))
+    launcher, based = (
+        stage.stacks[node].launcher,
+        stage.machines[node].find_process(get_child_pid(stage, node, "based")),
+    )
     again = launcher is not None and launcher.respawns.get("based", 0) > 0
     return again and (based is None or stage.time - based.started < STARTUP)
 
 
 @on("controller-up")
-def up(stage: Stage, event: Event) -> None:
+def on_ready(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Finish the controller's start: it appears to the others and waits for a DC.
 
     Without membership data from Corosync it waits forever.
@@ -128,18 +131,18 @@ def up(stage: Stage, event: Event) -> None:
     if not corosync.conf.provider or not corosync.conf.votes:
         log(stage, node, "do_started", "Delaying start, no membership data (0000000000100000)")
         return
-    log_first_sight(stage, node)
+    log_initial_membership(stage, node)
     log(stage, node, "do_started", "Pacemaker controller successfully started and accepting connections")
-    turn(stage, node, "S_PENDING")
-    stage.tell("controller-appeared", node)
+    set_state(stage, node, "S_PENDING")
+    stage.emit("controller-appeared", node)
 
 
-def add_nodes(stage: Stage, node: str) -> None:
+def add_nodes(stage: MutableCluster, node: str) -> None:
     """Add an entry to the configuration for every node that Corosync knows."""
     corosync = stage.stacks[node].corosync
     if corosync is None:
         return
-    cib = cib_of(stage, node)
+    cib = get_cib(stage, node)
     known = {one.id for one in cib.nodes.children}
     names = {seen.node_id: name for name, seen in corosync.seen.items()}
     by_address = {address: name for name, address in stage.network.addresses.items()}
@@ -153,30 +156,30 @@ def add_nodes(stage: Stage, node: str) -> None:
         store(stage, node, cib.with_section(section).with_root_attributes({"epoch": epoch, "num_updates": "0"}))
 
 
-def dc_deadtime(stage: Stage, node: str) -> int:
+def dc_deadtime(stage: MutableCluster, node: str) -> int:
     """How long (ms) a controller waits for a DC before it starts an election."""
-    return parse_duration(option(stage, node, "dc-deadtime", "20s")) or 20_000
+    return parse_duration(get_cluster_option(stage, node, "dc-deadtime", "20s")) or 20_000
 
 
-def announce_features(stage: Stage, node: str) -> None:
+def announce_features(stage: MutableCluster, node: str) -> None:
     """Publish the feature set of a node that joins as a node attribute (not in dialect 1.1)."""
     if stage.dialect.publishes_feature_sets:
         attributes.update(stage, node, node, "#feature-set", FEATURE_SETS[stage.dialect])
 
 
 @on("schedulerd-gone")
-def scheduler_lost(stage: Stage, event: Event) -> None:
+def on_scheduler_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
     """End the controller if it is the DC and the scheduler on its node is gone.
 
     Only the DC is connected to its scheduler (`handle_disconnect` in daemons/controld/controld_schedulerd.c).
     """
     if is_dc(stage, event.node):
         log(stage, event.node, "handle_disconnect", "Lost connection to the scheduler", "crit")
-        finish(stage, event.node, controller_of(stage, event.node).pid, 1)
+        finish(stage, event.node, get_controller(stage, event.node).pid, 1)
 
 
 @on("controld-shutdown")
-def shutdown(stage: Stage, event: Event) -> None:
+def shutdown(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Shut the controller down, as pacemakerd requests; the DC must first stop all resources on the node.
 
     While a DC is being elected, or has not gathered the nodes yet, the request waits for it. If there is neither a DC
@@ -186,37 +189,37 @@ def shutdown(stage: Stage, event: Event) -> None:
     controller = stage.stacks[node].controller
     if controller is None or controller.stopping:
         return
-    limit = parse_duration(option(stage, node, "shutdown-escalation", "20min")) or ESCALATION
+    limit = parse_duration(get_cluster_option(stage, node, "shutdown-escalation", "20min")) or ESCALATION
     log(stage, node, "crm_shutdown", f"Initiating controller shutdown sequence | limit={limit}ms")
-    stage.after(limit, "shutdown-escalation", node, pid=controller.pid)
+    stage.schedule(limit, "shutdown-escalation", node, pid=controller.pid)
     set_controller(stage, node, stopping=True)
     if stage.stacks[node].attributes is not None:
-        if controller.joined and dc_of(stage, node):
+        if controller.joined and find_dc(stage, node):
             request_shutdown(stage, node)
             return
         if controller.state == "S_ELECTION" or is_dc(stage, node):
             return
-    stage.after(EXIT, "controller-exit", node, pid=controller.pid)
+    stage.schedule(EXIT, "controller-exit", node, pid=controller.pid)
 
 
 @on("shutdown-escalation")
-def escalate(stage: Stage, event: Event) -> None:
+def escalate(stage: MutableCluster, event: ScheduledEvent) -> None:
     """End the controller without permission of the DC, because the shutdown has taken too long.
 
     This happens, for example, if a resource cannot be stopped.
     """
     controller = stage.stacks[event.node].controller
     if controller is not None and controller.pid == event.data["pid"]:
-        stage.after(EXIT, "controller-exit", event.node, pid=controller.pid)
+        stage.schedule(EXIT, "controller-exit", event.node, pid=controller.pid)
 
 
-def request_shutdown(stage: Stage, node: str) -> None:
+def request_shutdown(stage: MutableCluster, node: str) -> None:
     """Set the attribute `shutdown`, which asks the DC to stop everything on the node and let it leave."""
     attributes.update(stage, node, node, "shutdown", str(int(stage.now)))
 
 
 @on("controller-exit")
-def leave(stage: Stage, event: Event) -> None:
+def leave(stage: MutableCluster, event: ScheduledEvent) -> None:
     """End the controller's process in an orderly way."""
     controller = stage.stacks[event.node].controller
     if controller is None or controller.pid != event.data["pid"]:
@@ -226,6 +229,6 @@ def leave(stage: Stage, event: Event) -> None:
     finish(stage, event.node, controller.pid, 0)
 
 
-def exit_soon(stage: Stage, node: str) -> None:
+def schedule_exit(stage: MutableCluster, node: str) -> None:
     """End a node's controller, because the DC permits it."""
-    stage.after(EXIT, "controller-exit", node, pid=controller_of(stage, node).pid)
+    stage.schedule(EXIT, "controller-exit", node, pid=get_controller(stage, node).pid)

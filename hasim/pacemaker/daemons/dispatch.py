@@ -4,32 +4,32 @@ from __future__ import annotations
 
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
-from hasim.linux.world import Event
-from hasim.pacemaker.corosync.totem import stalled
-from hasim.pacemaker.daemon_state import Request, Run, controller_of, set_controller
+from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker.corosync.totem import get_delivery_delay
+from hasim.pacemaker.daemon_state import ActiveTransition, OperationRequest, get_controller, set_controller
 from hasim.pacemaker.daemons import attributes, executor
 from hasim.pacemaker.daemons.attributes import FAIL_COUNT, LAST_FAILURE
 from hasim.pacemaker.daemons.cibstore import update_status
-from hasim.pacemaker.daemons.controller import controllers, exit_soon, log
-from hasim.pacemaker.daemons.executor import COMPLETE, Result
+from hasim.pacemaker.daemons.controller import list_controllers, log, schedule_exit
+from hasim.pacemaker.daemons.executor import COMPLETE, OperationResult
 from hasim.pacemaker.daemons.operation_history import (
     PENDING,
     PENDING_RC,
-    drop,
+    build_entry,
+    describe_rc,
     drop_entries,
-    entry,
-    failed,
-    history_of,
-    identity,
-    rc_text,
-    remember,
-    usual_id,
+    drop_history,
+    get_entry_id,
+    get_history,
+    get_node_id,
+    is_failure,
+    store_result,
 )
 from hasim.pacemaker.daemons.status_edits import put_operation, put_resource, put_state
 from hasim.pacemaker.daemons.transition_engine import confirm
-from hasim.pacemaker.remote.router_node import keeper, linked
+from hasim.pacemaker.remote.router_node import find_router_node, is_linked
 from hasim.pacemaker.scheduler.transition import GraphAction
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.world import MutableCluster
 
 MOVING = frozenset({"stop", "demote", "promote", "migrate_to", "reload", "reload-agent"})
 """Operations before which a resource's recurring operations are cancelled."""
@@ -44,7 +44,7 @@ RESEND = 500
 
 
 @on("dispatch")
-def dispatch(stage: Stage, event: Event) -> None:
+def dispatch(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Execute an action of the transition graph that the DC has started."""
     dc, action = event.node, event.data["action"]
     controller = stage.stacks[dc].controller
@@ -52,37 +52,37 @@ def dispatch(stage: Stage, event: Event) -> None:
     if run is None or run.number != event.data["transition"] or action.id in run.confirmed:
         return
     if action.operation == "stonith":
-        stage.tell("fence-action", dc, transition=run.number, action=action)
-    elif (action.router_node or action.node) not in controllers(stage, dc):
+        stage.emit("fence-action", dc, transition=run.number, action=action)
+    elif (action.router_node or action.node) not in list_controllers(stage, dc):
         if action.operation != "do_shutdown":
             confirm(stage, dc, run.number, action.id, failed=True)
     elif action.operation in _BY_CONTROLLER:
         _BY_CONTROLLER[action.operation](stage, dc, run, action)
     elif action.kind == "rsc_op":
-        _operate(stage, dc, run, action)
+        _submit_operation(stage, dc, run, action)
     else:
         confirm(stage, dc, run.number, action.id)
 
 
-def _operate(stage: Stage, dc: str, run: Run, action: GraphAction) -> None:
+def _submit_operation(stage: MutableCluster, dc: str, run: ActiveTransition, action: GraphAction) -> None:
     """Pass an operation to the executor of its node, through the controller that serves the node."""
     node = action.node
     host = action.router_node or node
-    request = request_of(stage, dc, run, action)
-    if host != node and keeper(stage, node) != host:
+    request = build_request(stage, dc, run, action)
+    if host != node and find_router_node(stage, node) != host:
         text = f"Failing {request.name} because remote node {node} has no connection to cluster node {host}"
         log(stage, host, "do_lrm_invoke", text, "error")
-        outcome = Result(request, 1, NOT_CONNECTED, "Local node has no connection to remote", stage.time, 0)
-        remember(stage, node, outcome, host)
-        stage.tell("history-written", node, result=outcome, host=host)
+        outcome = OperationResult(request, 1, NOT_CONNECTED, "Local node has no connection to remote", stage.time, 0)
+        store_result(stage, node, outcome, host)
+        stage.emit("history-written", node, result=outcome, host=host)
         return
     if request.operation in MOVING:
         executor.cancel(stage, node, request.resource)
-    known = request.resource in history_of(stage, node)
+    known = request.resource in get_history(stage, node)
     text = f"Requesting local execution of {_word(request)} operation for {request.resource} on {node}"
     log(stage, host, "do_lrm_rsc_op", f"{text} | transition_key={request.key} op_key={request.name}")
     if request.meta.get("CRM_meta_record_pending") != "false" and request.operation != "notify":
-        _note_pending(stage, node, request)
+        _record_pending(stage, node, request)
     if request.operation in TOLD:
         said = f"{request.operation} of {request.resource} on {node} begins"
         stage.record("operation-begin", node, said, resource=request.resource, operation=request.operation)
@@ -90,11 +90,11 @@ def _operate(stage: Stage, dc: str, run: Run, action: GraphAction) -> None:
         confirm(stage, dc, run.number, action.id, failed=True)
 
 
-def _word(request: Request) -> str:
+def _word(request: OperationRequest) -> str:
     return "probe" if request.operation == "monitor" and not request.interval else request.operation
 
 
-def request_of(stage: Stage, dc: str, run: Run, action: GraphAction) -> Request:
+def build_request(stage: MutableCluster, dc: str, run: ActiveTransition, action: GraphAction) -> OperationRequest:
     """The executor's request for an action of the graph."""
     primitive = action.primitive
     assert primitive is not None, f"{action.operation_key} has no resource"
@@ -102,8 +102,8 @@ def request_of(stage: Stage, dc: str, run: Run, action: GraphAction) -> Request:
     parameters = {
         name: text for name, text in action.attributes.items() if name not in meta and name != "crm_feature_set"
     }
-    uuid = controller_of(stage, dc).uuid
-    return Request(
+    uuid = get_controller(stage, dc).uuid
+    return OperationRequest(
         resource=primitive.id,
         agent_class=primitive.agent_class,
         provider=primitive.provider,
@@ -118,32 +118,32 @@ def request_of(stage: Stage, dc: str, run: Run, action: GraphAction) -> Request:
     )
 
 
-def _note_pending(stage: Stage, node: str, request: Request) -> None:
+def _record_pending(stage: MutableCluster, node: str, request: OperationRequest) -> None:
     """Write an entry for a pending operation to the CIB (not in dialect 1.1).
 
     The controller's own history gets only the result. An exception is a recurring operation: its entry stays if its
     first run fails, because the failure gets an entry of its own.
     """
-    host = keeper(stage, node)
+    host = find_router_node(stage, node)
     if not stage.dialect.records_pending or not host or stage.stacks[host].cib is None:
         return
-    name = usual_id(stage.dialect, request)
-    pending = Result(request, PENDING_RC, PENDING, "", stage.time, 0)
-    element = entry(stage, node, name, pending, -1)
-    node_id = identity(stage, node)
-    history = history_of(stage, node).get(request.resource)
+    name = get_entry_id(stage.dialect, request)
+    pending = OperationResult(request, PENDING_RC, PENDING, "", stage.time, 0)
+    element = build_entry(stage, node, name, pending, -1)
+    node_id = get_node_id(stage, node)
+    history = get_history(stage, node).get(request.resource)
     if history is None:
         names = {"id": request.resource, "type": request.type, "class": request.agent_class}
         history = replace(element, tag="lrm_resource", attributes=names | {"provider": request.provider})
         history = history if request.provider else history.with_attributes({"provider": None})
     shown = put_operation(history, element)
     if request.interval and host == node:
-        kept = {**controller_of(stage, node).history, request.resource: shown}
+        kept = {**get_controller(stage, node).history, request.resource: shown}
         set_controller(stage, node, history=kept)
     update_status(stage, host, lambda section: put_resource(section, node_id, request.resource, shown))
 
 
-def _cancel(stage: Stage, dc: str, run: Run, action: GraphAction) -> None:
+def _cancel(stage: MutableCluster, dc: str, run: ActiveTransition, action: GraphAction) -> None:
     """Cancel a recurring operation and delete its entry from the history; a stop cancels it but keeps the entry."""
     if action.primitive is not None:
         task = action.attributes.get("CRM_meta_operation", "monitor")
@@ -153,25 +153,25 @@ def _cancel(stage: Stage, dc: str, run: Run, action: GraphAction) -> None:
     confirm(stage, dc, run.number, action.id)
 
 
-def _delete(stage: Stage, dc: str, run: Run, action: GraphAction) -> None:
+def _delete(stage: MutableCluster, dc: str, run: ActiveTransition, action: GraphAction) -> None:
     """Delete a resource's history on its node."""
     if action.primitive is not None:
-        executor.forget(stage, action.node, action.primitive.id)
-        drop(stage, action.node, action.primitive.id)
+        executor.unregister(stage, action.node, action.primitive.id)
+        drop_history(stage, action.node, action.primitive.id)
     confirm(stage, dc, run.number, action.id)
 
 
-def _clear_failcount(stage: Stage, dc: str, run: Run, action: GraphAction) -> None:
+def _clear_failcount(stage: MutableCluster, dc: str, run: ActiveTransition, action: GraphAction) -> None:
     """Delete a resource's fail counts and its last failure from the history, after the failure has expired."""
     if action.primitive is not None:
         resource = action.primitive.id
-        clear_counts(stage, dc, action.node, resource, cause="expired")
+        clear_fail_counts(stage, dc, action.node, resource, cause="expired")
         drop_entries(stage, action.node, resource, frozenset({f"{resource}_last_failure_0"}))
     confirm(stage, dc, run.number, action.id)
 
 
-def clear_counts(
-    stage: Stage, node: str, host: str, resource: str | None, operation: str = "", *, cause: str = "cleanup"
+def clear_fail_counts(
+    stage: MutableCluster, node: str, host: str, resource: str | None, operation: str = "", *, cause: str = "cleanup"
 ) -> None:
     """Delete a resource's fail counts and last failures on a host; with None, those of all resources.
 
@@ -185,19 +185,19 @@ def clear_counts(
                 attributes.update(stage, node, host, name, None, cause=cause)
 
 
-def _shut_down(stage: Stage, dc: str, run: Run, action: GraphAction) -> None:
+def _shut_down(stage: MutableCluster, dc: str, run: ActiveTransition, action: GraphAction) -> None:
     """Let the controller of a node exit, as everything on the node is stopped.
 
     The action is confirmed when the controller has gone. The DC's own controller exits after the rest of the
     transition.
     """
-    node_id = identity(stage, action.node)
+    node_id = get_node_id(stage, action.node)
     update_status(stage, dc, lambda section: put_state(section, node_id, {"expected": "down"}))
     if action.node == dc:
         set_controller(stage, dc, run=replace(run, last=True))
         confirm(stage, dc, run.number, action.id)
     else:
-        exit_soon(stage, action.node)
+        schedule_exit(stage, action.node)
 
 
 _BY_CONTROLLER = {
@@ -210,43 +210,45 @@ _BY_CONTROLLER = {
 
 
 @on("operation-result")
-def result(stage: Stage, event: Event) -> None:
+def on_result(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Log the result of an operation and send it to the CIB; it waits while the ring has lost its token."""
     node, outcome = event.node, event.data["result"]
-    host = keeper(stage, node)
+    host = find_router_node(stage, node)
     controller = stage.stacks[host].controller if host else None
     if controller is None:
         return
-    if not linked(stage, host, node):
-        stage.after(RESEND, "operation-result", node, result=outcome)
+    if not is_linked(stage, host, node):
+        stage.schedule(RESEND, "operation-result", node, result=outcome)
         return
     updates = controller.updates + 2
     set_controller(stage, host, updates=updates)
     _log_result(stage, host, node, outcome, updates)
-    if wait := stalled(stage, host):
-        stage.after(wait, "result-sent", node, result=outcome, host=host, controller=controller.pid)
+    if wait := get_delivery_delay(stage, host):
+        stage.schedule(wait, "result-sent", node, result=outcome, host=host, controller=controller.pid)
     else:
         _store(stage, node, outcome)
 
 
 @on("result-sent")
-def sent(stage: Stage, event: Event) -> None:
+def on_result_delivered(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Deliver a result that waited for the ring, if the controller that sent it is still running."""
     controller = stage.stacks[event.data["host"]].controller
     if controller is not None and controller.pid == event.data["controller"]:
         _store(stage, event.node, event.data["result"])
 
 
-def _store(stage: Stage, node: str, outcome: Result) -> None:
+def _store(stage: MutableCluster, node: str, outcome: OperationResult) -> None:
     """Add a result to the history and let the DC evaluate it."""
-    remember(stage, node, outcome)
-    stage.tell("history-written", node, result=outcome)
+    store_result(stage, node, outcome)
+    stage.emit("history-written", node, result=outcome)
 
 
-def _log_result(stage: Stage, host: str, node: str, outcome: Result, updates: int) -> None:
+def _log_result(stage: MutableCluster, host: str, node: str, outcome: OperationResult, updates: int) -> None:
     request = outcome.request
     timed_out = outcome.status == executor.TIMED_OUT
-    said = {executor.TIMED_OUT: "Timed Out", executor.MISSING: "Not installed"}.get(outcome.status, rc_text(outcome.rc))
+    said = {executor.TIMED_OUT: "Timed Out", executor.MISSING: "Not installed"}.get(
+        outcome.status, describe_rc(outcome.rc)
+    )
     after = f" after {request.timeout // 1000}s" if timed_out else ""
     reason = f" ({outcome.reason})" if outcome.reason else ""
     confirmed = "unconfirmed" if request.interval else "confirmed"
@@ -254,7 +256,7 @@ def _log_result(stage: Stage, host: str, node: str, outcome: Result, updates: in
     end = f"CIB update {updates}, graph action {confirmed}; call={request.call} key={request.name}"
     end += "" if timed_out else f" rc={outcome.rc}"
     log(stage, host, "log_executor_event", f"{text} | {end}", "error" if timed_out else "notice")
-    bad = failed(outcome)
+    bad = is_failure(outcome)
     kind = "monitor-failed" if bad and request.interval else "operation"
     details = {"resource": request.resource, "operation": request.operation, "interval": request.interval}
     details |= {"rc": outcome.rc, "status": outcome.status, "reason": outcome.reason, "failed": bad, "result": said}

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from hasim.cib import Cib, Dialect, Element
 from hasim.linux.mutable_world import on
-from hasim.linux.world import Event
-from hasim.pacemaker.daemon_state import controller_of, corosync_of, set_controller
+from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker.daemon_state import get_controller, get_corosync, set_controller
 from hasim.pacemaker.daemons import status_edits
 from hasim.pacemaker.daemons.attributes import FAIL_COUNT, merge, write_all
 from hasim.pacemaker.daemons.cibstore import (
-    cib_of,
-    newest,
+    find_newest,
+    get_cib,
     synchronise,
     update_configuration,
     update_root,
@@ -19,19 +19,19 @@ from hasim.pacemaker.daemons.cibstore import (
 from hasim.pacemaker.daemons.controller import (
     add_nodes,
     announce_features,
-    controllers,
     dc_deadtime,
-    dc_of,
+    find_dc,
     is_dc,
+    list_controllers,
     log,
     request_shutdown,
-    turn,
+    set_state,
 )
 from hasim.pacemaker.daemons.membership_log import log_peers
-from hasim.pacemaker.daemons.operation_history import identity
+from hasim.pacemaker.daemons.operation_history import get_node_id
 from hasim.pacemaker.daemons.transition_engine import abort, fail_actions_on
 from hasim.pacemaker.remote.router_node import is_remote
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.world import MutableCluster
 
 ELECTION = 30
 """Ms from the first vote to the result of the election."""
@@ -46,129 +46,129 @@ _PACKAGES = {Dialect.V1_1: "1.1.21-1.el7"}
 
 
 @on("controller-appeared")
-def appeared(stage: Stage, event: Event) -> None:
+def on_controller_ready(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Let a new controller join the DC; if there is none, it waits for one."""
     node = event.node
-    dc = dc_of(stage, node)
+    dc = find_dc(stage, node)
     if dc:
         _integrate(stage, dc)
         return
-    number = stage.after(dc_deadtime(stage, node), "dc-deadtime", node, pid=controller_of(stage, node).pid)
+    number = stage.schedule(dc_deadtime(stage, node), "dc-deadtime", node, pid=get_controller(stage, node).pid)
     set_controller(stage, node, timer=number)
 
 
 @on("dc-deadtime")
-def deadtime_over(stage: Stage, event: Event) -> None:
+def on_deadtime_expired(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Start an election if a controller has waited for a DC for as long as `dc-deadtime`."""
     controller = stage.stacks[event.node].controller
     if controller and controller.timer == event.number and controller.state == "S_PENDING":
         hold_election(stage, event.node)
 
 
-def hold_election(stage: Stage, node: str, why: str = "") -> None:
+def hold_election(stage: MutableCluster, node: str, why: str = "") -> None:
     """Start an election among all controllers of the partition; ``why`` is for their logs."""
-    for name in controllers(stage, node):
-        stage.cancel(controller_of(stage, name).timer)
+    for name in list_controllers(stage, node):
+        stage.cancel(get_controller(stage, name).timer)
         if not is_dc(stage, name):
-            turn(stage, name, "S_ELECTION", why)
-    if not any(one.node in controllers(stage, node) for one in stage.pending("election")):
-        stage.after(ELECTION, "election", node)
+            set_state(stage, name, "S_ELECTION", why)
+    if not any(one.node in list_controllers(stage, node) for one in stage.list_pending("election")):
+        stage.schedule(ELECTION, "election", node)
 
 
 @on("election")
-def count_votes(stage: Stage, event: Event) -> None:
+def count_votes(stage: MutableCluster, event: ScheduledEvent) -> None:
     """End an election: the controller that has been running longest wins, then the first name in alphabetical order."""
-    candidates = controllers(stage, event.node)
+    candidates = list_controllers(stage, event.node)
     if candidates:
-        winner = min(candidates, key=lambda name: (controller_of(stage, name).started // 1000, name.lower()))
+        winner = min(candidates, key=lambda name: (get_controller(stage, name).started // 1000, name.lower()))
         _take_over(stage, winner)
 
 
 @on("status-erased")
-def start_over(stage: Stage, event: Event) -> None:
+def restart_election(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Hold an election after the status was erased (`cibadmin --erase`), so that all nodes join anew."""
-    if dc_of(stage, event.node):
+    if find_dc(stage, event.node):
         hold_election(stage, event.node)
 
 
-def _take_over(stage: Stage, dc: str) -> None:
-    members = controllers(stage, dc)
-    fresh = any(stage.time - controller_of(stage, name).started < SETTLED_IN for name in members)
+def _take_over(stage: MutableCluster, dc: str) -> None:
+    members = list_controllers(stage, dc)
+    fresh = any(stage.time - get_controller(stage, name).started < SETTLED_IN for name in members)
     for name in members:
         if is_dc(stage, name) and name != dc:
-            turn(stage, name, "S_RELEASE_DC")
+            set_state(stage, name, "S_RELEASE_DC")
         if name != dc:
-            turn(stage, name, "S_PENDING")
+            set_state(stage, name, "S_PENDING")
             _drop_dc_work(stage, name)
         set_controller(stage, name, joined=False, dc="")
-    turn(stage, dc, "S_INTEGRATION")
+    set_state(stage, dc, "S_INTEGRATION")
     _drop_dc_work(stage, dc)
     stage.record("dc", dc, f"{dc} is elected DC", dc=dc)
-    stage.after(JOIN if fresh else QUICK_JOIN, "join", dc, takeover=True)
+    stage.schedule(JOIN if fresh else QUICK_JOIN, "join", dc, takeover=True)
 
 
-def _drop_dc_work(stage: Stage, node: str) -> None:
+def _drop_dc_work(stage: MutableCluster, node: str) -> None:
     """Drop a former DC's transition and timers, which mean nothing to the next DC."""
-    controller = controller_of(stage, node)
+    controller = get_controller(stage, node)
     stage.cancel(controller.due)
     stage.cancel(controller.recheck)
     set_controller(stage, node, run=None, due=0, recheck=0)
 
 
-def _integrate(stage: Stage, dc: str) -> None:
+def _integrate(stage: MutableCluster, dc: str) -> None:
     """Start a join round for nodes that a present DC has to take in."""
-    turn(stage, dc, "S_INTEGRATION")
+    set_state(stage, dc, "S_INTEGRATION")
     abort(stage, dc, "Node join", delay=None)
-    fresh = any(stage.time - controller_of(stage, n).started < SETTLED_IN for n in controllers(stage, dc))
-    stage.after(JOIN if fresh else QUICK_JOIN, "join", dc, takeover=False)
+    fresh = any(stage.time - get_controller(stage, n).started < SETTLED_IN for n in list_controllers(stage, dc))
+    stage.schedule(JOIN if fresh else QUICK_JOIN, "join", dc, takeover=False)
 
 
 @on("join")
-def join(stage: Stage, event: Event) -> None:
+def join(stage: MutableCluster, event: ScheduledEvent) -> None:
     """End a join round: all members get the newest CIB, and the DC writes their states."""
     dc = event.node
     if not is_dc(stage, dc):
         return
-    members = [name for name in controllers(stage, dc) if stage.stacks[name].cib is not None]
-    new = [name for name in members if not controller_of(stage, name).joined]
-    turn(stage, dc, "S_FINALIZE_JOIN")
-    source = newest(stage, members, dc)
+    members = [name for name in list_controllers(stage, dc) if stage.stacks[name].cib is not None]
+    new = [name for name in members if not get_controller(stage, name).joined]
+    set_state(stage, dc, "S_FINALIZE_JOIN")
+    source = find_newest(stage, members, dc)
     replaced = len({id(stage.stacks[name].cib) for name in members}) > 1
     if replaced:
         text = f"Finalizing join for {len(members)} nodes (sync'ing CIB from {source})"
         log(stage, dc, "do_dc_join_finalize", text)
         synchronise(stage, members, source)
-    set_controller(stage, dc, expects=controller_of(stage, dc).expects | set(members))
+    set_controller(stage, dc, expects=get_controller(stage, dc).expects | set(members))
     for name in new:
-        set_controller(stage, name, joined=True, dc=dc, expects=controller_of(stage, name).expects | {dc})
+        set_controller(stage, name, joined=True, dc=dc, expects=get_controller(stage, name).expects | {dc})
         if name != dc:
-            turn(stage, name, "S_NOT_DC")
+            set_state(stage, name, "S_NOT_DC")
             stage.record("join", name, f"{name} has joined the cluster of {dc}", dc=dc)
     add_nodes(stage, dc)
-    bare = not cib_of(stage, dc).status.children
-    _take_office(stage, dc, event.data["takeover"])
+    bare = not get_cib(stage, dc).status.children
+    _announce_dc(stage, dc, event.data["takeover"])
     _write_states(stage, dc, members, members if source != dc else new)
     _write_attributes(stage, dc, new, replaced or bare)
     abort(stage, dc, "Peer Cancelled", delay=AFTER_TAKEOVER if event.data["takeover"] else AFTER_JOIN)
 
 
-def _take_office(stage: Stage, dc: str, takeover: bool) -> None:
+def _announce_dc(stage: MutableCluster, dc: str, takeover: bool) -> None:
     """Write the DC and whether there is quorum to the CIB's root, and set the DC's cluster properties."""
-    quorum = "1" if corosync_of(stage, dc).quorate else "0"
-    if takeover or controller_of(stage, dc).transitions == 0:
+    quorum = "1" if get_corosync(stage, dc).quorate else "0"
+    if takeover or get_controller(stage, dc).transitions == 0:
         update_configuration(stage, dc, _with_properties(stage, dc), "crmd", "hacluster")
-    update_root(stage, dc, have_quorum=quorum, dc_uuid=identity(stage, dc))
+    update_root(stage, dc, have_quorum=quorum, dc_uuid=get_node_id(stage, dc))
 
 
-def _with_properties(stage: Stage, dc: str) -> Cib:
-    cib = cib_of(stage, dc)
+def _with_properties(stage: MutableCluster, dc: str) -> Cib:
+    cib = get_cib(stage, dc)
     wanted = {
         "have-watchdog": "false" if stage.stacks[dc].sbd is None else "true",
         "dc-version": _version(stage, dc),
         "cluster-infrastructure": "corosync",
     }
-    if controller_of(stage, dc).transitions == 0:  # a later transition does not check the name again
-        wanted["cluster-name"] = corosync_of(stage, dc).conf.cluster_name
+    if get_controller(stage, dc).transitions == 0:  # a later transition does not check the name again
+        wanted["cluster-name"] = get_corosync(stage, dc).conf.cluster_name
     config = cib.crm_config
     for name, value in wanted.items():
         if value:
@@ -176,7 +176,7 @@ def _with_properties(stage: Stage, dc: str) -> Cib:
     return cib if config is cib.crm_config else cib.with_section(config)
 
 
-def _version(stage: Stage, dc: str) -> str:
+def _version(stage: MutableCluster, dc: str) -> str:
     """The DC's version and build; in dialect 1.1 it includes the package's release."""
     build, release = BUILDS[stage.dialect], _PACKAGES.get(stage.dialect)
     return build if release is None else f"{stage.machines[dc].packages.get('pacemaker', release)}-{build}"
@@ -200,7 +200,7 @@ def put_property(config: Element, name: str, value: str) -> Element:
     return config.with_child(changed)
 
 
-def _write_states(stage: Stage, dc: str, members: list[str], new: list[str]) -> None:
+def _write_states(stage: MutableCluster, dc: str, members: list[str], new: list[str]) -> None:
     """Write the states of all nodes: members are online, all others down; new members get the history that they report.
 
     An entry is created once and keeps its place. If several nodes are new, the DC's entry usually comes last, because
@@ -212,11 +212,11 @@ def _write_states(stage: Stage, dc: str, members: list[str], new: list[str]) -> 
     daemons/controld/controld_join_dc.c).
     """
     last = dc if stage.dialect.publishes_feature_sets else ""
-    ids = {identity(stage, name): name for name in sorted(members, key=lambda name: name == last)}
-    others = [one for one in cib_of(stage, dc).status.children if one.id not in ids and not is_remote(one)]
+    ids = {get_node_id(stage, name): name for name in sorted(members, key=lambda name: name == last)}
+    others = [one for one in get_cib(stage, dc).status.children if one.id not in ids and not is_remote(one)]
     for state in others:
         _record_lost_counts(stage, state)
-    own = controller_of(stage, dc)
+    own = get_controller(stage, dc)
     unexpected = own.lost - own.expects
 
     def edit(section: Element) -> Element:
@@ -224,16 +224,16 @@ def _write_states(stage: Stage, dc: str, members: list[str], new: list[str]) -> 
             values = {"uname": name} | _presence(stage, True) | {"join": "member", "expected": "member"}
             section = status_edits.put_state(section, node_id, values)
             if name in new:
-                history = controller_of(stage, name).history
-                section = status_edits.put_section(section, node_id, "lrm", status_edits.lrm(node_id, history))
+                history = get_controller(stage, name).history
+                section = status_edits.put_section(section, node_id, "lrm", status_edits.build_lrm(node_id, history))
         for state in others:
-            section = _down(stage, section, state.id, state.get("uname") in unexpected)
+            section = _mark_down(stage, section, state.id, state.get("uname") in unexpected)
         return section
 
     update_status(stage, dc, edit)
 
 
-def _presence(stage: Stage, present: bool) -> dict[str, str | None]:
+def _presence(stage: MutableCluster, present: bool) -> dict[str, str | None]:
     """The attributes of a node's state for membership and controller: words, or in dialect 3.0 times."""
     if stage.dialect.dates_membership:
         since = str(int(stage.now)) if present else "0"
@@ -242,13 +242,13 @@ def _presence(stage: Stage, present: bool) -> dict[str, str | None]:
     return {**word, "crm-debug-origin": "do_state_transition"}
 
 
-def _down(stage: Stage, section: Element, node_id: str, unexpected: bool) -> Element:
+def _mark_down(stage: MutableCluster, section: Element, node_id: str, unexpected: bool) -> Element:
     expected = {"expected": "down"} if unexpected else {}
     section = status_edits.put_state(section, node_id, _presence(stage, False) | {"join": "down"} | expected)
     return status_edits.put_section(section, node_id, "transient_attributes", None)
 
 
-def _write_attributes(stage: Stage, dc: str, new: list[str], replaced: bool) -> None:
+def _write_attributes(stage: MutableCluster, dc: str, new: list[str], replaced: bool) -> None:
     """Publish the attributes of new members; the daemons write all others again only if the CIB was replaced.
 
     So if only the controller of a node was away, its attributes are missing in the CIB until one of them changes.
@@ -258,12 +258,12 @@ def _write_attributes(stage: Stage, dc: str, new: list[str], replaced: bool) -> 
         write_all(stage, dc)
     for name in new:
         announce_features(stage, name)
-        if controller_of(stage, name).stopping and stage.stacks[name].attributes is not None:
+        if get_controller(stage, name).stopping and stage.stacks[name].attributes is not None:
             request_shutdown(stage, name)
 
 
 @on("membership")
-def membership(stage: Stage, event: Event) -> None:
+def on_membership_change(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Handle a new ring of Corosync in the controller of one node."""
     node = event.node
     controller = stage.stacks[node].controller
@@ -273,38 +273,40 @@ def membership(stage: Stage, event: Event) -> None:
     lost = (controller.lost | set(event.data["left"])) - set(event.data["joined"])
     set_controller(stage, node, lost=lost)
     if is_dc(stage, node):
-        _as_dc(stage, node, event)
+        _handle_as_dc(stage, node, event)
     elif controller.dc and controller.dc in event.data["left"]:
         log(stage, node, "reap_dead_nodes", f"Our DC node ({controller.dc}) left the cluster", "warning")
         hold_election(stage, node)
-    elif controller.state in ("S_PENDING", "S_ELECTION") and dc_of(stage, node):
-        _integrate(stage, dc_of(stage, node))
+    elif controller.state in ("S_PENDING", "S_ELECTION") and find_dc(stage, node):
+        _integrate(stage, find_dc(stage, node))
 
 
-def _as_dc(stage: Stage, dc: str, event: Event) -> None:
+def _handle_as_dc(stage: MutableCluster, dc: str, event: ScheduledEvent) -> None:
     rivals = [name for name in event.data["joined"] if name != dc and is_dc(stage, name)]
     for name in rivals:
         log(stage, dc, "crmd_ha_msg_filter", f"Another DC detected: {name} (op=noop)", "warning")
     for name in event.data["left"]:
-        lose(stage, dc, name)
+        record_node_loss(stage, dc, name)
     if event.data["quorum_changed"]:
-        quorate = corosync_of(stage, dc).quorate
+        quorate = get_corosync(stage, dc).quorate
         stage.record("quorum", dc, f"the partition of {dc} has {'quorum' if quorate else 'no quorum'}", quorate=quorate)
         update_root(stage, dc, have_quorum="1" if quorate else "0")
         abort(stage, dc, "Quorum change", delay=AFTER_JOIN)
     if rivals:
         hold_election(stage, dc)
-    elif any(n in controllers(stage, dc) and not controller_of(stage, n).joined for n in event.data["joined"]):
+    elif any(n in list_controllers(stage, dc) and not get_controller(stage, n).joined for n in event.data["joined"]):
         _integrate(stage, dc)
 
 
-def lose(stage: Stage, dc: str, name: str, *, process_only: bool = False, orderly: bool = False) -> None:
+def record_node_loss(
+    stage: MutableCluster, dc: str, name: str, *, process_only: bool = False, orderly: bool = False
+) -> None:
     """Record in the CIB that a node, or only its controller, is gone, and schedule anew.
 
     The DC also waits if only a controller is gone: that is usually back before anything is done about its node.
     """
     node_id = _known_id(stage, dc, name)
-    state = status_edits.node_state(cib_of(stage, dc).status, node_id) if stage.stacks[dc].cib else None
+    state = status_edits.find_node_state(get_cib(stage, dc).status, node_id) if stage.stacks[dc].cib else None
     if state is None:
         return
     was_up = state.get("join") == "member"
@@ -327,12 +329,12 @@ def lose(stage: Stage, dc: str, name: str, *, process_only: bool = False, orderl
     abort(stage, dc, "Node failure", delay=AFTER_LOSS if was_up else 10)
 
 
-def _known_id(stage: Stage, dc: str, name: str) -> str:
-    seen = corosync_of(stage, dc).seen.get(name)
+def _known_id(stage: MutableCluster, dc: str, name: str) -> str:
+    seen = get_corosync(stage, dc).seen.get(name)
     return str(seen.node_id) if seen else name
 
 
-def _record_lost_counts(stage: Stage, state: Element) -> None:
+def _record_lost_counts(stage: MutableCluster, state: Element) -> None:
     """Record that the fail counts of a lost node are forgotten."""
     pairs = state.find("transient_attributes", "instance_attributes")
     host = state.get("uname") or ""
@@ -344,18 +346,18 @@ def _record_lost_counts(stage: Stage, state: Element) -> None:
 
 
 @on("controld-gone")
-def controller_gone(stage: Stage, event: Event) -> None:
+def on_controller_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Handle the end of a controller process whose node is still a member; the other controllers notice at once."""
     node, gone = event.node, event.data["controller"]
-    rest = controllers(stage, node)
+    rest = list_controllers(stage, node)
     if not rest:
         return
-    dc = dc_of(stage, node)
+    dc = find_dc(stage, node)
     if dc:
         if gone.joined:
-            lose(stage, dc, node, process_only=True, orderly=gone.stopping)
+            record_node_loss(stage, dc, node, process_only=True, orderly=gone.stopping)
         return
-    if any(controller_of(stage, name).dc == node for name in rest):
+    if any(get_controller(stage, name).dc == node for name in rest):
         for name in rest:
             log(stage, name, "peer_update_callback", f"Our peer on the DC ({node}) is dead")
         hold_election(stage, rest[0], "I_ELECTION C_CRMD_STATUS_CALLBACK peer_update_callback")

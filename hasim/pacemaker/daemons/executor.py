@@ -2,7 +2,7 @@
 
 It reports every result of a one-off operation, but a recurring one's result only if it differs from the last one. A
 recurring operation whose result is unchanged is run again only after its machine has changed (see
-:meth:`~hasim.linux.mutable_world.Stage.doze`), so a healthy cluster costs nothing.
+:meth:`~hasim.linux.mutable_world.MutableWorld.schedule_dormant`), so a healthy cluster costs nothing.
 """
 
 from __future__ import annotations
@@ -12,11 +12,17 @@ from dataclasses import dataclass
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.packages.executables import AGENTS
-from hasim.linux.world import Event
-from hasim.pacemaker.agents import NOT_INSTALLED, Again, Call, Done, Outcome, find
-from hasim.pacemaker.daemon_state import Executor, Flight, Recurring, Request, change
+from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker.agents import NOT_INSTALLED, ActionOutcome, ActionPending, ActionResult, AgentCall, find_agent
+from hasim.pacemaker.daemon_state import (
+    ExecutorState,
+    InFlightOperation,
+    OperationRequest,
+    RecurringMonitor,
+    update_stack,
+)
 from hasim.pacemaker.unsupported import agent_file
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.world import MutableCluster
 
 COMPLETE, CANCELLED, TIMED_OUT, MISSING = 0, 1, 2, 7
 """Execution statuses, as they are in the history (op-status)."""
@@ -29,13 +35,13 @@ REGISTRATION = 3
 
 
 @dataclass(frozen=True, slots=True)
-class Result:
+class OperationResult:
     """The result of an operation that began at ``begun`` and took ``exec_ms``.
 
     ``repeat`` is true for all runs of a recurring operation but the first.
     """
 
-    request: Request
+    request: OperationRequest
     rc: int
     status: int
     reason: str
@@ -44,42 +50,42 @@ class Result:
     repeat: bool = False
 
 
-def executor_of(stage: Stage, node: str) -> Executor | None:
+def get_executor(stage: MutableCluster, node: str) -> ExecutorState | None:
     """The executor of a node, None if none is running."""
     return stage.stacks[node].executor
 
 
-def submit(stage: Stage, node: str, request: Request, *, known: bool = True) -> int:
+def submit(stage: MutableCluster, node: str, request: OperationRequest, *, known: bool = True) -> int:
     """Accept an operation and return its call id; ``known`` is False for the first operation of a resource.
 
     It returns -1 if no executor is running.
     """
-    executor = executor_of(stage, node)
+    executor = get_executor(stage, node)
     if executor is None:
         return -1
     call = executor.next_call + (0 if known else REGISTRATION)
     request = replace(request, call=call)
     executor = replace(executor, next_call=call + 1)
     if request.resource in executor.flights:
-        change(stage, node, executor=replace(executor, queue=(*executor.queue, request)))
+        update_stack(stage, node, executor=replace(executor, queue=(*executor.queue, request)))
     else:
-        change(stage, node, executor=executor)
+        update_stack(stage, node, executor=executor)
         _begin(stage, node, request)
     return call
 
 
-def go_on(stage: Stage, node: str, request: Request, rc: int, status: int) -> None:
+def resume_recurring(stage: MutableCluster, node: str, request: OperationRequest, rc: int, status: int) -> None:
     """Schedule a recurring operation that was started earlier; `rc` and `status` are its last result."""
-    executor = executor_of(stage, node)
+    executor = get_executor(stage, node)
     if executor is not None:
         # The last run is in the past, so settling must wait for the next one.
-        kept = Recurring(request, _doze(stage, node, request, 0), rc, status, "", stage.time - 1)
-        change(stage, node, executor=replace(executor, recurring={**executor.recurring, request.name: kept}))
+        kept = RecurringMonitor(request, _schedule_recurring(stage, node, request, 0), rc, status, "", stage.time - 1)
+        update_stack(stage, node, executor=replace(executor, recurring={**executor.recurring, request.name: kept}))
 
 
-def cancel(stage: Stage, node: str, resource: str, name: str = "") -> list[Request]:
+def cancel(stage: MutableCluster, node: str, resource: str, name: str = "") -> list[OperationRequest]:
     """Cancel one recurring operation of a resource, or all without ``name``. Each one uses up a call id."""
-    executor = executor_of(stage, node)
+    executor = get_executor(stage, node)
     if executor is None:
         return []
     chosen = [r for r in executor.recurring.values() if r.request.resource == resource and name in ("", r.request.name)]
@@ -88,164 +94,170 @@ def cancel(stage: Stage, node: str, resource: str, name: str = "") -> list[Reque
     names = {one.request.name for one in chosen}
     kept = {key: one for key, one in executor.recurring.items() if key not in names}
     call = executor.next_call + len(chosen)
-    change(stage, node, executor=replace(executor, recurring=kept, next_call=call))
-    _drop_flight(stage, node, resource, names)
+    update_stack(stage, node, executor=replace(executor, recurring=kept, next_call=call))
+    _abandon_operation(stage, node, resource, names)
     return [one.request for one in chosen]
 
 
 @on("controld-gone")
-def client_gone(stage: Stage, event: Event) -> None:
+def cancel_all_recurring(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Cancel all recurring operations, as the controller that asked for them is gone.
 
     Until the DC has had the resources probed, no monitor sets a promotion score (`client_disconnect_cleanup` in
     daemons/execd/execd_commands.c).
     """
-    executor = executor_of(stage, event.node)
+    executor = get_executor(stage, event.node)
     for resource in dict.fromkeys(one.request.resource for one in executor.recurring.values()) if executor else ():
         cancel(stage, event.node, resource)
 
 
-def _drop_flight(stage: Stage, node: str, resource: str, names: set[str]) -> None:
+def _abandon_operation(stage: MutableCluster, node: str, resource: str, names: set[str]) -> None:
     """Abandon a run in progress of a recurring operation that was cancelled."""
-    executor = executor_of(stage, node)
+    executor = get_executor(stage, node)
     flight = executor.flights.get(resource) if executor else None
     if executor and flight and flight.request.name in names:
         stage.cancel(flight.event)
         rest = {key: one for key, one in executor.flights.items() if key != resource}
-        change(stage, node, executor=replace(executor, flights=rest))
-        _next(stage, node, resource)
+        update_stack(stage, node, executor=replace(executor, flights=rest))
+        _start_next(stage, node, resource)
 
 
-def forget(stage: Stage, node: str, resource: str) -> None:
+def unregister(stage: MutableCluster, node: str, resource: str) -> None:
     """Unregister a resource: its recurring operations are cancelled and its waiting operations dropped."""
     cancel(stage, node, resource)
-    executor = executor_of(stage, node)
+    executor = get_executor(stage, node)
     if executor:
         rest = tuple(one for one in executor.queue if one.resource != resource)
-        change(stage, node, executor=replace(executor, queue=rest))
+        update_stack(stage, node, executor=replace(executor, queue=rest))
 
 
-def _begin(stage: Stage, node: str, request: Request, *, repeat: bool = False) -> None:
-    _advance(stage, node, Flight(request, stage.time, 0, "", repeat))
+def _begin(stage: MutableCluster, node: str, request: OperationRequest, *, repeat: bool = False) -> None:
+    _advance(stage, node, InFlightOperation(request, stage.time, 0, "", repeat))
 
 
-def _advance(stage: Stage, node: str, flight: Flight) -> None:
+def _advance(stage: MutableCluster, node: str, flight: InFlightOperation) -> None:
     """Call the agent once, and schedule the next step that it asks for or, if that is earlier, the timeout."""
     request = flight.request
-    outcome = _unusable(stage, node, flight) or _fails_again(stage, node, request) or _act(stage, node, flight)
+    outcome = (
+        _check_agent_file(stage, node, flight)
+        or _repeat_imported_failure(stage, node, request)
+        or _call_agent(stage, node, flight)
+    )
     left = flight.begun + request.timeout - stage.time
     if request.timeout and outcome.after > left:
-        number = stage.after(left + REAPED, "operation-timeout", node, resource=request.resource)
-        _fly(stage, node, replace(flight, event=number))
-    elif isinstance(outcome, Again):
-        number = stage.after(outcome.after, "operation-step", node, resource=request.resource)
-        _fly(stage, node, replace(flight, event=number, phase=outcome.phase))
+        number = stage.schedule(left + REAPED, "operation-timeout", node, resource=request.resource)
+        _set_in_flight(stage, node, replace(flight, event=number))
+    elif isinstance(outcome, ActionPending):
+        number = stage.schedule(outcome.after, "operation-step", node, resource=request.resource)
+        _set_in_flight(stage, node, replace(flight, event=number, phase=outcome.phase))
     else:
         told = {"rc": outcome.rc, "reason": outcome.reason, "status": outcome.status}
-        number = stage.after(outcome.after, "operation-done", node, resource=request.resource, **told)
-        _fly(stage, node, replace(flight, event=number))
+        number = stage.schedule(outcome.after, "operation-done", node, resource=request.resource, **told)
+        _set_in_flight(stage, node, replace(flight, event=number))
 
 
-def _act(stage: Stage, node: str, flight: Flight) -> Outcome:
+def _call_agent(stage: MutableCluster, node: str, flight: InFlightOperation) -> ActionOutcome:
     request = flight.request
-    agent = find(request.agent_class, request.provider, request.type, stage.stand_ins)
+    agent = find_agent(request.agent_class, request.provider, request.type, stage.stand_ins)
     if agent is None:
         return _missing(stage, request.type)
-    return agent.act(Call(stage, node, request, flight.phase, flight.begun))
+    return agent.execute(AgentCall(stage, node, request, flight.phase, flight.begun))
 
 
-def _fails_again(stage: Stage, node: str, request: Request) -> Done | None:
+def _repeat_imported_failure(stage: MutableCluster, node: str, request: OperationRequest) -> ActionResult | None:
     """Repeat a failure that the recorded status has for this operation, as its cause on the real machine is unknown."""
     known = stage.brought.failures.get((node, request.resource, request.operation)) if not request.interval else None
     if known is None:
         return None
     after = request.timeout + 1 if known.status == TIMED_OUT else known.exec_ms
-    return Done(known.rc, known.reason, after, known.status)
+    return ActionResult(known.rc, known.reason, after, known.status)
 
 
-def _missing(stage: Stage, name: str) -> Done:
+def _missing(stage: MutableCluster, name: str) -> ActionResult:
     reason = f"{name}: No such file or directory" if stage.dialect.explains_missing_agents else ""
-    return Done(NOT_INSTALLED, reason, 1, MISSING)
+    return ActionResult(NOT_INSTALLED, reason, 1, MISSING)
 
 
-def _unusable(stage: Stage, node: str, flight: Flight) -> Done | None:
+def _check_agent_file(stage: MutableCluster, node: str, flight: InFlightOperation) -> ActionResult | None:
     """The result if the agent's file was removed or is not executable; None if the agent can run.
 
     Agents without a file of their own can always run. The messages are those of Pacemaker 2.1.5; for the later runs of
     a recurring operation, they have the file's whole path.
     """
     request = flight.request
-    agent = find(request.agent_class, request.provider, request.type, stage.stand_ins)
+    agent = find_agent(request.agent_class, request.provider, request.type, stage.stand_ins)
     packaged = request.type in AGENTS.get(request.provider, ()) or (agent is not None and not agent.has_metadata)
     if request.agent_class != "ocf" or not packaged:
         return None
     path = agent_file(request.agent_class, request.provider, request.type) or ""
-    file = stage.machines[node].file(path)
+    file = stage.machines[node].find_file(path)
     if file is None:
         return _missing(stage, path if flight.repeat else request.type)
     if file.mode & 0o111:
         return None
     reason = "Child process was unable to execute file" if stage.dialect.explains_missing_agents else ""
-    return Done(INSUFFICIENT_PRIVILEGES, reason, 10)
+    return ActionResult(INSUFFICIENT_PRIVILEGES, reason, 10)
 
 
-def _fly(stage: Stage, node: str, flight: Flight) -> None:
-    executor = executor_of(stage, node)
+def _set_in_flight(stage: MutableCluster, node: str, flight: InFlightOperation) -> None:
+    executor = get_executor(stage, node)
     if executor:
         flights = {**executor.flights, flight.request.resource: flight}
-        change(stage, node, executor=replace(executor, flights=flights))
+        update_stack(stage, node, executor=replace(executor, flights=flights))
 
 
-def _flight(stage: Stage, event: Event) -> Flight | None:
+def _get_in_flight(stage: MutableCluster, event: ScheduledEvent) -> InFlightOperation | None:
     """The operation in progress that an event belongs to; None if the operation has ended or was replaced."""
-    executor = executor_of(stage, event.node)
+    executor = get_executor(stage, event.node)
     flight = executor.flights.get(event.data["resource"]) if executor else None
     return flight if flight and flight.event == event.number else None
 
 
 @on("operation-step")
-def step(stage: Stage, event: Event) -> None:
+def on_agent_step(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Call the agent again, as it has asked for."""
-    flight = _flight(stage, event)
+    flight = _get_in_flight(stage, event)
     if flight:
         _advance(stage, event.node, flight)
 
 
 @on("operation-done")
-def done(stage: Stage, event: Event) -> None:
+def on_agent_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Handle the end of the agent."""
-    flight = _flight(stage, event)
+    flight = _get_in_flight(stage, event)
     if flight:
-        _land(stage, event.node, flight, event.data["rc"], event.data["status"], event.data["reason"])
+        _complete_operation(stage, event.node, flight, event.data["rc"], event.data["status"], event.data["reason"])
 
 
 @on("operation-timeout")
-def timed_out(stage: Stage, event: Event) -> None:
+def on_timeout(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Kill an agent that has exceeded its operation's timeout."""
-    flight = _flight(stage, event)
+    flight = _get_in_flight(stage, event)
     if flight:
         seconds = flight.request.timeout // 1000
         reason = f"Resource agent did not complete within {seconds}s"
-        _land(stage, event.node, flight, 1, TIMED_OUT, reason)
+        _complete_operation(stage, event.node, flight, 1, TIMED_OUT, reason)
 
 
-def _land(stage: Stage, node: str, flight: Flight, rc: int, status: int, reason: str) -> None:
-    executor = executor_of(stage, node)
+def _complete_operation(
+    stage: MutableCluster, node: str, flight: InFlightOperation, rc: int, status: int, reason: str
+) -> None:
+    executor = get_executor(stage, node)
     if executor is None:
         return
     request = flight.request
     rest = {key: one for key, one in executor.flights.items() if key != request.resource}
-    change(stage, node, executor=replace(executor, flights=rest))
-    result = Result(request, rc, status, reason, flight.begun, stage.time - flight.begun, flight.repeat)
-    news = _keep_repeating(stage, node, flight, result) if request.interval else True
+    update_stack(stage, node, executor=replace(executor, flights=rest))
+    result = OperationResult(request, rc, status, reason, flight.begun, stage.time - flight.begun, flight.repeat)
+    news = _update_recurring(stage, node, flight, result) if request.interval else True
     if news:
-        stage.tell("operation-result", node, result=result)
-    _next(stage, node, request.resource)
+        stage.emit("operation-result", node, result=result)
+    _start_next(stage, node, request.resource)
 
 
-def _keep_repeating(stage: Stage, node: str, flight: Flight, result: Result) -> bool:
+def _update_recurring(stage: MutableCluster, node: str, flight: InFlightOperation, result: OperationResult) -> bool:
     """Store a recurring operation's result and schedule its next run; return whether the result has changed."""
-    executor = executor_of(stage, node)
+    executor = get_executor(stage, node)
     if executor is None:
         return False
     request = result.request
@@ -253,40 +265,40 @@ def _keep_repeating(stage: Stage, node: str, flight: Flight, result: Result) -> 
     if flight.repeat and old is None:
         return False
     same = old is not None and flight.repeat and (old.rc, old.status) == (result.rc, result.status)
-    number = _doze(stage, node, request, result.exec_ms)
-    kept = Recurring(request, number, result.rc, result.status, result.reason, flight.begun)
-    change(stage, node, executor=replace(executor, recurring={**executor.recurring, request.name: kept}))
+    number = _schedule_recurring(stage, node, request, result.exec_ms)
+    kept = RecurringMonitor(request, number, result.rc, result.status, result.reason, flight.begun)
+    update_stack(stage, node, executor=replace(executor, recurring={**executor.recurring, request.name: kept}))
     return not same
 
 
-def _doze(stage: Stage, node: str, request: Request, exec_ms: int) -> int:
+def _schedule_recurring(stage: MutableCluster, node: str, request: OperationRequest, exec_ms: int) -> int:
     """Schedule the next run one interval after the end of this one; it is skipped as long as nothing changes."""
-    agent = find(request.agent_class, request.provider, request.type, stage.stand_ins)
+    agent = find_agent(request.agent_class, request.provider, request.type, stage.stand_ins)
     wide = agent is not None and agent.wide
     period = request.interval + exec_ms
-    return stage.doze(period, "monitor-due", node, first=request.interval, wide=wide, name=request.name)
+    return stage.schedule_dormant(period, "monitor-due", node, first=request.interval, wide=wide, name=request.name)
 
 
 @on("monitor-due")
-def due(stage: Stage, event: Event) -> None:
+def on_recurring_due(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Run a recurring operation again, or later if another operation of its resource is in progress."""
-    executor = executor_of(stage, event.node)
+    executor = get_executor(stage, event.node)
     recurring = executor.recurring.get(event.data["name"]) if executor else None
     if executor is None or recurring is None or recurring.event != event.number:
         return
     if recurring.request.resource in executor.flights:
-        number = stage.after(recurring.request.interval, "monitor-due", event.node, name=event.data["name"])
+        number = stage.schedule(recurring.request.interval, "monitor-due", event.node, name=event.data["name"])
         changed = {**executor.recurring, event.data["name"]: replace(recurring, event=number)}
-        change(stage, event.node, executor=replace(executor, recurring=changed))
+        update_stack(stage, event.node, executor=replace(executor, recurring=changed))
         return
     _begin(stage, event.node, recurring.request, repeat=True)
 
 
-def _next(stage: Stage, node: str, resource: str) -> None:
+def _start_next(stage: MutableCluster, node: str, resource: str) -> None:
     """Start the operation that has waited longest for this resource."""
-    executor = executor_of(stage, node)
+    executor = get_executor(stage, node)
     waiting = next((one for one in executor.queue if one.resource == resource), None) if executor else None
     if executor and waiting and resource not in executor.flights:
         rest = tuple(one for one in executor.queue if one is not waiting)
-        change(stage, node, executor=replace(executor, queue=rest))
+        update_stack(stage, node, executor=replace(executor, queue=rest))
         _begin(stage, node, waiting)

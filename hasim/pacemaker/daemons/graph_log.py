@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.cib.duration import parse_duration
-from hasim.pacemaker.daemon_state import Run
+from hasim.pacemaker.daemon_state import ActiveTransition
 from hasim.pacemaker.daemons.controller import log
 from hasim.pacemaker.scheduler.transition import Synapse
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.world import MutableCluster
 
 _KINDS = {"rsc_op": "resource", "pseudo_event": "pseudo", "crm_event": "cluster"}
 
 
-def log_terminated(stage: Stage, dc: str, run: Run) -> None:
+def log_terminated(stage: MutableCluster, dc: str, run: ActiveTransition) -> None:
     """Say that the transition has failed, and list its actions with the numbers of those for which they wait.
 
     `te_graph_trigger` and `pcmk__log_graph` do it; Pacemaker 1.1 writes the list in another form, which is left out.
@@ -30,7 +30,7 @@ def log_terminated(stage: Stage, dc: str, run: Run) -> None:
             log(stage, dc, "log_synapse_action", line)
 
 
-def _lines(synapse: Synapse, run: Run) -> Iterator[str]:
+def _lines(synapse: Synapse, run: ActiveTransition) -> Iterator[str]:
     waiting = " ".join(str(each) for each in synapse.inputs if each not in run.confirmed) or "none"
     for action in synapse.actions:
         state = "Completed" if action.id in run.confirmed else "Pending"

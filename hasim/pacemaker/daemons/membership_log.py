@@ -4,72 +4,76 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from hasim.pacemaker.daemon_log import pacemaker_log
-from hasim.pacemaker.daemons.pacemakerd import child, daemon_name
+from hasim.pacemaker.daemon_log import log_pacemaker
+from hasim.pacemaker.daemons.pacemakerd import daemon_name, get_child_pid
 
 if TYPE_CHECKING:
-    from hasim.linux.world import Event
-    from hasim.pacemaker.world import Stage
+    from hasim.linux.world import ScheduledEvent
+    from hasim.pacemaker.world import MutableCluster
 
 OTHERS = ("attrd", "fenced", "based")
 
 
-def log_peers(stage: Stage, event: Event) -> None:
+def log_peers(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Write the log lines of all daemons on a node about a new membership."""
     node, left, joined = event.node, event.data["left"], event.data["joined"]
     come = [] if joined == (node,) else [name for name in joined if name != node]
     if event.data["quorum_changed"]:
-        _quorum(stage, node)
+        _log_quorum(stage, node)
     for name in left:
-        _all_say(stage, node, name, "lost")
+        _log_all_daemons(stage, node, name, "lost")
     for name in come:
-        _all_say(stage, node, name, "member")
+        _log_all_daemons(stage, node, name, "member")
 
 
-def log_first_sight(stage: Stage, node: str) -> None:
+def log_initial_membership(stage: MutableCluster, node: str) -> None:
     """Write the log lines of a new controller about quorum and the present members."""
     corosync = stage.stacks[node].corosync
     if corosync is None:
         return
     said = "Quorum acquired" if corosync.quorate else "Quorum lost"
     severity = "notice" if corosync.quorate else "warning"
-    _say(stage, node, "controld", "pcmk__corosync_quorum_connect", said, severity)
+    _log_peer_state(stage, node, "controld", "pcmk__corosync_quorum_connect", said, severity)
     for name in corosync.members:
         number = corosync.seen[name].node_id
         text = f"Node {name} state is now member | nodeid={number} previous=unknown source=quorum_notification_cb"
-        _say(stage, node, "controld", "update_peer_state_iter", text)
+        _log_peer_state(stage, node, "controld", "update_peer_state_iter", text)
 
 
-def _quorum(stage: Stage, node: str) -> None:
+def _log_quorum(stage: MutableCluster, node: str) -> None:
     corosync = stage.stacks[node].corosync
     if corosync is None:
         return
     end = f"membership={corosync.ring[1]} members={len(corosync.members)}"
     severity, said = ("notice", "Quorum acquired") if corosync.quorate else ("warning", "Quorum lost")
-    _say(stage, node, "controld", "quorum_notification_cb", f"{said} | {end}", severity)
+    _log_peer_state(stage, node, "controld", "quorum_notification_cb", f"{said} | {end}", severity)
 
 
-def _all_say(stage: Stage, node: str, name: str, state: str) -> None:
+def _log_all_daemons(stage: MutableCluster, node: str, name: str, state: str) -> None:
     corosync = stage.stacks[node].corosync
     if corosync is None or name not in corosync.seen:
         return
     number, lost = corosync.seen[name].node_id, state == "lost"
     text = f"Node {name} state is now {state} | nodeid={number} previous="
     source = "member source=pcmk__reap_unseen_nodes" if lost else "lost source=quorum_notification_cb"
-    _say(stage, node, "controld", "update_peer_state_iter", text + source)
+    _log_peer_state(stage, node, "controld", "update_peer_state_iter", text + source)
     for role in OTHERS:
-        _say(stage, node, role, "update_peer_state_iter", f"{text}{'member' if lost else 'unknown'} {BY_PROCESS}")
+        _log_peer_state(
+            stage, node, role, "update_peer_state_iter", f"{text}{'member' if lost else 'unknown'} {BY_PROCESS}"
+        )
         if lost and role == "attrd":
-            _say(stage, node, role, "attrd_peer_remove", f"Removing all {name} attributes for peer loss")
+            _log_peer_state(stage, node, role, "attrd_peer_remove", f"Removing all {name} attributes for peer loss")
         if lost:
             gone = f"Purged 1 peer with id={number} and/or uname={name} from the membership cache"
-            _say(stage, node, role, "reap_crm_member", gone)
+            _log_peer_state(stage, node, role, "reap_crm_member", gone)
 
 
 BY_PROCESS = "source=crm_update_peer_proc"
 
 
-def _say(stage: Stage, node: str, role: str, function: str, text: str, severity: str = "notice") -> None:
-    pid = child(stage, node, role)
+def _log_peer_state(
+    stage: MutableCluster, node: str, role: str, function: str, text: str, severity: str = "notice"
+) -> None:
+    pid = get_child_pid(stage, node, role)
     if pid:
-        pacemaker_log(stage, node, daemon_name(stage.dialect, role), pid, function, text, severity)
+        log_pacemaker(stage, node, daemon_name(stage.dialect, role), pid, function, text, severity)

@@ -7,14 +7,14 @@ from types import MappingProxyType
 
 from hasim.cib import Dialect, Element
 from hasim.linux.fast_replace import replace
-from hasim.pacemaker.agents import find
-from hasim.pacemaker.daemon_state import Request, set_controller
+from hasim.pacemaker.agents import find_agent
+from hasim.pacemaker.daemon_state import OperationRequest, set_controller
 from hasim.pacemaker.daemons import status_edits
 from hasim.pacemaker.daemons.cibstore import FEATURE_SETS, update_status
-from hasim.pacemaker.daemons.executor import CANCELLED, Result
-from hasim.pacemaker.remote.router_node import keeper
+from hasim.pacemaker.daemons.executor import CANCELLED, OperationResult
+from hasim.pacemaker.remote.router_node import find_router_node
 from hasim.pacemaker.scheduler.history.digest import parameter_digest
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.world import MutableCluster
 
 PENDING, PENDING_RC = -1, 193
 """Execution status and exit status of an operation that has not ended."""
@@ -23,16 +23,18 @@ SECRET = ("passwd", "password")
 """Parameters that are always treated as secret."""
 
 
-def failed(result: Result) -> bool:
+def is_failure(result: OperationResult) -> bool:
     """Whether a result is a failure in the history: a failed execution, or another exit status than expected."""
     if result.status in (PENDING, CANCELLED):
         return False
     return result.status != 0 or result.rc != result.request.target
 
 
-def entry(stage: Stage, node: str, name: str, result: Result, call: int, host: str = "") -> Element:
+def build_entry(
+    stage: MutableCluster, node: str, name: str, result: OperationResult, call: int, host: str = ""
+) -> Element:
     """The lrm_rsc_op element of a result under the given id; a last failure lacks some digests."""
-    request = _recorded(result)
+    request = _normalize_request(result)
     repeat = result.repeat
     attributes = {
         "id": name,
@@ -43,7 +45,7 @@ def entry(stage: Stage, node: str, name: str, result: Result, call: int, host: s
         "transition-key": request.key,
         "transition-magic": f"{result.status}:{result.rc};{request.key}",
         "exit-reason": result.reason,
-        "on_node": host or keeper(stage, node) or node,
+        "on_node": host or find_router_node(stage, node) or node,
         "call-id": str(call),
         "rc-code": str(result.rc),
         "op-status": str(result.status),
@@ -61,7 +63,7 @@ def entry(stage: Stage, node: str, name: str, result: Result, call: int, host: s
     return Element("lrm_rsc_op", attributes)
 
 
-def _recorded(result: Result) -> Request:
+def _normalize_request(result: OperationResult) -> OperationRequest:
     """The request as it is written to the history: a successful reload as a start, any other reload as a monitor.
 
     `pcmk__create_history_xml` does this, and a real node did too. The parameters of the reload can then be compared
@@ -73,7 +75,7 @@ def _recorded(result: Result) -> Request:
     return replace(request, operation="start" if (result.status, result.rc) == (0, 0) else "monitor")
 
 
-def _migration(request: Request) -> dict[str, str]:
+def _migration(request: OperationRequest) -> dict[str, str]:
     """The source and target node, which the operations of a live migration have in their entries."""
     if request.operation not in ("migrate_to", "migrate_from"):
         return {}
@@ -81,9 +83,9 @@ def _migration(request: Request) -> dict[str, str]:
     return {name: request.meta.get(f"CRM_meta_{name}", "") for name in names}
 
 
-def _restart_digest(stage: Stage, request: Request) -> dict[str, str]:
+def _restart_digest(stage: MutableCluster, request: OperationRequest) -> dict[str, str]:
     """The parameters that need a restart and their digest, for agents that can reload."""
-    agent = find(request.agent_class, request.provider, request.type, stage.stand_ins)
+    agent = find_agent(request.agent_class, request.provider, request.type, stage.stand_ins)
     if agent is None or agent.reloadable is None or request.interval or not stage.dialect.records_partial_digests:
         return {}
     names = [name for name in reversed(agent.parameters) if name not in agent.reloadable]
@@ -91,9 +93,9 @@ def _restart_digest(stage: Stage, request: Request) -> dict[str, str]:
     return {"op-force-restart": f"  {' '.join(names)}  ", "op-restart-digest": digest}
 
 
-def _secure_digest(stage: Stage, request: Request) -> dict[str, str]:
+def _secure_digest(stage: MutableCluster, request: OperationRequest) -> dict[str, str]:
     """The names of an agent's secret parameters, and the digest of all others."""
-    agent = find(request.agent_class, request.provider, request.type, stage.stand_ins)
+    agent = find_agent(request.agent_class, request.provider, request.type, stage.stand_ins)
     names = [name for name in reversed(agent.parameters) if name in SECRET] if agent is not None else []
     if not names or not stage.dialect.records_partial_digests:
         return {}
@@ -102,7 +104,7 @@ def _secure_digest(stage: Stage, request: Request) -> dict[str, str]:
     return {"op-secure-params": f"  {' '.join(names)}  ", "op-secure-digest": digest}
 
 
-def usual_id(dialect: Dialect, request: Request) -> str:
+def get_entry_id(dialect: Dialect, request: OperationRequest) -> str:
     """The id of the entry for an operation that did not fail.
 
     Each recurring operation has an entry of its own; all others share one for the last operation. In dialect 3.0, a
@@ -112,15 +114,15 @@ def usual_id(dialect: Dialect, request: Request) -> str:
     return request.name if request.interval or apart else f"{request.resource}_last_0"
 
 
-def ids(dialect: Dialect, result: Result) -> list[str]:
+def list_entry_ids(dialect: Dialect, result: OperationResult) -> list[str]:
     """The ids of the entries in which a result is stored; failures have an additional one for the last failure."""
-    usual = usual_id(dialect, result.request)
-    if failed(result):
+    usual = get_entry_id(dialect, result.request)
+    if is_failure(result):
         return ([] if result.request.interval else [usual]) + [f"{result.request.resource}{LAST_FAILURE}"]
     return [usual]
 
 
-def remember(stage: Stage, node: str, result: Result, host: str = "") -> None:
+def store_result(stage: MutableCluster, node: str, result: OperationResult, host: str = "") -> None:
     """Store a result in the controller's history and in the CIB; notifications are not stored.
 
     ``host`` has the controller that does it, by default the one that serves the node.
@@ -128,19 +130,19 @@ def remember(stage: Stage, node: str, result: Result, host: str = "") -> None:
     request = result.request
     if request.operation == "notify":
         return
-    host = host or keeper(stage, node)
-    history = history_of(stage, node, host).get(request.resource) or _empty(request)
-    for name in ids(stage.dialect, result):
-        history = status_edits.put_operation(history, entry(stage, node, name, result, request.call, host))
-    _keep(stage, node, request.resource, history, host, {"crm-debug-origin": "do_update_resource"})
+    host = host or find_router_node(stage, node)
+    history = get_history(stage, node, host).get(request.resource) or _empty(request)
+    for name in list_entry_ids(stage.dialect, result):
+        history = status_edits.put_operation(history, build_entry(stage, node, name, result, request.call, host))
+    _store_history(stage, node, request.resource, history, host, {"crm-debug-origin": "do_update_resource"})
 
 
-def _empty(request: Request) -> Element:
+def _empty(request: OperationRequest) -> Element:
     names = {"id": request.resource, "type": request.type, "class": request.agent_class}
     return Element("lrm_resource", names | ({"provider": request.provider} if request.provider else {}))
 
 
-def history_of(stage: Stage, node: str, host: str = "") -> Mapping[str, Element]:
+def get_history(stage: MutableCluster, node: str, host: str = "") -> Mapping[str, Element]:
     """The results of operations on a node, as lrm_resource elements by resource.
 
     A cluster node's controller has them in memory, those of a Pacemaker Remote node are only in the CIB.
@@ -148,15 +150,15 @@ def history_of(stage: Stage, node: str, host: str = "") -> Mapping[str, Element]
     controller = stage.stacks[node].controller if node in stage.stacks else None
     if controller is not None:
         return controller.history
-    host = host or keeper(stage, node)
+    host = host or find_router_node(stage, node)
     cib = stage.stacks[host].cib if host else None
-    state = status_edits.node_state(cib.status, node) if cib is not None else None
+    state = status_edits.find_node_state(cib.status, node) if cib is not None else None
     found = state.find("lrm", "lrm_resources") if state is not None else None
     return {one.id: one for one in found.children} if found is not None else {}
 
 
-def _keep(
-    stage: Stage,
+def _store_history(
+    stage: MutableCluster,
     node: str,
     resource: str,
     history: Element | None,
@@ -164,7 +166,7 @@ def _keep(
     state: Mapping[str, str | None] = MappingProxyType({}),
 ) -> None:
     """Store a resource's history; ``state`` are attributes that the node's state gets with it."""
-    host = host or keeper(stage, node)
+    host = host or find_router_node(stage, node)
     controller = stage.stacks[host].controller if host else None
     if controller is None:
         return
@@ -173,27 +175,27 @@ def _keep(
         if history is not None:
             kept[resource] = history
         set_controller(stage, node, history=kept)
-    node_id = identity(stage, node)
+    node_id = get_node_id(stage, node)
     if stage.stacks[host].cib is not None and controller.joined:
         update_status(
             stage, host, lambda section: status_edits.put_resource(section, node_id, resource, history, state)
         )
 
 
-def drop(stage: Stage, node: str, resource: str) -> None:
+def drop_history(stage: MutableCluster, node: str, resource: str) -> None:
     """Delete a resource's whole history."""
-    if resource in history_of(stage, node):
-        _keep(stage, node, resource, None)
+    if resource in get_history(stage, node):
+        _store_history(stage, node, resource, None)
 
 
-def drop_entries(stage: Stage, node: str, resource: str, names: frozenset[str]) -> None:
+def drop_entries(stage: MutableCluster, node: str, resource: str, names: frozenset[str]) -> None:
     """Delete some entries of a resource's history."""
-    history = history_of(stage, node).get(resource)
+    history = get_history(stage, node).get(resource)
     if history is not None and any(one.id in names for one in history.children):
-        _keep(stage, node, resource, status_edits.drop_operations(history, names))
+        _store_history(stage, node, resource, status_edits.drop_operations(history, names))
 
 
-def identity(stage: Stage, node: str) -> str:
+def get_node_id(stage: MutableCluster, node: str) -> str:
     """A node's id as it is written in the CIB."""
     corosync = stage.stacks[node].corosync if node in stage.stacks else None
     return str(corosync.node_id) if corosync else node
@@ -205,6 +207,6 @@ _RC_TEXTS = {
 }  # fmt: skip
 
 
-def rc_text(rc: int) -> str:
+def describe_rc(rc: int) -> str:
     """The text for an agent's exit status in the log."""
     return _RC_TEXTS.get(rc, "unknown")

@@ -5,35 +5,35 @@ from __future__ import annotations
 from hasim.cib.values import is_true
 from hasim.linux.mutable_world import on
 from hasim.linux.process import KILL
-from hasim.linux.world import Event
-from hasim.pacemaker.daemon_state import Request, controller_of
+from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker.daemon_state import OperationRequest, get_controller
 from hasim.pacemaker.daemons import attributes
 from hasim.pacemaker.daemons.attributes import FAIL_COUNT, LAST_FAILURE
-from hasim.pacemaker.daemons.controller import dc_of, is_dc, log, option
-from hasim.pacemaker.daemons.executor import Result
-from hasim.pacemaker.daemons.operation_history import failed, rc_text
+from hasim.pacemaker.daemons.controller import find_dc, get_cluster_option, is_dc, log
+from hasim.pacemaker.daemons.executor import OperationResult
+from hasim.pacemaker.daemons.operation_history import describe_rc, is_failure
 from hasim.pacemaker.daemons.transition_engine import abort, confirm
-from hasim.pacemaker.remote.router_node import keeper
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.remote.router_node import find_router_node
+from hasim.pacemaker.world import MutableCluster
 
 COUNTED = frozenset({"promote", "demote", "migrate_to", "migrate_from", "asyncmon"})
 """Operations whose failures add one to the fail count, besides recurring ones."""
 
 
 @on("history-written")
-def judge(stage: Stage, event: Event) -> None:
+def process_result(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Evaluate a result that has been written to the CIB."""
     node, outcome = event.node, event.data["result"]
-    dc = dc_of(stage, event.data.get("host") or keeper(stage, node))
+    dc = find_dc(stage, event.data.get("host") or find_router_node(stage, node))
     if not dc:
         return
     request = outcome.request
     action, transition, _, uuid = request.key.split(":", 3)
-    controller = controller_of(stage, dc)
+    controller = get_controller(stage, dc)
     run = controller.run
     current = run is not None and uuid == controller.uuid and int(transition) == run.number
     current = current and run is not None and int(action) not in run.confirmed and not outcome.repeat
-    bad = failed(outcome)
+    bad = is_failure(outcome)
     ignored = current and request.meta.get("CRM_meta_on_fail") == "ignore"
     if bad:
         _log_unexpected(stage, dc, node, outcome, "" if current else "arrived after initial scheduling")
@@ -47,16 +47,18 @@ def judge(stage: Stage, event: Event) -> None:
         abort(stage, dc, "Change in recurring result" if request.interval else "Inactive graph")
 
 
-def _log_unexpected(stage: Stage, dc: str, node: str, outcome: Result, event: str) -> None:
+def _log_unexpected(stage: MutableCluster, dc: str, node: str, outcome: OperationResult, event: str) -> None:
     request = outcome.request
     action, transition, _ = request.key.split(":", 2)
     what = f"Transition {transition} action {action} ({request.name} on {node})"
-    text = f"{what}: expected '{rc_text(request.target)}' but got '{rc_text(outcome.rc)}'"
+    text = f"{what}: expected '{describe_rc(request.target)}' but got '{describe_rc(outcome.rc)}'"
     end = f"target-rc={request.target} rc={outcome.rc} call-id={request.call}" + (f" event='{event}'" if event else "")
     log(stage, dc, "process_graph_event", f"{text} | {end}")
 
 
-def count_failure(stage: Stage, dc: str, node: str, request: Request, *, noted_only: bool = False) -> None:
+def count_failure(
+    stage: MutableCluster, dc: str, node: str, request: OperationRequest, *, noted_only: bool = False
+) -> None:
     """Increase the fail count for a failed operation; an unexpected probe result does not count.
 
     With `noted_only`, only the time of the failure is stored. This is used for a failure with on-fail=ignore during its
@@ -71,20 +73,20 @@ def count_failure(stage: Stage, dc: str, node: str, request: Request, *, noted_o
         attributes.update(stage, dc, node, FAIL_COUNT + suffix, change, cause="failure")
 
 
-def _change(stage: Stage, dc: str, request: Request) -> str:
+def _change(stage: MutableCluster, dc: str, request: OperationRequest) -> str:
     if request.operation == "stop":
         return "INFINITY"
     if request.operation == "start":
-        return "INFINITY" if is_true(option(stage, dc, "start-failure-is-fatal", "true")) else "value++"
+        return "INFINITY" if is_true(get_cluster_option(stage, dc, "start-failure-is-fatal", "true")) else "value++"
     if request.operation == "asyncmon" and stage.dialect.counts_reported_failures_twice:
         return "value+=2"  # 2.1 counts this failure twice
     return "value++" if request.interval or request.operation in COUNTED else ""
 
 
 @on("attribute-written")
-def attribute_changed(stage: Stage, event: Event) -> None:
+def on_attribute_change(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Run the scheduler again after a transient attribute has changed in the CIB."""
-    dc = dc_of(stage, event.node)
+    dc = find_dc(stage, event.node)
     if dc:
         abort(stage, dc, "Transient attribute change")
 
@@ -94,24 +96,24 @@ PROPERTIES_DELAY = 1000
 
 
 @on("configuration")
-def configuration_changed(stage: Stage, event: Event) -> None:
+def on_configuration_change(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Run the scheduler again after a change of the configuration."""
-    dc = dc_of(stage, event.node)
+    dc = find_dc(stage, event.node)
     if dc:
         delay = PROPERTIES_DELAY if event.data["properties"] else 15
         abort(stage, dc, "Configuration change", delay=delay)
 
 
 @on("status-written")
-def status_changed(stage: Stage, event: Event) -> None:
+def on_status_change(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Run the scheduler again after a tool has changed the status section."""
-    dc = dc_of(stage, event.node)
+    dc = find_dc(stage, event.node)
     if dc:
         abort(stage, dc, "Status change")
 
 
 @on("recheck")
-def recheck(stage: Stage, event: Event) -> None:
+def on_recheck(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Run the scheduler again because time has passed: a failure may have expired, a rule's date may have come."""
     controller = stage.stacks[event.node].controller
     if controller and controller.recheck == event.number and is_dc(stage, event.node):
@@ -119,7 +121,7 @@ def recheck(stage: Stage, event: Event) -> None:
 
 
 @on("process-ended")
-def service_killed(stage: Stage, event: Event) -> None:
+def on_service_killed(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Record that the main process of a web server was killed."""
     process = event.data["process"]
     if event.data["signal"] == KILL and event.data["name"] == "httpd" and process.parent == 1:

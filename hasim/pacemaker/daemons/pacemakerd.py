@@ -11,11 +11,11 @@ from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.power import power_reset
 from hasim.linux.process import finish, spawn
-from hasim.linux.world import Event
-from hasim.pacemaker.daemon_log import pacemaker_log
-from hasim.pacemaker.daemon_state import AttributeDaemon, Executor, Launcher, change
+from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker.daemon_log import log_pacemaker
+from hasim.pacemaker.daemon_state import AttrdState, ExecutorState, PacemakerdState, update_stack
 from hasim.pacemaker.daemons.cibstore import start_manager
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.world import MutableCluster
 
 ROLES = ("based", "fenced", "execd", "attrd", "schedulerd", "controld")
 """The roles of the child daemons in the order in which they are started; they are stopped in reverse order."""
@@ -40,55 +40,57 @@ def daemon_name(dialect: Dialect, role: str) -> str:
     return _OLD_NAMES[role] if dialect.has_early_daemons else f"pacemaker-{role}"
 
 
-def role_of(dialect: Dialect, name: str) -> str:
+def get_daemon_role(dialect: Dialect, name: str) -> str:
     """The role of the daemon with this process name; "" if it is none."""
     return next((role for role in ROLES if daemon_name(dialect, role) == name), "")
 
 
-def child(stage: Stage, node: str, role: str) -> int:
+def get_child_pid(stage: MutableCluster, node: str, role: str) -> int:
     """The process ID of a child daemon, 0 if it does not run."""
     launcher = stage.stacks[node].launcher
     return launcher.children.get(role, 0) if launcher else 0
 
 
-def log(stage: Stage, node: str, text: str, severity: str = "notice", function: str = "pcmk_process_exit") -> None:
+def log(
+    stage: MutableCluster, node: str, text: str, severity: str = "notice", function: str = "pcmk_process_exit"
+) -> None:
     """Write a log line of pacemakerd."""
     launcher = stage.stacks[node].launcher
-    pacemaker_log(stage, node, "pacemakerd", launcher.pid if launcher else 0, function, text, severity)
+    log_pacemaker(stage, node, "pacemakerd", launcher.pid if launcher else 0, function, text, severity)
 
 
 @on("process-started")
-def started(stage: Stage, event: Event) -> None:
+def on_start(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Initialise a new pacemakerd; it adopts daemons that an earlier one has left running."""
     if event.data["name"] != "pacemakerd":
         return
     node, pid = event.node, event.data["pid"]
     table = stage.machines[node].processes
-    found = {role: table.named(daemon_name(stage.dialect, role)) for role in ROLES}
+    found = {role: table.find_by_name(daemon_name(stage.dialect, role)) for role in ROLES}
     children = {role: processes[0].pid for role, processes in found.items() if processes}
-    launcher = Launcher(pid, children, connected=bool(children), fail_fast=_fail_fast(stage, node))
-    change(stage, node, launcher=launcher)
-    stage.after(STARTUP, "pacemakerd-up", node, pid=pid)
+    launcher = PacemakerdState(pid, children, connected=bool(children), fail_fast=_fail_fast(stage, node))
+    update_stack(stage, node, launcher=launcher)
+    stage.schedule(STARTUP, "pacemakerd-up", node, pid=pid)
 
 
-def _fail_fast(stage: Stage, node: str) -> bool:
+def _fail_fast(stage: MutableCluster, node: str) -> bool:
     """The value of PCMK_fail_fast in the environment files that the unit reads; the last assignment counts."""
     answer = ""
     for path in ("/etc/sysconfig/pacemaker", "/etc/default/pacemaker"):
-        file = stage.machines[node].file(path)
+        file = stage.machines[node].find_file(path)
         lines = str(file.content).splitlines() if file else []
         found = [line.partition("=")[2].strip().strip("\"'") for line in lines if line.startswith("PCMK_fail_fast=")]
         answer = found[-1] if found else answer
     return is_true(answer)
 
 
-def _current(stage: Stage, event: Event) -> Launcher | None:
+def _current(stage: MutableCluster, event: ScheduledEvent) -> PacemakerdState | None:
     launcher = stage.stacks[event.node].launcher
     return launcher if launcher and launcher.pid == event.data["pid"] else None
 
 
 @on("pacemakerd-up")
-def up(stage: Stage, event: Event) -> None:
+def on_ready(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Connect to Corosync and start the missing daemons; without Corosync, pacemakerd exits."""
     launcher = _current(stage, event)
     if launcher is None or launcher.stopping:
@@ -96,11 +98,11 @@ def up(stage: Stage, event: Event) -> None:
     corosync = stage.stacks[event.node].corosync
     if corosync is None or not corosync.ring[1]:
         log(stage, event.node, "Could not connect to Corosync CFG: CS_ERR_LIBRARY", "crit", "cluster_connect_cfg")
-        change(stage, event.node, launcher=None)
+        update_stack(stage, event.node, launcher=None)
         finish(stage, event.node, launcher.pid, NO_CLUSTER)
         return
     log(stage, event.node, "Starting Pacemaker", function="main")
-    change(stage, event.node, launcher=replace(launcher, connected=True))
+    update_stack(stage, event.node, launcher=replace(launcher, connected=True))
     for role in ROLES:
         if role not in launcher.children:
             launch(stage, event.node, role)
@@ -108,13 +110,13 @@ def up(stage: Stage, event: Event) -> None:
         _adopted(stage, event.node, launcher.children)
 
 
-def _adopted(stage: Stage, node: str, children: Mapping[str, int]) -> None:
+def _adopted(stage: MutableCluster, node: str, children: Mapping[str, int]) -> None:
     for role, pid in children.items():
         name = daemon_name(stage.dialect, role)
         log(stage, node, f"Tracking existing {name} process (pid={pid})", function="find_and_track_existing_processes")
 
 
-def launch(stage: Stage, node: str, role: str) -> None:
+def launch(stage: MutableCluster, node: str, role: str) -> None:
     """Start one child daemon."""
     launcher = stage.stacks[node].launcher
     if launcher is None:
@@ -122,87 +124,87 @@ def launch(stage: Stage, node: str, role: str) -> None:
     name = daemon_name(stage.dialect, role)
     user = "root" if role in AS_ROOT else "hacluster"
     pid = spawn(stage, node, name, f"{stage.dialect.daemon_directory}/{name}", parent=launcher.pid, user=user)
-    change(stage, node, launcher=replace(launcher, children={**launcher.children, role: pid}))
+    update_stack(stage, node, launcher=replace(launcher, children={**launcher.children, role: pid}))
     if role == "based":
         start_manager(stage, node)
     elif role == "execd":
-        change(stage, node, executor=Executor(pid))
+        update_stack(stage, node, executor=ExecutorState(pid))
     elif role == "attrd":
-        change(stage, node, attributes=AttributeDaemon(pid))
-        stage.tell("attrd-started", node)
+        update_stack(stage, node, attributes=AttrdState(pid))
+        stage.emit("attrd-started", node)
     elif role == "controld":
-        stage.tell("controld-started", node, pid=pid)
+        stage.emit("controld-started", node, pid=pid)
 
 
 @on("process-ended")
-def ended(stage: Stage, event: Event) -> None:
+def on_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Handle the end of pacemakerd or of one of its child daemons."""
     node, pid = event.node, event.data["pid"]
     launcher = stage.stacks[node].launcher
     if event.data["name"] == "pacemakerd" and launcher and launcher.pid == pid:
-        change(stage, node, launcher=None)
-        _note_kill(stage, event)
+        update_stack(stage, node, launcher=None)
+        _record_kill(stage, event)
         return
-    role = role_of(stage.dialect, event.data["name"])
+    role = get_daemon_role(stage.dialect, event.data["name"])
     if not role or _pid_in_use(stage, node, role, pid):
         return
     watched = launcher is not None and launcher.children.get(role) == pid
     if launcher is not None and watched:
         rest = {one: number for one, number in launcher.children.items() if one != role}
-        change(stage, node, launcher=replace(launcher, children=rest))
-    _note_kill(stage, event)
-    forget(stage, node, role)
+        update_stack(stage, node, launcher=replace(launcher, children=rest))
+    _record_kill(stage, event)
+    discard_daemon_state(stage, node, role)
     if watched:
-        _child_died(stage, node, role, event)
+        _handle_child_exit(stage, node, role, event)
 
 
-def _pid_in_use(stage: Stage, node: str, role: str, pid: int) -> bool:
+def _pid_in_use(stage: MutableCluster, node: str, role: str, pid: int) -> bool:
     """Whether the role's present state belongs to another process than the one that has ended."""
     stack = stage.stacks[node]
     owner = {"execd": stack.executor, "attrd": stack.attributes, "controld": stack.controller}.get(role)
     return owner is not None and owner.pid != pid
 
 
-def _note_kill(stage: Stage, event: Event) -> None:
+def _record_kill(stage: MutableCluster, event: ScheduledEvent) -> None:
     if event.data["signal"]:
         name = event.data["name"]
         stage.record("killed", event.node, f"{name} on {event.node} was killed", process=name)
 
 
-def forget(stage: Stage, node: str, role: str) -> None:
+def discard_daemon_state(stage: MutableCluster, node: str, role: str) -> None:
     """Drop the state that a dead daemon had in memory, and notify the daemons that depend on it."""
     stack = stage.stacks[node]
     if role == "based":
-        change(stage, node, cib=None)
-        stage.tell("based-gone", node)
+        update_stack(stage, node, cib=None)
+        stage.emit("based-gone", node)
     elif role == "execd" and stack.executor:
-        change(stage, node, executor=None)
-        stage.tell("execd-gone", node, executor=stack.executor)
+        update_stack(stage, node, executor=None)
+        stage.emit("execd-gone", node, executor=stack.executor)
     elif role == "schedulerd":
-        stage.tell("schedulerd-gone", node)
+        stage.emit("schedulerd-gone", node)
     elif role == "attrd":
-        change(stage, node, attributes=None)
-        stage.tell("attrd-gone", node)
+        update_stack(stage, node, attributes=None)
+        stage.emit("attrd-gone", node)
     elif role == "controld" and stack.controller:
-        change(stage, node, controller=None)
-        stage.tell("controld-gone", node, controller=stack.controller)
+        update_stack(stage, node, controller=None)
+        stage.emit("controld-gone", node, controller=stack.controller)
 
 
 @on("based-gone")
-def clients_of_based(stage: Stage, event: Event) -> None:
+def on_based_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
     """End the clients of the CIB manager when it is gone, as they lose their connection."""
     for role in ("fenced", "attrd", "controld"):
         _exit_child(stage, event.node, role)
 
 
 @on("execd-gone")
-def client_of_execd(stage: Stage, event: Event) -> None:
+def on_execd_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
     """End the controller when the executor is gone."""
     _exit_child(stage, event.node, "controld", 1)
 
 
 @on("corosync-gone")
-def cluster_layer_lost(stage: Stage, event: Event) -> None:
+def on_corosync_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
     """End the daemons that need Corosync when it is gone; the executor and its resources continue."""
     launcher = stage.stacks[event.node].launcher
     if launcher is None:
@@ -210,7 +212,7 @@ def cluster_layer_lost(stage: Stage, event: Event) -> None:
             if role in NEED_CLUSTER:
                 _exit_orphan(stage, event.node, role)
         return
-    change(stage, event.node, launcher=replace(launcher, connected=False))
+    update_stack(stage, event.node, launcher=replace(launcher, connected=False))
     text = "Lost connection to cluster layer (connection will be reattempted once per second)"
     log(stage, event.node, text, "warning", "cfg_connection_destroy")
     _exit_child(stage, event.node, "based")
@@ -219,27 +221,27 @@ def cluster_layer_lost(stage: Stage, event: Event) -> None:
             _exit_child(stage, event.node, role)
 
 
-def _exit_child(stage: Stage, node: str, role: str, status: int = NOT_CONNECTED) -> None:
-    pid = child(stage, node, role)
+def _exit_child(stage: MutableCluster, node: str, role: str, status: int = NOT_CONNECTED) -> None:
+    pid = get_child_pid(stage, node, role)
     if pid:
         finish(stage, node, pid, status)
     else:
         _exit_orphan(stage, node, role)
 
 
-def _exit_orphan(stage: Stage, node: str, role: str) -> None:
-    for process in stage.machines[node].processes.named(daemon_name(stage.dialect, role)):
+def _exit_orphan(stage: MutableCluster, node: str, role: str) -> None:
+    for process in stage.machines[node].processes.find_by_name(daemon_name(stage.dialect, role)):
         finish(stage, node, process.pid, NOT_CONNECTED)
 
 
-def _child_died(stage: Stage, node: str, role: str, event: Event) -> None:
+def _handle_child_exit(stage: MutableCluster, node: str, role: str, event: ScheduledEvent) -> None:
     launcher = stage.stacks[node].launcher
     if launcher is None:
         return
     name = daemon_name(stage.dialect, role)
     if launcher.stopping:
         if role == "controld":
-            stage.after(STOP_EACH, "pacemakerd-stop", node, pid=launcher.pid)
+            stage.schedule(STOP_EACH, "pacemakerd-stop", node, pid=launcher.pid)
         return
     _log_death(stage, node, name, event)
     if launcher.fail_fast:
@@ -251,11 +253,11 @@ def _child_died(stage: Stage, node: str, role: str, event: Event) -> None:
     else:
         log(stage, node, f"Respawning {name} subdaemon after unexpected exit")
         count = {**launcher.respawns, role: launcher.respawns.get(role, 0) + 1}
-        change(stage, node, launcher=replace(launcher, respawns=count))
-        stage.after(RESPAWN, "respawn", node, pid=launcher.pid, role=role)
+        update_stack(stage, node, launcher=replace(launcher, respawns=count))
+        stage.schedule(RESPAWN, "respawn", node, pid=launcher.pid, role=role)
 
 
-def _log_death(stage: Stage, node: str, name: str, event: Event) -> None:
+def _log_death(stage: MutableCluster, node: str, name: str, event: ScheduledEvent) -> None:
     pid = event.data["pid"]
     if event.data["signal"]:
         names = {9: "Killed", 15: "Terminated", 11: "Segmentation fault", 6: "Aborted"}
@@ -267,25 +269,25 @@ def _log_death(stage: Stage, node: str, name: str, event: Event) -> None:
         log(stage, node, text, "error", "pcmk_child_exit")
 
 
-def _panic(stage: Stage, node: str, name: str) -> None:
+def _panic(stage: MutableCluster, node: str, name: str) -> None:
     """Reset the node because a daemon has died and PCMK_fail_fast is set."""
-    if any(one.node == node for one in stage.pending("panic")):
+    if any(one.node == node for one in stage.list_pending("panic")):
         return
     log(stage, node, f"Rebooting system because of {name}", "error")
     log(stage, node, "Panicking the system directly: pcmk_process_exit", "emerg", "pcmk__panic")
     stage.record("panic", node, f"{node} resets itself because {name} died (PCMK_fail_fast)", process=name)
-    stage.after(0, "panic", node, booted=stage.machines[node].booted)
+    stage.schedule(0, "panic", node, booted=stage.machines[node].booted)
 
 
 @on("panic")
-def panic(stage: Stage, event: Event) -> None:
+def panic(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Reset the machine."""
     if stage.machines[event.node].on:
         power_reset(stage, event.node)
 
 
 @on("watchdog")
-def watchdog(stage: Stage, event: Event) -> None:
+def on_watchdog_expired(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Reset the machine by the watchdog that a dead Corosync has left open, unless the machine was off meanwhile."""
     machine = stage.machines[event.node]
     if machine.on and machine.booted == event.data["booted"]:
@@ -294,7 +296,7 @@ def watchdog(stage: Stage, event: Event) -> None:
 
 
 @on("respawn")
-def respawn(stage: Stage, event: Event) -> None:
+def respawn(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Start a daemon again that has ended unexpectedly."""
     launcher = _current(stage, event)
     if launcher and event.data["role"] not in launcher.children and not launcher.stopping:
@@ -302,16 +304,16 @@ def respawn(stage: Stage, event: Event) -> None:
 
 
 @on("process-ready")
-def corosync_ready(stage: Stage, event: Event) -> None:
+def on_corosync_ready(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Let a pacemakerd that waits for Corosync connect at its next attempt."""
     launcher = stage.stacks[event.node].launcher
-    trying = any(one.node == event.node for one in stage.pending("pacemakerd-up"))
+    trying = any(one.node == event.node for one in stage.list_pending("pacemakerd-up"))
     if launcher and not launcher.connected and not trying:
-        stage.after(RECONNECT, "pacemakerd-up", event.node, pid=launcher.pid)
+        stage.schedule(RECONNECT, "pacemakerd-up", event.node, pid=launcher.pid)
 
 
 @on("process-signalled")
-def signalled(stage: Stage, event: Event) -> None:
+def on_signal(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Shut Pacemaker down on SIGTERM or SIGINT: the controller first, then the other daemons."""
     launcher = _current(stage, event)
     if event.data["name"] != "pacemakerd" or event.data["signal"] not in (2, 15) or launcher is None:
@@ -319,21 +321,21 @@ def signalled(stage: Stage, event: Event) -> None:
     if launcher.stopping:
         return
     log(stage, event.node, "Shutting down Pacemaker", function="pcmk_shutdown_worker")
-    change(stage, event.node, launcher=replace(launcher, stopping=True))
+    update_stack(stage, event.node, launcher=replace(launcher, stopping=True))
     if stage.stacks[event.node].controller is None:
-        stage.after(STOP_EACH, "pacemakerd-stop", event.node, pid=launcher.pid)
+        stage.schedule(STOP_EACH, "pacemakerd-stop", event.node, pid=launcher.pid)
     else:
-        stage.tell("controld-shutdown", event.node)
+        stage.emit("controld-shutdown", event.node)
 
 
 @on("pacemakerd-stop")
-def stop(stage: Stage, event: Event) -> None:
+def stop(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Stop the remaining daemons in reverse order after the controller has gone, then end pacemakerd."""
     launcher = _current(stage, event)
     if launcher is None:
         return
     for role in reversed(ROLES):
-        pid = child(stage, event.node, role)
+        pid = get_child_pid(stage, event.node, role)
         if pid and role != "controld":
             name = daemon_name(stage.dialect, role)
             log(stage, event.node, f"Stopping {name} | sent signal 15 to process {pid}", function="stop_child")

@@ -12,23 +12,23 @@ from typing import Final
 from hasim.cib import Cib
 from hasim.pacemaker.scheduler.decide import Decision, schedule
 
-MOST: Final = 64
+MAX_ENTRIES: Final = 64
 """Decisions that are kept; then it begins anew."""
 LARGE: Final = 500
 """Actions of a decision that is not kept, since it needs some megabytes."""
 
-_known: dict[tuple[tuple[int, int, int], int, tzinfo], tuple[Cib, Decision]] = {}
+_cache: dict[tuple[tuple[int, int, int], int, tzinfo], tuple[Cib, Decision]] = {}
 
 
-def decided(cib: Cib, now: int, zone: tzinfo) -> Decision:
+def schedule_cached(cib: Cib, now: int, zone: tzinfo) -> Decision:
     """As :func:`hasim.pacemaker.scheduler.decide.schedule`. The decision is shared, so nobody may change it."""
     key = cib.version, now, zone
-    known = _known.get(key)
+    known = _cache.get(key)
     if known is not None and known[0] == cib:
         return known[1]
     decision = schedule(cib, now, zone=zone)
     if len(decision.actions) < LARGE:
-        if len(_known) >= MOST:
-            _known.clear()
-        _known[key] = cib, decision
+        if len(_cache) >= MAX_ENTRIES:
+            _cache.clear()
+        _cache[key] = cib, decision
     return decision

@@ -6,28 +6,28 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from hasim.linux.fast_replace import replace
-from hasim.linux.time_formats import MONTHS, local
-from hasim.pacemaker.daemon_log import pacemaker_log
-from hasim.pacemaker.daemon_state import change
-from hasim.pacemaker.daemons.operation_history import rc_text
-from hasim.pacemaker.daemons.pacemakerd import child, daemon_name
-from hasim.pacemaker.scheduler.cluster import Cluster, FailedOperation
+from hasim.linux.time_formats import MONTHS, to_local_time
+from hasim.pacemaker.daemon_log import log_pacemaker
+from hasim.pacemaker.daemon_state import update_stack
+from hasim.pacemaker.daemons.operation_history import describe_rc
+from hasim.pacemaker.daemons.pacemakerd import daemon_name, get_child_pid
+from hasim.pacemaker.scheduler.cluster import FailedOperation, WorkingSet
 from hasim.pacemaker.scheduler.decide import Decision
 from hasim.pacemaker.scheduler.history.failcount import fail_count
 from hasim.pacemaker.scheduler.roles import MultipleActive
 from hasim.pacemaker.scheduler.summary_text import column_widths, summary_lines
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.world import Stage
+    from hasim.pacemaker.world import MutableCluster
 
 
-def log_decision(stage: Stage, dc: str, decision: Decision, end: str) -> None:
+def log_decision(stage: MutableCluster, dc: str, decision: Decision, end: str) -> None:
     """Write all log lines about a decision in the real order; ``end`` is the last one, with number and input file."""
     if not stage.logs:
         return
     cluster, launcher = decision.cluster, stage.stacks[dc].launcher
     careless = not (cluster.options.fencing_enabled and cluster.options.startup_fencing)
-    if careless and launcher and launcher.columns[0] != child(stage, dc, "schedulerd"):
+    if careless and launcher and launcher.columns[0] != get_child_pid(stage, dc, "schedulerd"):
         _write(stage, dc, "unpack_config", "Blind faith: not fencing unseen nodes", "warning")  # once per process
     if cluster.options.no_quorum_policy == "ignore":
         _write(stage, dc, "unpack_config", "On loss of quorum: Ignore")
@@ -35,23 +35,23 @@ def log_decision(stage: Stage, dc: str, decision: Decision, end: str) -> None:
         text = "Fencing and resource management disabled due to lack of quorum"
         _write(stage, dc, "cluster_status", text, "warning")
     for failure in cluster.failures:
-        _write(stage, dc, "unpack_rsc_op_failure", _failure(stage, failure), "warning")
-    for text in _reached(cluster):
+        _write(stage, dc, "unpack_rsc_op_failure", _format_failure(stage, failure), "warning")
+    for text in _format_thresholds(cluster):
         _write(stage, dc, "pcmk__threshold_reached", text, "warning")
-    for text in _too_active(cluster):
+    for text in _format_multiple_active(cluster):
         _write(stage, dc, "pcmk__primitive_create_actions", text, "error")
     for line in summary_lines(decision.summary, _columns(stage, dc, decision)):
         _write(stage, dc, "log_list_item", f"Actions: {line}")
     _write(stage, dc, "pcmk__log_transition_summary", end)
 
 
-def _columns(stage: Stage, dc: str, decision: Decision) -> tuple[int, int]:
+def _columns(stage: MutableCluster, dc: str, decision: Decision) -> tuple[int, int]:
     """The widths of the columns; a running scheduler only ever makes them wider."""
-    launcher, pid = stage.stacks[dc].launcher, child(stage, dc, "schedulerd")
+    launcher, pid = stage.stacks[dc].launcher, get_child_pid(stage, dc, "schedulerd")
     known = launcher.columns[1:] if launcher and launcher.columns[0] == pid else (5, 5)
     widths = column_widths(decision.summary, known)
     if launcher and (pid, *widths) != launcher.columns:
-        change(stage, dc, launcher=replace(launcher, columns=(pid, *widths)))
+        update_stack(stage, dc, launcher=replace(launcher, columns=(pid, *widths)))
     return widths
 
 
@@ -64,28 +64,28 @@ _OLD = {
 """The names that functions had in dialect 1.1, where they differ."""
 
 
-def _write(stage: Stage, dc: str, function: str, text: str, severity: str = "notice") -> None:
-    name, pid = daemon_name(stage.dialect, "schedulerd"), child(stage, dc, "schedulerd")
+def _write(stage: MutableCluster, dc: str, function: str, text: str, severity: str = "notice") -> None:
+    name, pid = daemon_name(stage.dialect, "schedulerd"), get_child_pid(stage, dc, "schedulerd")
     if stage.dialect.has_early_daemons:
         function, text = _OLD.get(function, function), text.replace("Actions:", " *")
-    pacemaker_log(stage, dc, name, pid, function, text, severity)
+    log_pacemaker(stage, dc, name, pid, function, text, severity)
 
 
-def _failure(stage: Stage, failure: FailedOperation) -> str:
+def _format_failure(stage: MutableCluster, failure: FailedOperation) -> str:
     """The log line about a failed operation in the history."""
     element = failure.element
     attributes = element.attributes if element is not None else {}
-    moment = local(int(attributes.get("last-rc-change", "0")), stage.timezone)
+    moment = to_local_time(int(attributes.get("last-rc-change", "0")), stage.timezone)
     when = f"{MONTHS[moment.month - 1]} {moment.day:02d} {moment:%H:%M:%S %Y}"
     rc, reason = attributes.get("rc-code", "1"), attributes.get("exit-reason", "")
-    said = rc_text(int(rc)) + (f": {reason}" if reason else "")
+    said = describe_rc(int(rc)) + (f": {reason}" if reason else "")
     operation, interval = attributes.get("operation", ""), attributes.get("interval", "0")
     operation = "probe" if operation == "monitor" and interval == "0" else operation
     what = f"{operation} of {failure.resource.name} on {failure.node.name}"
     return f"Unexpected result ({said}) was recorded for {what} at {when} | rc={rc} id={attributes.get('id', '')}"
 
 
-def _reached(cluster: Cluster) -> Iterator[str]:
+def _format_thresholds(cluster: WorkingSet) -> Iterator[str]:
     """The log lines about resources that have reached their migration threshold on a node."""
     for leaf in cluster.leaves():
         for node in cluster.nodes if leaf.migration_threshold > 0 else ():
@@ -96,7 +96,7 @@ def _reached(cluster: Cluster) -> Iterator[str]:
                 yield f"{leaf.name} cannot run on {node.name} {why}| {end}"
 
 
-def _too_active(cluster: Cluster) -> Iterator[str]:
+def _format_multiple_active(cluster: WorkingSet) -> Iterator[str]:
     """The log lines about resources that run on several nodes although they must run on one."""
     for leaf in cluster.leaves():
         places = [node for node in leaf.active_on if node.online and not node.unclean]

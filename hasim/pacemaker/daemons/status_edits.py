@@ -9,7 +9,7 @@ from hasim.cib import Element
 from hasim.linux.fast_replace import replace
 
 
-def _replaced(parent: Element, old: Element | None, new: Element | None) -> Element:
+def _replace_child(parent: Element, old: Element | None, new: Element | None) -> Element:
     """Replace the child ``old`` of ``parent`` by ``new``; None for ``new`` removes it, for ``old`` it adds ``new``."""
     if old is None:
         return parent if new is None else parent.with_child(new)
@@ -18,35 +18,35 @@ def _replaced(parent: Element, old: Element | None, new: Element | None) -> Elem
     return parent.with_children([new if child is old else child for child in parent.children])
 
 
-def node_state(status: Element, node_id: str) -> Element | None:
+def find_node_state(status: Element, node_id: str) -> Element | None:
     """The node_state element of a node, None if it has none."""
     return next((child for child in status.children if child.id == node_id), None)
 
 
 def put_state(status: Element, node_id: str, values: Mapping[str, str | None]) -> Element:
     """Set attributes of a node's state, which is created if it is missing."""
-    old = node_state(status, node_id)
+    old = find_node_state(status, node_id)
     new = (old or Element("node_state", {"id": node_id})).with_attributes(values)
-    return status if old is not None and old.attributes == new.attributes else _replaced(status, old, new)
+    return status if old is not None and old.attributes == new.attributes else _replace_child(status, old, new)
 
 
 def drop_state(status: Element, node_id: str) -> Element:
     """Remove a node's state."""
-    old = node_state(status, node_id)
-    return status if old is None else _replaced(status, old, None)
+    old = find_node_state(status, node_id)
+    return status if old is None else _replace_child(status, old, None)
 
 
 def put_section(status: Element, node_id: str, tag: str, section: Element | None) -> Element:
-    """Replace the ``lrm`` or ``transient_attributes`` section of a node's state; None removes it."""
-    state = node_state(status, node_id)
+    """Replace the ``build_lrm`` or ``transient_attributes`` section of a node's state; None removes it."""
+    state = find_node_state(status, node_id)
     if state is None:
         return status
     old = state.first(tag)
-    return status if old is section else _replaced(status, state, _replaced(state, old, section))
+    return status if old is section else _replace_child(status, state, _replace_child(state, old, section))
 
 
-def lrm(node_id: str, resources: Mapping[str, Element]) -> Element:
-    """An ``lrm`` section with these operation histories."""
+def build_lrm(node_id: str, resources: Mapping[str, Element]) -> Element:
+    """An ``build_lrm`` section with these operation histories."""
     inner = Element("lrm_resources", {}, tuple(resources.values()))
     return Element("lrm", {"id": node_id}, (inner,))
 
@@ -59,23 +59,25 @@ def put_resource(
     values: Mapping[str, str | None] = MappingProxyType({}),
 ) -> Element:
     """Replace a resource's history on a node, and set attributes of the node's state; None removes the history."""
-    state = node_state(status, node_id)
+    state = find_node_state(status, node_id)
     if state is None:
         return status
-    section = state.first("lrm") or lrm(node_id, {})
+    section = state.first("lrm") or build_lrm(node_id, {})
     inner = section.first("lrm_resources") or Element("lrm_resources")
     old = next((one for one in inner.children if one.id == resource), None)
-    changed = _replaced(inner, old, history)
+    changed = _replace_child(inner, old, history)
     if changed is inner:
         return status
-    new = _replaced(state, state.first("lrm"), _replaced(section, section.first("lrm_resources"), changed))
-    return _replaced(status, state, new if values.items() <= new.attributes.items() else new.with_attributes(values))
+    new = _replace_child(state, state.first("lrm"), _replace_child(section, section.first("lrm_resources"), changed))
+    return _replace_child(
+        status, state, new if values.items() <= new.attributes.items() else new.with_attributes(values)
+    )
 
 
 def put_operation(history: Element, operation: Element) -> Element:
     """Replace the entry with the same id in a resource's history, or add a new one at the end."""
     old = next((one for one in history.children if one.id == operation.id), None)
-    return _replaced(history, old, operation)
+    return _replace_child(history, old, operation)
 
 
 def drop_operations(history: Element, ids: frozenset[str]) -> Element:
@@ -91,7 +93,7 @@ def attribute_id(node_id: str, name: str) -> str:
 
 def put_attribute(status: Element, node_id: str, name: str, value: str | None) -> Element:
     """Set a node's transient attribute, or delete it if the value is None; nothing happens if the node has no state."""
-    state = node_state(status, node_id)
+    state = find_node_state(status, node_id)
     if state is None:
         return status
     section = state.first("transient_attributes")
@@ -106,5 +108,5 @@ def put_attribute(status: Element, node_id: str, name: str, value: str | None) -
     new = (
         None if value is None else Element("nvpair", {"id": attribute_id(node_id, name), "name": name, "value": value})
     )
-    changed = _replaced(section, section.first("instance_attributes"), _replaced(pairs, old, new))
+    changed = _replace_child(section, section.first("instance_attributes"), _replace_child(pairs, old, new))
     return put_section(status, node_id, "transient_attributes", changed)

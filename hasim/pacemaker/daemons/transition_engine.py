@@ -7,20 +7,26 @@ from dataclasses import dataclass, field
 from hasim.cib.values import parse_integer
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
-from hasim.linux.time_formats import zone
-from hasim.linux.world import Event
-from hasim.pacemaker.daemon_state import Run, change, controller_of, new_run, set_controller
-from hasim.pacemaker.daemons.cibstore import cib_of
-from hasim.pacemaker.daemons.controller import exit_soon, is_dc, log, option, turn
+from hasim.linux.time_formats import get_timezone
+from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker.daemon_state import (
+    ActiveTransition,
+    create_active_transition,
+    get_controller,
+    set_controller,
+    update_stack,
+)
+from hasim.pacemaker.daemons.cibstore import get_cib
+from hasim.pacemaker.daemons.controller import get_cluster_option, is_dc, log, schedule_exit, set_state
 from hasim.pacemaker.daemons.graph_log import log_terminated
 from hasim.pacemaker.daemons.recheck import plan_recheck
-from hasim.pacemaker.daemons.scheduler_cache import decided
+from hasim.pacemaker.daemons.scheduler_cache import schedule_cached
 from hasim.pacemaker.daemons.scheduler_log import log_decision
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.history.failcount import fail_count
 from hasim.pacemaker.scheduler.summary import ResourceRow
 from hasim.pacemaker.scheduler.transition import GraphAction, Synapse
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.world import MutableCluster
 
 CALCULATE = 15
 """Ms from an abort to the run of the scheduler, so that simultaneous events lead to one run."""
@@ -32,7 +38,7 @@ PARALLEL = 4
 """The default of node-action-limit: twice the number of cores, which is two here."""
 
 
-def abort(stage: Stage, dc: str, reason: str, delay: int | None = CALCULATE) -> None:
+def abort(stage: MutableCluster, dc: str, reason: str, delay: int | None = CALCULATE) -> None:
     """Abort the present transition: start none of its remaining actions, and run the scheduler again.
 
     The scheduler runs in ``delay`` ms, but not before a later time that is already planned. With None the caller, or a
@@ -40,36 +46,36 @@ def abort(stage: Stage, dc: str, reason: str, delay: int | None = CALCULATE) -> 
     """
     if not is_dc(stage, dc):
         return
-    controller = controller_of(stage, dc)
+    controller = get_controller(stage, dc)
     if controller.run is not None and not controller.run.aborted:
         if delay is not None or controller.run.in_flight():
             number = controller.run.number
             log(stage, dc, "abort_transition_graph", f"Transition {number} aborted: {reason}", "info")
         set_controller(stage, dc, run=replace(controller.run, aborted=reason))
-        stage.after(0, "fire", dc)
+        stage.schedule(0, "fire", dc)
     if delay is not None:
-        _calculate_in(stage, dc, delay)
+        _schedule_calculation(stage, dc, delay)
 
 
-def _calculate_in(stage: Stage, dc: str, delay: int) -> None:
-    controller = controller_of(stage, dc)
-    planned = next((e for e in stage.pending("calculate") if e.number == controller.due), None)
+def _schedule_calculation(stage: MutableCluster, dc: str, delay: int) -> None:
+    controller = get_controller(stage, dc)
+    planned = next((e for e in stage.list_pending("calculate") if e.number == controller.due), None)
     when = max(stage.time + delay, planned.time if planned else stage.time)
     if planned and planned.time == when:
         return
     stage.cancel(controller.due)
-    set_controller(stage, dc, due=stage.after(when - stage.time, "calculate", dc))
+    set_controller(stage, dc, due=stage.schedule(when - stage.time, "calculate", dc))
 
 
 @on("calculate")
-def calculate(stage: Stage, event: Event) -> None:
+def calculate(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Run the scheduler, or wait until the actions of the last transition that are in progress have ended."""
     dc = event.node
     controller = stage.stacks[dc].controller
     if controller is None or controller.due != event.number or not is_dc(stage, dc):
         return
     set_controller(stage, dc, due=0)
-    joining = any(one.node == dc for one in stage.pending("join", "election"))
+    joining = any(one.node == dc for one in stage.list_pending("join", "election"))
     if joining or stage.stacks[dc].cib is None:
         return
     if controller.run is not None and controller.run.in_flight():
@@ -78,29 +84,29 @@ def calculate(stage: Stage, event: Event) -> None:
     _decide(stage, dc)
 
 
-def _decide(stage: Stage, dc: str) -> None:
-    turn(stage, dc, "S_POLICY_ENGINE")
-    given = cib_of(stage, dc)
-    decision = decided(given, int(stage.now), zone(stage.timezone))
-    controller = controller_of(stage, dc)
+def _decide(stage: MutableCluster, dc: str) -> None:
+    set_state(stage, dc, "S_POLICY_ENGINE")
+    given = get_cib(stage, dc)
+    decision = schedule_cached(given, int(stage.now), get_timezone(stage.timezone))
+    controller = get_controller(stage, dc)
     number = controller.transitions
     saved = stage.stacks[dc].inputs
     source = f"/var/lib/pacemaker/pengine/pe-input-{len(saved)}.bz2"
-    change(stage, dc, inputs=(*saved, given))
-    run = new_run(number, decision.graph, source)
+    update_stack(stage, dc, inputs=(*saved, given))
+    run = create_active_transition(number, decision.graph, source)
     set_controller(stage, dc, run=run, transitions=number + 1)
-    summary = [_told(row) for row in decision.summary.resources if row.runnable]
+    summary = [_describe_row(row) for row in decision.summary.resources if row.runnable]
     log_decision(stage, dc, decision, f"Calculated transition {number}, saving inputs in {source}")
     if summary or decision.graph.synapses:
         text = f"transition {number}: {'; '.join(' '.join(line.split()) for line in summary) or 'monitors and probes'}"
         stage.record("transition", dc, text, number=number, actions=summary, cib=given)
-    _note_bans(stage, dc, decision.cluster)
-    turn(stage, dc, "S_TRANSITION_ENGINE")
+    _record_bans(stage, dc, decision.cluster)
+    set_state(stage, dc, "S_TRANSITION_ENGINE")
     plan_recheck(stage, dc, decision.cluster)
-    stage.after(HOP, "fire", dc)
+    stage.schedule(HOP, "fire", dc)
 
 
-def _note_bans(stage: Stage, dc: str, cluster: Cluster) -> None:
+def _record_bans(stage: MutableCluster, dc: str, cluster: WorkingSet) -> None:
     """Record each node on which a resource's failures have newly reached its migration threshold."""
     found = {}
     for leaf in cluster.leaves():
@@ -108,7 +114,7 @@ def _note_bans(stage: Stage, dc: str, cluster: Cluster) -> None:
             count = fail_count(leaf, node).count
             if count >= leaf.migration_threshold:
                 found[leaf.name, node.name] = count
-    controller = controller_of(stage, dc)
+    controller = get_controller(stage, dc)
     for (resource, name), count in found.items():
         if (resource, name) not in controller.banned:
             text = f"{resource} may no longer run on {name}: its failures have reached the migration threshold"
@@ -117,7 +123,7 @@ def _note_bans(stage: Stage, dc: str, cluster: Cluster) -> None:
         set_controller(stage, dc, banned=frozenset(found))
 
 
-def _told(row: ResourceRow) -> str:
+def _describe_row(row: ResourceRow) -> str:
     """Describe a row of the transition summary in words."""
     where = row.origin if row.verb == "Stop" else row.destination or row.origin
     if row.origin and row.destination and row.origin != row.destination:
@@ -127,7 +133,7 @@ def _told(row: ResourceRow) -> str:
 
 
 @on("fire")
-def fire(stage: Stage, event: Event) -> None:
+def fire(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Start all actions whose inputs are confirmed, or end the transition if no action is in progress."""
     dc = event.node
     controller = stage.stacks[dc].controller
@@ -138,12 +144,12 @@ def fire(stage: Stage, event: Event) -> None:
         run = _fire_ready(stage, dc, run)
     set_controller(stage, dc, run=replace(run, look=None))
     if not run.flying:
-        _end(stage, dc, run)
+        _finish_transition(stage, dc, run)
 
 
-def _fire_ready(stage: Stage, dc: str, run: Run) -> Run:
+def _fire_ready(stage: MutableCluster, dc: str, run: ActiveTransition) -> ActiveTransition:
     """Start all actions that are ready; pseudo-actions are confirmed at once, which may make further actions ready."""
-    crowds, limits = _Crowds.of(run), _Limits.of(stage, dc)
+    crowds, limits = _ActionCounts.from_transition(run), _ActionLimits.from_cluster(stage, dc)
     waiting, fired, flying, confirmed = set(run.open), set(run.fired), set(run.flying), set(run.confirmed)
     progress, held = True, set[int]()
     while progress:
@@ -152,7 +158,7 @@ def _fire_ready(stage: Stage, dc: str, run: Run) -> Run:
             synapse = run.graph.synapses[place]
             if not confirmed.issuperset(synapse.inputs) or synapse.actions[0].id in fired:
                 continue
-            if any(_crowded(run, crowds, limits, action) for action in synapse.actions):
+            if any(_is_throttled(run, crowds, limits, action) for action in synapse.actions):
                 held.add(place)
                 continue
             _start(stage, dc, run, synapse)
@@ -171,22 +177,22 @@ def _fire_ready(stage: Stage, dc: str, run: Run) -> Run:
 
 
 @dataclass(frozen=True, slots=True)
-class _Limits:
+class _ActionLimits:
     """How many operations, and how many migrations, may run on one node; a migration limit below 1 is none."""
 
     operations: int
     migrations: int
 
     @classmethod
-    def of(cls, stage: Stage, dc: str) -> _Limits:
+    def from_cluster(cls, stage: MutableCluster, dc: str) -> _ActionLimits:
         """Read the limits from the cluster properties."""
-        operations = parse_integer(option(stage, dc, "node-action-limit", "0")) or 0
-        migrations = parse_integer(option(stage, dc, "migration-limit", "-1")) or 0
+        operations = parse_integer(get_cluster_option(stage, dc, "node-action-limit", "0")) or 0
+        migrations = parse_integer(get_cluster_option(stage, dc, "migration-limit", "-1")) or 0
         return cls(operations if operations > 0 else PARALLEL, migrations)
 
 
 @dataclass(slots=True)
-class _Crowds:
+class _ActionCounts:
     """How many operations, and how many migrations, the controller of each cluster node has in progress.
 
     Those on a Pacemaker Remote node count for the node that is connected to it.
@@ -196,7 +202,7 @@ class _Crowds:
     migrations: dict[str, int] = field(default_factory=dict)
 
     @classmethod
-    def of(cls, run: Run) -> _Crowds:
+    def from_transition(cls, run: ActiveTransition) -> _ActionCounts:
         """Count the actions that were started and have no result yet."""
         crowds = cls()
         for action in run.in_flight():
@@ -215,7 +221,7 @@ class _Crowds:
 _MIGRATIONS = ("migrate_to", "migrate_from")
 
 
-def _crowded(run: Run, crowds: _Crowds, limits: _Limits, action: GraphAction) -> bool:
+def _is_throttled(run: ActiveTransition, crowds: _ActionCounts, limits: _ActionLimits, action: GraphAction) -> bool:
     """Whether batch-limit or the node's limits delay this operation."""
     if action.kind != "rsc_op":
         return False
@@ -227,22 +233,22 @@ def _crowded(run: Run, crowds: _Crowds, limits: _Limits, action: GraphAction) ->
     return 0 < batch <= sum(crowds.operations.values()) or crowds.operations.get(host, 0) >= limits.operations
 
 
-def _start(stage: Stage, dc: str, run: Run, synapse: Synapse) -> None:
+def _start(stage: MutableCluster, dc: str, run: ActiveTransition, synapse: Synapse) -> None:
     for action in synapse.actions:
         if action.kind != "pseudo_event":
             _log_start(stage, dc, action)
-            stage.after(HOP, "dispatch", dc, transition=run.number, action=action)
+            stage.schedule(HOP, "dispatch", dc, transition=run.number, action=action)
         elif action.operation == "stonith":
-            stage.tell("implied-fencing", dc, nodes=action.downed)
+            stage.emit("implied-fencing", dc, nodes=action.downed)
 
 
-def _log_start(stage: Stage, dc: str, action: GraphAction) -> None:
+def _log_start(stage: MutableCluster, dc: str, action: GraphAction) -> None:
     local = "locally " if (action.router_node or action.node) == dc else ""
     what = f"Initiating {action.operation} operation {action.operation_key} {local}on {action.node}"
     log(stage, dc, "execute_rsc_action", f"{what} | action {action.id}")
 
 
-def confirm(stage: Stage, dc: str, transition: int, action: int, *, failed: bool = False) -> None:
+def confirm(stage: MutableCluster, dc: str, transition: int, action: int, *, failed: bool = False) -> None:
     """Record that an action has ended; actions that waited for it may then start."""
     controller = stage.stacks[dc].controller
     run = controller.run if controller else None
@@ -250,7 +256,7 @@ def confirm(stage: Stage, dc: str, transition: int, action: int, *, failed: bool
         return
     waiting, look = run.open.union(run.followers.get(action, ())), run.look
     if look is None or look < stage.time:
-        stage.after(CONFIRM, "fire", dc)
+        stage.schedule(CONFIRM, "fire", dc)
         look = stage.time + CONFIRM
     marks = run.failed | {action} if failed else run.failed
     flying, confirmed = run.flying - {action}, run.confirmed | {action}
@@ -258,7 +264,7 @@ def confirm(stage: Stage, dc: str, transition: int, action: int, *, failed: bool
     set_controller(stage, dc, run=run)
 
 
-def fail_actions_on(stage: Stage, dc: str, node: str) -> None:
+def fail_actions_on(stage: MutableCluster, dc: str, node: str) -> None:
     """Fail the actions in progress on a lost node, as no result will arrive."""
     controller = stage.stacks[dc].controller
     run = controller.run if controller else None
@@ -267,7 +273,7 @@ def fail_actions_on(stage: Stage, dc: str, node: str) -> None:
             confirm(stage, dc, run.number, action.id, failed=True)
 
 
-def _end(stage: Stage, dc: str, run: Run) -> None:
+def _finish_transition(stage: MutableCluster, dc: str, run: ActiveTransition) -> None:
     left = len(run.graph.actions) - len(run.fired)
     word = "Complete" if not left else "Stopped" if run.aborted else "Terminated"
     counts = f"Complete={len(run.confirmed)}, Pending=0, Fired=0, Skipped=0, Incomplete={left}, Source={run.source}"
@@ -287,9 +293,9 @@ def _end(stage: Stage, dc: str, run: Run) -> None:
         )
     set_controller(stage, dc, run=None)
     if run.last and not run.aborted:
-        exit_soon(stage, dc)
-    elif run.aborted and not any(one.node == dc for one in stage.pending("join", "election")):
-        turn(stage, dc, "S_POLICY_ENGINE")
-        _calculate_in(stage, dc, CONFIRM)
+        schedule_exit(stage, dc)
+    elif run.aborted and not any(one.node == dc for one in stage.list_pending("join", "election")):
+        set_state(stage, dc, "S_POLICY_ENGINE")
+        _schedule_calculation(stage, dc, CONFIRM)
     elif not run.aborted:
-        turn(stage, dc, "S_IDLE")
+        set_state(stage, dc, "S_IDLE")

@@ -5,20 +5,26 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
-from hasim.pacemaker.fencing.devices import capable, device_on, device_problem, listed, registered
+from hasim.pacemaker.fencing.devices import (
+    find_device,
+    find_device_problem,
+    list_capable_devices,
+    list_device_targets,
+    list_registered_devices,
+)
 from hasim.pacemaker.fencing.operation import confirm_manually, request
-from hasim.pacemaker.fencing.state import FenceOperation, Fencer, forget_history, operation_of
+from hasim.pacemaker.fencing.state import FenceOperation, Fencer, clear_history, find_operation
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.world import Stage
+    from hasim.pacemaker.world import MutableCluster
 
 GONE = "Transport endpoint is not connected"
 
 
-class FencingAccess:
+class FencerClient:
     """The fencing methods of a live cluster. Every method raises ``error`` if the fencer is not running."""
 
-    stage: Stage
+    stage: MutableCluster
     node: str
     error: Callable[[str, str], Exception]
 
@@ -32,20 +38,20 @@ class FencingAccess:
         """The devices registered with the local fencer; with ``target``, only those that can fence it."""
         self._fencer()
         if not target:
-            return [device.id for device in registered(self.stage, self.node)]
-        return [device.id for device in capable(self.stage, self.node, target)]
+            return [device.id for device in list_registered_devices(self.stage, self.node)]
+        return [device.id for device in list_capable_devices(self.stage, self.node, target)]
 
     def fence_targets(self, device: str) -> list[str] | None:
         """The nodes that a device can fence; None if the device is unknown or cannot be asked."""
         self._fencer()
-        known = device_on(self.stage, self.node, device)
-        return listed(self.stage, self.node, known) if known is not None else None
+        known = find_device(self.stage, self.node, device)
+        return list_device_targets(self.stage, self.node, known) if known is not None else None
 
     def fence_device_problem(self, device: str) -> str | None:
         """Why a device does not work, "" if it does; None if the device is unknown."""
         self._fencer()
-        known = device_on(self.stage, self.node, device)
-        return device_problem(self.stage, self.node, known) if known is not None else None
+        known = find_device(self.stage, self.node, device)
+        return find_device_problem(self.stage, self.node, known) if known is not None else None
 
     def fence_history(self, target: str = "") -> list[FenceOperation]:
         """The fencing operations, or those against ``target``: first pending ones, then ended ones, newest first."""
@@ -54,7 +60,7 @@ class FencingAccess:
     def clear_fence_history(self, target: str = "") -> None:
         """Delete ended operations from the history."""
         self._fencer()
-        forget_history(self.stage, self.node, target)
+        clear_history(self.stage, self.node, target)
 
     def request_fencing(
         self, target: str, action: str, client: str, *, timeout: int, delay: int = 0, tolerance: int = 0
@@ -66,7 +72,7 @@ class FencingAccess:
 
     def fencing(self, number: str) -> FenceOperation | None:
         """The operation with this id, as the local fencer knows it."""
-        return operation_of(self.stage, self.node, number)
+        return find_operation(self.stage, self.node, number)
 
     def confirm_fencing(self, target: str, client: str) -> None:
         """Record a person's confirmation that a node is down."""

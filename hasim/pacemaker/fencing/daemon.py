@@ -4,37 +4,37 @@ from __future__ import annotations
 
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
-from hasim.linux.world import Event
-from hasim.pacemaker.daemon_state import change
+from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker.daemon_state import update_stack
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
 from hasim.pacemaker.fencing.operation import GAVE_UP, finish
-from hasim.pacemaker.fencing.state import Fencer, exchange
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.fencing.state import Fencer, sync_history
+from hasim.pacemaker.world import MutableCluster
 
 LOST_STATUS = 1
 
 
 @on("process-started")
-def started(stage: Stage, event: Event) -> None:
+def on_start(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Initialise a new fencer."""
     if event.data["name"] == daemon_name(stage.dialect, "fenced"):
-        change(stage, event.node, fencer=Fencer(event.data["pid"]))
-        exchange(stage, event.node)
+        update_stack(stage, event.node, fencer=Fencer(event.data["pid"]))
+        sync_history(stage, event.node)
 
 
 @on("process-ended")
-def ended(stage: Stage, event: Event) -> None:
+def on_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Drop the state of a fencer that has ended; its operations in progress fail."""
     fencer = stage.stacks[event.node].fencer
     if fencer is not None and fencer.pid == event.data["pid"]:
         for operation in fencer.history():
             if not operation.ended and operation.owner == event.node:
                 finish(stage, operation, GAVE_UP, LOST_STATUS)
-        change(stage, event.node, fencer=None)
-        _devices_lost(stage, event.node)
+        update_stack(stage, event.node, fencer=None)
+        _mark_devices_stopped(stage, event.node)
 
 
-def _devices_lost(stage: Stage, node: str) -> None:
+def _mark_devices_stopped(stage: MutableCluster, node: str) -> None:
     """Mark all started devices as stopped, because the next fencer does not know them; their monitors fail at once."""
     executor = stage.stacks[node].executor
     if executor is None or not executor.devices:
@@ -43,16 +43,16 @@ def _devices_lost(stage: Stage, node: str) -> None:
     for name, one in executor.recurring.items():
         if one.request.resource in executor.devices:
             stage.cancel(one.event)
-            recurring[name] = replace(one, event=stage.after(0, "monitor-due", node, name=name))
-    change(stage, node, executor=replace(executor, devices=frozenset(), recurring=recurring))
+            recurring[name] = replace(one, event=stage.schedule(0, "monitor-due", node, name=name))
+    update_stack(stage, node, executor=replace(executor, devices=frozenset(), recurring=recurring))
 
 
 @on("membership")
-def met(stage: Stage, event: Event) -> None:
+def on_membership_change(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Exchange the fencers' histories after a change of membership; operations of lost fencers have failed."""
     if stage.stacks[event.node].fencer is None:
         return
-    exchange(stage, event.node)
+    sync_history(stage, event.node)
     fencer = stage.stacks[event.node].fencer
     for operation in fencer.history() if fencer else []:
         if not operation.ended and operation.owner in event.data["left"]:

@@ -6,79 +6,81 @@ from collections.abc import Sequence
 
 from hasim.cib import Element
 from hasim.linux.posix_regex import PatternError, compile_pattern
-from hasim.pacemaker.fencing.devices import Device, can_fence, capable, device_on
-from hasim.pacemaker.fencing.state import FenceOperation, Try, fencers
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.fencing.devices import FenceDevice, can_fence, find_device, list_capable_devices
+from hasim.pacemaker.fencing.state import FenceAttempt, FenceOperation, list_fencers
+from hasim.pacemaker.world import MutableCluster
 
-Steps = tuple[tuple[Try, ...], ...]
+Steps = tuple[tuple[FenceAttempt, ...], ...]
 
 
-def steps_for(stage: Stage, operation: FenceOperation, after_level: int = 0) -> tuple[int, Steps]:
+def plan_next_level(stage: MutableCluster, operation: FenceOperation, after_level: int = 0) -> tuple[int, Steps]:
     """The next topology level above ``after_level`` that can be tried, and its steps; (0, ()) if there is none.
 
     Without a topology there is one step with level 0, in which every node tries each of its devices.
     """
     node = operation.owner
-    levels = topology(stage, node, operation.target)
+    levels = read_topology(stage, node, operation.target)
     if not levels:
-        return 0, _anything(stage, operation) if not after_level else ()
+        return 0, _plan_without_topology(stage, operation) if not after_level else ()
     for index in sorted(index for index in levels if index > after_level):
-        steps = _level(stage, operation, levels[index])
+        steps = _plan_level(stage, operation, levels[index])
         if steps:
             return index, steps
     return 0, ()
 
 
-def executioners(stage: Stage, operation: FenceOperation) -> list[str]:
+def list_executioners(stage: MutableCluster, operation: FenceOperation) -> list[str]:
     """The nodes that may execute the operation, in order of preference.
 
     The node that received the request comes first; the target itself is used only if it is alone.
     """
-    members = fencers(stage, operation.owner)
+    members = list_fencers(stage, operation.owner)
     others = [name for name in members if name != operation.target]
     names = others or members
     return sorted(names, key=lambda name: (name != operation.owner, members.index(name)))
 
 
-def _anything(stage: Stage, operation: FenceOperation) -> Steps:
-    ways = {name: capable(stage, name, operation.target) for name in executioners(stage, operation)}
+def _plan_without_topology(stage: MutableCluster, operation: FenceOperation) -> Steps:
+    ways = {name: list_capable_devices(stage, name, operation.target) for name in list_executioners(stage, operation)}
     ranked = sorted(ways, key=lambda name: -len(ways[name]))
-    tries = tuple(Try(name, device.id, operation.action) for name in ranked for device in ways[name])
+    tries = tuple(FenceAttempt(name, device.id, operation.action) for name in ranked for device in ways[name])
     return (tries,) if tries else ()
 
 
-def _level(stage: Stage, operation: FenceOperation, names: Sequence[str]) -> Steps:
+def _plan_level(stage: MutableCluster, operation: FenceOperation, names: Sequence[str]) -> Steps:
     """The steps of one topology level, all of which must succeed.
 
     With several devices, a reboot switches all of them off before any is switched on again.
     """
-    steps = [_ways(stage, operation, name, operation.action) for name in names]
+    steps = [_list_attempts(stage, operation, name, operation.action) for name in names]
     if not all(steps):
         return ()
     if operation.action != "reboot" or len(names) == 1:
         return tuple(steps)
-    phases = [_ways(stage, operation, name, action) for action in ("off", "on") for name in names]
+    phases = [_list_attempts(stage, operation, name, action) for action in ("off", "on") for name in names]
     return tuple(phases)
 
 
-def _ways(stage: Stage, operation: FenceOperation, name: str, action: str) -> tuple[Try, ...]:
+def _list_attempts(
+    stage: MutableCluster, operation: FenceOperation, name: str, action: str
+) -> tuple[FenceAttempt, ...]:
     """The nodes that can use a device; those on which the device is started come first."""
-    found = [peer for peer in executioners(stage, operation) if _usable(stage, peer, name, operation.target)]
-    ranked = sorted(found, key=lambda peer: not _watched(stage, peer, name))
-    return tuple(Try(peer, name, action) for peer in ranked)
+    found = [peer for peer in list_executioners(stage, operation) if _usable(stage, peer, name, operation.target)]
+    ranked = sorted(found, key=lambda peer: not _is_monitored(stage, peer, name))
+    return tuple(FenceAttempt(peer, name, action) for peer in ranked)
 
 
-def _usable(stage: Stage, peer: str, name: str, target: str) -> bool:
-    device: Device | None = device_on(stage, peer, name)
+def _usable(stage: MutableCluster, peer: str, name: str, target: str) -> bool:
+    device: FenceDevice | None = find_device(stage, peer, name)
     return device is not None and can_fence(stage, peer, device, target)
 
 
-def _watched(stage: Stage, peer: str, name: str) -> bool:
+def _is_monitored(stage: MutableCluster, peer: str, name: str) -> bool:
     executor = stage.stacks[peer].executor
     return executor is not None and name in executor.devices
 
 
-def topology(stage: Stage, node: str, target: str) -> dict[int, tuple[str, ...]]:
+def read_topology(stage: MutableCluster, node: str, target: str) -> dict[int, tuple[str, ...]]:
     """The devices of each topology level that applies to a target, by level.
 
     Levels for the node's name take precedence over those for a pattern, and these over those for an attribute.
@@ -86,7 +88,7 @@ def topology(stage: Stage, node: str, target: str) -> dict[int, tuple[str, ...]]
     cib = stage.stacks[node].cib
     section = cib.configuration.first("fencing-topology") if cib else None
     levels = section.all("fencing-level") if section is not None else []
-    for applies in (_by_name, _by_pattern, _by_attribute):
+    for applies in (_matches_name, _matches_pattern, _matches_attribute):
         found = {
             _index(level): tuple((level.get("devices") or "").split(","))
             for level in levels
@@ -103,11 +105,11 @@ def _index(level: Element) -> int:
     return int(text) if len(text) == 1 and text in "123456789" else 0
 
 
-def _by_name(stage: Stage, node: str, level: Element, target: str) -> bool:
+def _matches_name(stage: MutableCluster, node: str, level: Element, target: str) -> bool:
     return level.get("target") == target
 
 
-def _by_pattern(stage: Stage, node: str, level: Element, target: str) -> bool:
+def _matches_pattern(stage: MutableCluster, node: str, level: Element, target: str) -> bool:
     pattern = level.get("target-pattern")
     try:
         return pattern is not None and compile_pattern(pattern).search(target) is not None
@@ -115,12 +117,12 @@ def _by_pattern(stage: Stage, node: str, level: Element, target: str) -> bool:
         return False
 
 
-def _by_attribute(stage: Stage, node: str, level: Element, target: str) -> bool:
+def _matches_attribute(stage: MutableCluster, node: str, level: Element, target: str) -> bool:
     name, value = level.get("target-attribute"), level.get("target-value")
     return name is not None and value is not None and _attribute(stage, node, target, name) == value
 
 
-def _attribute(stage: Stage, node: str, target: str, name: str) -> str | None:
+def _attribute(stage: MutableCluster, node: str, target: str, name: str) -> str | None:
     """The value of a node's permanent attribute."""
     cib = stage.stacks[node].cib
     entry = next((one for one in cib.nodes.children if one.get("uname") == target), None) if cib else None

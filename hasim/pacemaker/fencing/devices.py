@@ -15,19 +15,19 @@ from functools import lru_cache
 from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.duration import parse_duration
 from hasim.cib.score import add
-from hasim.linux.time_formats import zone
-from hasim.pacemaker.fencing.agents import DEFAULT_RETRIES, FenceAgent, Use, fence_agent
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.linux.time_formats import get_timezone
+from hasim.pacemaker.fencing.agents import DEFAULT_RETRIES, FenceAgent, FenceCall, find_fence_agent
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.parameters import ancestry, parameters
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.unpack.location import unpack_location
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.world import MutableCluster
 
 
 @dataclass(frozen=True, slots=True)
-class Device:
+class FenceDevice:
     """A configured fence device with its parameters."""
 
     id: str
@@ -56,7 +56,7 @@ class Device:
     @property
     def aliases(self) -> dict[str, str]:
         """The device's own names for its targets, from pcmk_host_map."""
-        return host_map(self.parameters.get("pcmk_host_map", ""))
+        return parse_host_map(self.parameters.get("pcmk_host_map", ""))
 
     @property
     def check(self) -> str:
@@ -101,7 +101,7 @@ class Device:
         return base + drawn % ((most - base) // 1000 + 1) * 1000
 
 
-def host_map(text: str) -> dict[str, str]:
+def parse_host_map(text: str) -> dict[str, str]:
     """Parse a map such as ``node1:1;node2:2``; a value with several ports is kept as it is.
 
     >>> host_map("node1:1;node2:2,3 node3=x")
@@ -118,22 +118,26 @@ def host_map(text: str) -> dict[str, str]:
 def _delay(text: str, target: str) -> int:
     """The value of pcmk_delay_base for a target in ms: one duration for all, or a map from targets to durations."""
     if ":" in text:
-        text = host_map(text).get(target, "")
+        text = parse_host_map(text).get(target, "")
     return parse_duration(text) or 0
 
 
-def configured(stage: Stage, node: str) -> list[Device]:
+def list_configured_devices(stage: MutableCluster, node: str) -> list[FenceDevice]:
     """The enabled devices in the node's copy of the CIB, by id."""
     cib = stage.stacks[node].cib
-    return list(_from(_Key(cib), int(stage.now), stage.timezone, stage.stand_ins)) if cib is not None else []
+    return (
+        list(_read_devices_cached(_CacheKey(cib), int(stage.now), stage.timezone, stage.stand_ins))
+        if cib is not None
+        else []
+    )
 
 
-def configured_in(cib: Cib, now: int) -> tuple[Device, ...]:
+def read_devices(cib: Cib, now: int) -> tuple[FenceDevice, ...]:
     """The enabled devices in a CIB that no machine runs, at a time in epoch seconds."""
-    return _from(_Key(cib), now, "UTC", frozenset())
+    return _read_devices_cached(_CacheKey(cib), now, "UTC", frozenset())
 
 
-class _Key:
+class _CacheKey:
     """A configuration as a cache key, compared by identity: unchanged configurations are shared between CIBs."""
 
     __slots__ = ("cib",)
@@ -145,21 +149,21 @@ class _Key:
         return hash(id(self.cib.configuration))
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, _Key) and other.cib.configuration is self.cib.configuration
+        return isinstance(other, _CacheKey) and other.cib.configuration is self.cib.configuration
 
 
 @lru_cache(maxsize=32)
-def _from(key: _Key, now: int, timezone: str, stand_ins: frozenset[str]) -> tuple[Device, ...]:
+def _read_devices_cached(key: _CacheKey, now: int, timezone: str, stand_ins: frozenset[str]) -> tuple[FenceDevice, ...]:
     bare = key.cib.with_section(Element("status"))
-    cluster = unpack_cluster(bare, now, zone=zone(timezone))
+    cluster = unpack_cluster(bare, now, zone=get_timezone(timezone))
     found = [leaf for leaf in cluster.leaves() if leaf.is_fence_device and leaf.target_role is not Role.STOPPED]
     for element in bare.constraints.all("rsc_location") if found else ():
         unpack_location(cluster, element)
-    devices = {leaf.configured_id: _device(leaf, cluster, stand_ins) for leaf in found}
+    devices = {leaf.configured_id: _build_device(leaf, cluster, stand_ins) for leaf in found}
     return tuple(devices[name] for name in sorted(devices))
 
 
-def _device(leaf: Primitive, cluster: Cluster, stand_ins: frozenset[str]) -> Device:
+def _build_device(leaf: Primitive, cluster: WorkingSet, stand_ins: frozenset[str]) -> FenceDevice:
     """Build a device; it is banned from nodes on which its location constraints, or its parents', do not allow it."""
     scores: dict[str, int] = {}
     for location in cluster.locations:
@@ -168,36 +172,36 @@ def _device(leaf: Primitive, cluster: Cluster, stand_ins: frozenset[str]) -> Dev
                 scores[each.node.name] = add(scores.get(each.node.name, 0), each.score)
     unnamed = 0 if cluster.options.symmetric else -INFINITY
     banned = frozenset(node.name for node in cluster.nodes if scores.get(node.name, unnamed) < 0)
-    agent = fence_agent(leaf.type, stand_ins)
-    return Device(leaf.configured_id, leaf.type, dict(parameters(leaf)), banned, agent)
+    agent = find_fence_agent(leaf.type, stand_ins)
+    return FenceDevice(leaf.configured_id, leaf.type, dict(parameters(leaf)), banned, agent)
 
 
-def registered(stage: Stage, node: str) -> list[Device]:
+def list_registered_devices(stage: MutableCluster, node: str) -> list[FenceDevice]:
     """The devices that the fencer of a node has registered."""
     if stage.stacks[node].fencer is None:
         return []
-    return [device for device in configured(stage, node) if node not in device.banned]
+    return [device for device in list_configured_devices(stage, node) if node not in device.banned]
 
 
-def device_on(stage: Stage, node: str, name: str) -> Device | None:
+def find_device(stage: MutableCluster, node: str, name: str) -> FenceDevice | None:
     """The registered device of that name, or None."""
-    return next((one for one in registered(stage, node) if one.id == name), None)
+    return next((one for one in list_registered_devices(stage, node) if one.id == name), None)
 
 
-def use_of(stage: Stage, node: str, device: Device, target: str = "") -> Use:
+def build_call(stage: MutableCluster, node: str, device: FenceDevice, target: str = "") -> FenceCall:
     """The use of a device by a node; its `plug` is the target's name in pcmk_host_map, else the node name."""
-    return Use(stage, node, device.parameters, target, device.aliases.get(target, target))
+    return FenceCall(stage, node, device.parameters, target, device.aliases.get(target, target))
 
 
-def listed(stage: Stage, node: str, device: Device) -> list[str] | None:
+def list_device_targets(stage: MutableCluster, node: str, device: FenceDevice) -> list[str] | None:
     """The targets that the device itself lists; None if it cannot list them."""
     agent = device.agent
-    if agent is None or not agent.lists or agent.problem(use_of(stage, node, device)):
+    if agent is None or not agent.lists or agent.find_problem(build_call(stage, node, device)):
         return None
-    return agent.targets(use_of(stage, node, device))
+    return agent.list_targets(build_call(stage, node, device))
 
 
-def can_fence(stage: Stage, node: str, device: Device, target: str) -> bool:
+def can_fence(stage: MutableCluster, node: str, device: FenceDevice, target: str) -> bool:
     """Whether the device can fence this target when it is used from that node."""
     plug = device.aliases.get(target, target)
     if device.agent is None or device.agent.by_target:
@@ -207,17 +211,17 @@ def can_fence(stage: Stage, node: str, device: Device, target: str) -> bool:
     if device.check == "static-list":
         return target in device.aliases if device.aliases and not device.hosts else target in device.hosts
     if device.check == "dynamic-list":
-        return plug in (listed(stage, node, device) or ())
-    return not device.agent.problem(use_of(stage, node, device, target))
+        return plug in (list_device_targets(stage, node, device) or ())
+    return not device.agent.find_problem(build_call(stage, node, device, target))
 
 
-def capable(stage: Stage, node: str, target: str) -> list[Device]:
+def list_capable_devices(stage: MutableCluster, node: str, target: str) -> list[FenceDevice]:
     """The devices with which the fencer of a node can fence a target, by priority."""
-    found = [device for device in registered(stage, node) if can_fence(stage, node, device, target)]
+    found = [device for device in list_registered_devices(stage, node) if can_fence(stage, node, device, target)]
     return sorted(found, key=lambda device: -device.priority)
 
 
-def device_problem(stage: Stage, node: str, device: Device) -> str:
+def find_device_problem(stage: MutableCluster, node: str, device: FenceDevice) -> str:
     """Why a device's monitor fails; "" if it succeeds."""
     agent = device.agent
-    return agent.monitor(use_of(stage, node, device)).reason if agent is not None else "No such file or directory"
+    return agent.monitor(build_call(stage, node, device)).reason if agent is not None else "No such file or directory"

@@ -12,47 +12,47 @@ from typing import TYPE_CHECKING
 from hasim.linux.power import power_off, power_on
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.world import Stage
+    from hasim.pacemaker.world import MutableCluster
 
 POWER_SWITCH = "192.168.0.250"
 HYPERVISOR = "192.168.0.251"
-BOARD_BELOW = 100
+BMC_OFFSET = 100
 """The difference between the last numbers of a server's address and its board's: .201 has its board at .101."""
 
 
-def board_of(address: str) -> str:
+def get_bmc_address(address: str) -> str:
     """The address of the management board of the server at ``address``.
 
     >>> board_of("192.168.0.201")
     '192.168.0.101'
     """
     network, _, number = address.rpartition(".")
-    return f"{network}.{int(number) - BOARD_BELOW}"
+    return f"{network}.{int(number) - BMC_OFFSET}"
 
 
 def hardware_hosts(addresses: Iterable[str]) -> frozenset[str]:
     """The addresses of all hardware that can fence the servers at these addresses."""
-    return frozenset({POWER_SWITCH, HYPERVISOR, *(board_of(address) for address in addresses)})
+    return frozenset({POWER_SWITCH, HYPERVISOR, *(get_bmc_address(address) for address in addresses)})
 
 
-def server_with_board(addresses: Mapping[str, str], board: str) -> str:
+def find_server_by_bmc(addresses: Mapping[str, str], board: str) -> str:
     """The machine whose board has this address; "" if there is none."""
-    return next((name for name, address in addresses.items() if board_of(address) == board), "")
+    return next((name for name, address in addresses.items() if get_bmc_address(address) == board), "")
 
 
-def outlet(stage: Stage, plug: str) -> str:
+def find_server_by_outlet(stage: MutableCluster, plug: str) -> str:
     """The machine at an outlet of the power switch, given by name or by number from 1; "" if there is none."""
     if plug.isdecimal() and 1 <= int(plug) <= len(stage.nodes):
         return stage.nodes[int(plug) - 1]
     return plug if plug in stage.nodes else ""
 
 
-def cut(stage: Stage, name: str) -> None:
+def cut_power(stage: MutableCluster, name: str) -> None:
     """Switch a machine off at once."""
     power_off(stage, name)
-    stage.rouse()
+    stage.wake_dormant()
 
 
-def restore(stage: Stage, name: str) -> None:
+def restore_power(stage: MutableCluster, name: str) -> None:
     """Switch a machine on, so that it boots."""
     power_on(stage, name)

@@ -7,10 +7,10 @@ This is what happens with ``stonith-watchdog-timeout`` when there is no fence de
 from __future__ import annotations
 
 from hasim.linux.fast_replace import replace
-from hasim.pacemaker.fencing.devices import configured
-from hasim.pacemaker.fencing.state import FenceOperation, Phase, fencers, keep
+from hasim.pacemaker.fencing.devices import list_configured_devices
+from hasim.pacemaker.fencing.state import FenceOperation, FencePhase, list_fencers, store_operation
 from hasim.pacemaker.sbd.watchdog_checks import watchdog_timeout
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.world import MutableCluster
 
 AGENT = "fence_watchdog"
 DEVICE = "watchdog"
@@ -19,24 +19,24 @@ PANIC = 1000
 """Ms until a node that is told to reset itself does so."""
 
 
-def resets_itself(stage: Stage, node: str, target: str) -> bool:
+def can_self_fence(stage: MutableCluster, node: str, target: str) -> bool:
     """Whether a fencer may rely on the target's watchdog.
 
     A configured device ``watchdog`` limits that to the nodes in its pcmk_host_list.
     """
     if not watchdog_timeout(stage, node):
         return False
-    limits = [device.hosts for device in configured(stage, node) if device.type == AGENT]
+    limits = [device.hosts for device in list_configured_devices(stage, node) if device.type == AGENT]
     return all(target in hosts for hosts in limits if hosts)
 
 
-def wait_for_reset(stage: Stage, operation: FenceOperation) -> str:
+def wait_for_reset(stage: MutableCluster, operation: FenceOperation) -> str:
     """Tell the target to reset itself, if it can still be told, and wait; return a line for the fencer's log."""
     owner, target = operation.owner, operation.target
-    if target in fencers(stage, owner):
-        stage.after(PANIC, "fence-panic", target, booted=stage.machines[target].booted)
+    if target in list_fencers(stage, owner):
+        stage.schedule(PANIC, "fence-panic", target, booted=stage.machines[target].booted)
     wait = watchdog_timeout(stage, owner)
-    waiting = replace(operation, phase=Phase.EXECUTING, delegate="", steps=())
-    keep(stage, owner, waiting)
-    stage.after(wait, "fence-assumed", owner, id=operation.id)
+    waiting = replace(operation, phase=FencePhase.EXECUTING, delegate="", steps=())
+    store_operation(stage, owner, waiting)
+    stage.schedule(wait, "fence-assumed", owner, id=operation.id)
     return f"Waiting {wait // 1000}s for {target} to self-fence ({operation.action}) for client {operation.client}"

@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING
 from hasim.linux.fast_replace import replace
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.world import Stage
+    from hasim.pacemaker.world import MutableCluster
 
 
-class Phase(StrEnum):
+class FencePhase(StrEnum):
     """The phase of an operation; the last two are final."""
 
     QUERYING = "querying"
@@ -23,7 +23,7 @@ class Phase(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Try:
+class FenceAttempt:
     """One way to carry out a step: ``peer`` uses ``device`` for ``action`` (off, on or reboot)."""
 
     peer: str
@@ -53,13 +53,13 @@ class FenceOperation:
     begun: int
     owner: str
     delay: int = 0
-    phase: Phase = Phase.QUERYING
+    phase: FencePhase = FencePhase.QUERYING
     delegate: str = ""
     completed: int = 0
     reason: str = ""
     errno: int = 0
     level: int = 0
-    steps: tuple[tuple[Try, ...], ...] = ()
+    steps: tuple[tuple[FenceAttempt, ...], ...] = ()
     attempt: int = 0
     delayed: bool = False
     used: tuple[str, ...] = ()
@@ -67,7 +67,7 @@ class FenceOperation:
     @property
     def ended(self) -> bool:
         """Whether the operation has succeeded or failed."""
-        return self.phase in (Phase.DONE, Phase.FAILED)
+        return self.phase in (FencePhase.DONE, FencePhase.FAILED)
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,29 +85,29 @@ class Fencer:
         return sorted(pending, key=lambda one: one.begun, reverse=True) + ended
 
 
-def fencers(stage: Stage, node: str) -> list[str]:
+def list_fencers(stage: MutableCluster, node: str) -> list[str]:
     """The nodes of the partition that have a running fencer, this node included."""
     corosync = stage.stacks[node].corosync
     members = corosync.members if corosync else ()
     return [name for name in members if stage.stacks[name].fencer is not None]
 
 
-def keep(stage: Stage, node: str, operation: FenceOperation) -> None:
+def store_operation(stage: MutableCluster, node: str, operation: FenceOperation) -> None:
     """Store the present state of an operation in every fencer that ``node`` reaches."""
-    for name in dict.fromkeys((*fencers(stage, node), node)):
+    for name in dict.fromkeys((*list_fencers(stage, node), node)):
         _put(stage, name, {operation.id: operation})
 
 
-def _put(stage: Stage, node: str, operations: Mapping[str, FenceOperation]) -> None:
+def _put(stage: MutableCluster, node: str, operations: Mapping[str, FenceOperation]) -> None:
     stack = stage.stacks[node]
     if stack.fencer is not None:
         known = {**stack.fencer.operations, **operations}
         stage.stacks[node] = replace(stack, fencer=replace(stack.fencer, operations=known))
 
 
-def exchange(stage: Stage, node: str) -> None:
+def sync_history(stage: MutableCluster, node: str) -> None:
     """Give all fencers of a partition the same operations; if they differ, the state of an ended operation counts."""
-    names = fencers(stage, node)
+    names = list_fencers(stage, node)
     merged: dict[str, FenceOperation] = {}
     for name in names:
         fencer = stage.stacks[name].fencer
@@ -118,9 +118,9 @@ def exchange(stage: Stage, node: str) -> None:
         _put(stage, name, merged)
 
 
-def forget_history(stage: Stage, node: str, target: str = "") -> None:
+def clear_history(stage: MutableCluster, node: str, target: str = "") -> None:
     """Delete ended operations, or those against ``target``, from every fencer that the node reaches."""
-    for name in fencers(stage, node):
+    for name in list_fencers(stage, node):
         stack = stage.stacks[name]
         if stack.fencer is not None:
             kept = {
@@ -131,7 +131,7 @@ def forget_history(stage: Stage, node: str, target: str = "") -> None:
             stage.stacks[name] = replace(stack, fencer=replace(stack.fencer, operations=kept))
 
 
-def operation_of(stage: Stage, node: str, number: str) -> FenceOperation | None:
+def find_operation(stage: MutableCluster, node: str, number: str) -> FenceOperation | None:
     """The operation with this id, as the fencer of a node knows it; None if it does not."""
     fencer = stage.stacks[node].fencer
     return fencer.operations.get(number) if fencer else None

@@ -12,18 +12,18 @@ from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.power import power_reset
 from hasim.linux.process import finish as end_process
-from hasim.linux.world import Event
-from hasim.pacemaker.daemon_state import controller_of, set_controller
+from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker.daemon_state import get_controller, set_controller
 from hasim.pacemaker.daemons import attributes, status_edits
-from hasim.pacemaker.daemons.cibstore import cib_of, update_status
-from hasim.pacemaker.daemons.controller import controllers, dc_of, is_dc, log, option
+from hasim.pacemaker.daemons.cibstore import get_cib, update_status
+from hasim.pacemaker.daemons.controller import find_dc, get_cluster_option, is_dc, list_controllers, log
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
 from hasim.pacemaker.daemons.transition_engine import abort, confirm
 from hasim.pacemaker.fencing.operation import GAVE_UP, NO_DEVICE, request
-from hasim.pacemaker.fencing.state import FenceOperation, Phase
-from hasim.pacemaker.remote.connection import fenced as fenced_remote
+from hasim.pacemaker.fencing.state import FenceOperation, FencePhase
+from hasim.pacemaker.remote.connection import record_fencing as fenced_remote
 from hasim.pacemaker.scheduler.transition import GraphAction
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.world import MutableCluster
 
 EXTERNAL = 1000
 """Ms from fencing that was not requested by the DC to the next run of the scheduler."""
@@ -33,7 +33,7 @@ DEFAULT_TIMEOUT, DEFAULT_ATTEMPTS = 60_000, 10
 
 
 @on("fence-action")
-def fence(stage: Stage, event: Event) -> None:
+def fence(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Request the fencing that an action of the transition asks for from the DC's fencer."""
     dc, action, number = event.node, event.data["action"], event.data["transition"]
     if stage.stacks[dc].fencer is None:
@@ -41,12 +41,12 @@ def fence(stage: Stage, event: Event) -> None:
         abort(stage, dc, "Stonith failed")
         return
     wanted = _wanted(action)
-    timeout = parse_duration(option(stage, dc, "stonith-timeout", "60s")) or DEFAULT_TIMEOUT
+    timeout = parse_duration(get_cluster_option(stage, dc, "stonith-timeout", "60s")) or DEFAULT_TIMEOUT
     text = f"Requesting fencing ({wanted}) of node {action.node}"
     log(stage, dc, "controld_execute_fence_action", f"{text} | action={action.id} timeout={timeout}")
-    client = f"{daemon_name(stage.dialect, 'controld')}.{controller_of(stage, dc).pid}"
+    client = f"{daemon_name(stage.dialect, 'controld')}.{get_controller(stage, dc).pid}"
     operation = request(stage, dc, action.node, wanted, client, timeout=timeout, delay=_delay(action))
-    waiting = {**controller_of(stage, dc).fencing, operation.id: (number, action.id)}
+    waiting = {**get_controller(stage, dc).fencing, operation.id: (number, action.id)}
     set_controller(stage, dc, fencing=waiting)
 
 
@@ -64,37 +64,39 @@ def _delay(action: GraphAction) -> int:
 
 
 @on("fencing-ended")
-def ended(stage: Stage, event: Event) -> None:
+def on_fencing_result(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Handle the result of a fencing operation in all controllers that the fencer reaches."""
     operation: FenceOperation = event.data["operation"]
-    members = controllers(stage, event.node)
+    members = list_controllers(stage, event.node)
     for name in members:
-        _tell(stage, name, operation)
-    done = operation.phase is Phase.DONE and operation.action != "on"
-    dc = dc_of(stage, event.node)
+        _notify_controller(stage, name, operation)
+    done = operation.phase is FencePhase.DONE and operation.action != "on"
+    dc = find_dc(stage, event.node)
     if done and operation.target in members:
-        _allegedly_fenced(stage, operation)
+        _handle_own_fencing(stage, operation)
         dc = dc if dc != operation.target else ""
     if dc:
-        _as_dc(stage, dc, operation)
+        _handle_as_dc(stage, dc, operation)
     elif done:
-        _remember(stage, event.node, operation.target)
+        _defer_cleanup(stage, event.node, operation.target)
 
 
-def _tell(stage: Stage, node: str, operation: FenceOperation) -> None:
-    verb = "was" if operation.phase is Phase.DONE else "was not"
+def _notify_controller(stage: MutableCluster, node: str, operation: FenceOperation) -> None:
+    verb = "was" if operation.phase is FencePhase.DONE else "was not"
     by = operation.delegate or "the cluster"
-    said = "OK" if operation.phase is Phase.DONE else operation.reason if operation.reason == NO_DEVICE else "Error"
+    said = (
+        "OK" if operation.phase is FencePhase.DONE else operation.reason if operation.reason == NO_DEVICE else "Error"
+    )
     text = f"Peer {operation.target} {verb} terminated ({operation.action}) by {by} on behalf of"
     log(stage, node, "handle_fence_notification", f"{text} {operation.client}@{operation.origin}: {said}")
 
 
-def _as_dc(stage: Stage, dc: str, operation: FenceOperation) -> None:
-    done = operation.phase is Phase.DONE
+def _handle_as_dc(stage: MutableCluster, dc: str, operation: FenceOperation) -> None:
+    done = operation.phase is FencePhase.DONE
     target = operation.target
-    own = controller_of(stage, dc).fencing.get(operation.id)
+    own = get_controller(stage, dc).fencing.get(operation.id)
     if done and operation.action != "on":
-        write_down(stage, dc, target)
+        mark_node_down(stage, dc, target)
     if done:
         _count(stage, dc, target, 0)
     if own is None:
@@ -102,26 +104,26 @@ def _as_dc(stage: Stage, dc: str, operation: FenceOperation) -> None:
             log(stage, dc, "handle_fence_notification", f"External fencing operation fenced {target}", "info")
             abort(stage, dc, "External Fencing Operation", delay=EXTERNAL)
         return
-    kept = {number: where for number, where in controller_of(stage, dc).fencing.items() if number != operation.id}
+    kept = {number: where for number, where in get_controller(stage, dc).fencing.items() if number != operation.id}
     set_controller(stage, dc, fencing=kept)
     if done:
         if operation.action == "on":
-            _note_unfenced(stage, dc, target, *own)
+            _record_unfencing(stage, dc, target, *own)
         confirm(stage, dc, *own)
-        run = controller_of(stage, dc).run
+        run = get_controller(stage, dc).run
         if run is not None and len(run.confirmed) == len(run.graph.actions):
             abort(stage, dc, "Resource state removal")  # unmanaged resources of the target can now start elsewhere
     else:
-        _failed(stage, dc, operation, *own)
+        _handle_failure(stage, dc, operation, *own)
 
 
-def _note_unfenced(stage: Stage, dc: str, target: str, transition: int, number: int) -> None:
+def _record_unfencing(stage: MutableCluster, dc: str, target: str, transition: int, number: int) -> None:
     """Store when a node was unfenced, and the digests of its devices' parameters.
 
     The scheduler requests unfencing again only if the parameters change (`tengine_stonith_callback` in
     daemons/controld/controld_fencing.c).
     """
-    run = controller_of(stage, dc).run
+    run = get_controller(stage, dc).run
     if run is None or run.number != transition or number not in run.graph.actions:
         return
     attributes.update(stage, dc, target, "#node-unfenced", str(int(stage.now)))
@@ -130,12 +132,12 @@ def _note_unfenced(stage: Stage, dc: str, target: str, transition: int, number: 
         attributes.update(stage, dc, target, f"#{name.replace('_', '-')}", known.get(f"CRM_meta_{name}"))
 
 
-def _failed(stage: Stage, dc: str, operation: FenceOperation, transition: int, action: int) -> None:
+def _handle_failure(stage: MutableCluster, dc: str, operation: FenceOperation, transition: int, action: int) -> None:
     """Request failed fencing again, unless there is no device for it or it has failed too often."""
     target = operation.target
-    failures = controller_of(stage, dc).fence_failures.get(target, 0) + 1
+    failures = get_controller(stage, dc).fence_failures.get(target, 0) + 1
     _count(stage, dc, target, failures)
-    limit = option(stage, dc, "stonith-max-attempts", str(DEFAULT_ATTEMPTS))
+    limit = get_cluster_option(stage, dc, "stonith-max-attempts", str(DEFAULT_ATTEMPTS))
     most = int(limit) if limit.isdecimal() else DEFAULT_ATTEMPTS
     hopeless = operation.reason == NO_DEVICE or failures >= most
     end = " and giving up for now" if operation.reason == NO_DEVICE else ""
@@ -149,23 +151,23 @@ def _failed(stage: Stage, dc: str, operation: FenceOperation, transition: int, a
     _stop_transition(stage, dc, restart=not hopeless)
 
 
-def _stop_transition(stage: Stage, dc: str, *, restart: bool) -> None:
+def _stop_transition(stage: MutableCluster, dc: str, *, restart: bool) -> None:
     """End the transition; without `restart`, the scheduler runs again only after some other event."""
     if restart:
         abort(stage, dc, "Stonith failed")
         return
-    run = controller_of(stage, dc).run
+    run = get_controller(stage, dc).run
     if run is not None and not run.aborted:
         log(stage, dc, "abort_transition_graph", f"Transition {run.number} aborted: Stonith failed", "notice")
         set_controller(stage, dc, run=replace(run, open=frozenset()))
 
 
-def _count(stage: Stage, dc: str, target: str, failures: int) -> None:
-    known = {name: count for name, count in controller_of(stage, dc).fence_failures.items() if name != target}
+def _count(stage: MutableCluster, dc: str, target: str, failures: int) -> None:
+    known = {name: count for name, count in get_controller(stage, dc).fence_failures.items() if name != target}
     set_controller(stage, dc, fence_failures={**known, target: failures} if failures else known)
 
 
-def write_down(stage: Stage, dc: str, target: str) -> None:
+def mark_node_down(stage: MutableCluster, dc: str, target: str) -> None:
     """Set the state of a fenced node to down, and delete its history and its transient attributes."""
     if stage.stacks[dc].cib is None:
         return
@@ -187,16 +189,16 @@ def write_down(stage: Stage, dc: str, target: str) -> None:
     update_status(stage, dc, edit)
 
 
-def _node_id(stage: Stage, dc: str, target: str) -> str:
+def _node_id(stage: MutableCluster, dc: str, target: str) -> str:
     """The id of a node in the configuration; "" if the cluster does not know the node."""
-    nodes = cib_of(stage, dc).nodes.children
+    nodes = get_cib(stage, dc).nodes.children
     return next((one.id for one in nodes if one.get("uname") == target), "")
 
 
 # -- a target that is still running ----------------------------------------------------------------------------------
 
 
-def _allegedly_fenced(stage: Stage, operation: FenceOperation) -> None:
+def _handle_own_fencing(stage: MutableCluster, operation: FenceOperation) -> None:
     """Make a running node that learns of its own fencing leave the cluster, as others have taken over its resources.
 
     Pacemaker ends at once without stopping any resource; with fence-reaction=panic the machine resets itself.
@@ -206,14 +208,14 @@ def _allegedly_fenced(stage: Stage, operation: FenceOperation) -> None:
     log(stage, node, "handle_fence_notification", f"We were allegedly just fenced by {by} for the cluster!", "crit")
     text = f"{node} hears that it was fenced, although it runs, and leaves the cluster"
     stage.record("fenced-alive", node, text, target=node)
-    if option(stage, node, "fence-reaction", "stop") == "panic":
-        stage.after(0, "fence-panic", node, booted=stage.machines[node].booted)
+    if get_cluster_option(stage, node, "fence-reaction", "stop") == "panic":
+        stage.schedule(0, "fence-panic", node, booted=stage.machines[node].booted)
     else:
-        stage.after(0, "fence-exit", node)
+        stage.schedule(0, "fence-exit", node)
 
 
 @on("fence-exit")
-def leave(stage: Stage, event: Event) -> None:
+def leave(stage: MutableCluster, event: ScheduledEvent) -> None:
     """End all of Pacemaker's daemons; the resources keep running."""
     launcher = stage.stacks[event.node].launcher
     if launcher is None:
@@ -229,7 +231,7 @@ def leave(stage: Stage, event: Event) -> None:
 
 
 @on("fence-panic")
-def panic(stage: Stage, event: Event) -> None:
+def panic(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Reset the machine."""
     machine = stage.machines[event.node]
     if machine.on and machine.booted == event.data["booted"]:
@@ -240,20 +242,20 @@ def panic(stage: Stage, event: Event) -> None:
 # -- a DC that was fenced -------------------------------------------------------------------------------------------
 
 
-def _remember(stage: Stage, node: str, target: str) -> None:
+def _defer_cleanup(stage: MutableCluster, node: str, target: str) -> None:
     """Have the controllers remember the fencing of the DC, so that the next DC records it."""
-    for name in controllers(stage, node):
-        known = controller_of(stage, name).to_clean
+    for name in list_controllers(stage, node):
+        known = get_controller(stage, name).to_clean
         set_controller(stage, name, to_clean=known | {target})
 
 
 @on("join")
-def clean_up(stage: Stage, event: Event) -> None:
+def clean_up(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Record the fencing of nodes that a new DC learned of before its election."""
     dc = event.node
     if not is_dc(stage, dc):
         return
-    for target in sorted(controller_of(stage, dc).to_clean):
-        if target not in controllers(stage, dc):
-            write_down(stage, dc, target)
+    for target in sorted(get_controller(stage, dc).to_clean):
+        if target not in list_controllers(stage, dc):
+            mark_node_down(stage, dc, target)
     set_controller(stage, dc, to_clean=frozenset())

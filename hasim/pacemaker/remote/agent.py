@@ -10,12 +10,22 @@ from typing import ClassVar
 
 from hasim.linux.fast_replace import replace
 from hasim.linux.machine import Machine
-from hasim.linux.reachability import NoAnswer, connect, resolve
-from hasim.pacemaker.agents.base import ERROR, NOT_RUNNING, OK, Again, Agent, Call, Done, Outcome, agent
-from hasim.pacemaker.daemon_state import controller_of, set_controller
+from hasim.linux.reachability import ConnectFailure, connect, resolve
+from hasim.pacemaker.agents.base import (
+    ERROR,
+    NOT_RUNNING,
+    OK,
+    ActionOutcome,
+    ActionPending,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
+    register_agent,
+)
+from hasim.pacemaker.daemon_state import get_controller, set_controller
 from hasim.pacemaker.remote import connection
-from hasim.pacemaker.remote.daemon import PORT, key_of
-from hasim.pacemaker.remote.router_node import linked, remoted_of
+from hasim.pacemaker.remote.daemon import PORT, read_authkey
+from hasim.pacemaker.remote.router_node import get_remoted, is_linked
 
 TIMED_OUT, FAILED = 2, 4
 """Execution statuses: no answer in time, and an operation that could not be run to its end."""
@@ -29,8 +39,8 @@ UNLIMITED = 60_000
 UNKNOWN_HOST = "Name or service not known"
 
 
-@agent("ocf:pacemaker:remote")
-class Remote(Agent):
+@register_agent("ocf:pacemaker:remote")
+class RemoteConnectionAgent(ResourceAgent):
     """A connection to a Pacemaker Remote node."""
 
     wide = True
@@ -39,11 +49,11 @@ class Remote(Agent):
     reloadable = frozenset({"reconnect_interval"})
     timeouts: ClassVar[Mapping[str, int]] = {"start": 60, "monitor": 30, "migrate_to": 60, "migrate_from": 60}
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Always false: a connection has no process on the machine, only the controller knows of it."""
         return False
 
-    def _problem(self, call: Call) -> str:
+    def _problem(self, call: AgentCall) -> str:
         """Why no connection can be made now; "" if it can."""
         name = call.request.resource
         address = resolve(call.stage, call.node, call.parameters.get("server") or call.parameters.get("addr") or name)
@@ -52,72 +62,74 @@ class Remote(Agent):
         text = call.parameters.get("port", "")
         port = int(text) if text.isdecimal() else PORT
         found = connect(call.stage, call.node, address, port)
-        if isinstance(found, NoAnswer):
+        if isinstance(found, ConnectFailure):
             return found.value
-        remoted = remoted_of(call.stage, found)
+        remoted = get_remoted(call.stage, found)
         if found != name or remoted is None or remoted.port != port or remoted.leaving:
-            return NoAnswer.REFUSED.value
-        trusted = key_of(call.stage, found) and key_of(call.stage, found) == key_of(call.stage, call.node)
+            return ConnectFailure.REFUSED.value
+        trusted = read_authkey(call.stage, found) and read_authkey(call.stage, found) == read_authkey(
+            call.stage, call.node
+        )
         return "" if trusted else "Key was rejected by service"
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Connect, again and again until it works or too little time is left."""
         name = call.request.resource
         reason = self._problem(call)
         if reason:
             if call.elapsed + LAST_TRY < (call.request.timeout or UNLIMITED):
-                return Again("", RETRY)
-            return Done(ERROR, f"{reason} without enough time to retry", 0, TIMED_OUT)
+                return ActionPending("", RETRY)
+            return ActionResult(ERROR, f"{reason} without enough time to retry", 0, TIMED_OUT)
         if call.phase != "trusted":
-            return Again("trusted", HANDSHAKE)
-        connection.open_to(call.stage, call.node, name)
+            return ActionPending("trusted", HANDSHAKE)
+        connection.connect(call.stage, call.node, name)
         if call.request.operation == "start":
-            connection.up(call.stage, call.node, name)
-        return Done(OK, after=0)
+            connection.mark_node_up(call.stage, call.node, name)
+        return ActionResult(OK, after=0)
 
-    def migrate_from(self, call: Call) -> Outcome:
+    def migrate_from(self, call: AgentCall) -> ActionOutcome:
         """Take the connection over from another node, which changes nothing for what runs there."""
         return self.start(call)
 
-    def migrate_to(self, call: Call) -> Outcome:
+    def migrate_to(self, call: AgentCall) -> ActionOutcome:
         """Expect that another node takes the connection over."""
-        known = connection.connection_of(call.stage, call.node, call.request.resource)
+        known = connection.get_connection(call.stage, call.node, call.request.resource)
         if known is not None:
-            kept = {**controller_of(call.stage, call.node).connections}
+            kept = {**get_controller(call.stage, call.node).connections}
             kept[call.request.resource] = replace(known, awaited=True, taken=False)
             set_controller(call.stage, call.node, connections=kept)
-        return Done(OK, after=0)
+        return ActionResult(OK, after=0)
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """Close the connection. Unless another node has taken it over, the Pacemaker Remote node is gone for now."""
         name = call.request.resource
-        known = connection.connection_of(call.stage, call.node, name)
+        known = connection.get_connection(call.stage, call.node, name)
         if known is not None and known.awaited and call.elapsed < call.request.timeout // 2:
-            return Again("", RETRY)
+            return ActionPending("", RETRY)
         connection.close(call.stage, call.node, name)
         if known is None or not known.taken:
-            connection.down(call.stage, call.node, name)
-        return Done(OK, after=0)
+            connection.mark_node_down(call.stage, call.node, name)
+        return ActionResult(OK, after=0)
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Ask the other end for a sign of life, and wait for it as long as the operation may take."""
         name = call.request.resource
-        known = connection.connection_of(call.stage, call.node, name)
+        known = connection.get_connection(call.stage, call.node, name)
         if known is None or known.taken:
-            return Done(NOT_RUNNING, "Remote connection inactive", 0)
+            return ActionResult(NOT_RUNNING, "Remote connection inactive", 0)
         if known.broken:
-            return Done(ERROR, "Lost connection to remote executor", 0, FAILED)
-        if linked(call.stage, call.node, name):
-            return Done(OK, after=1)
+            return ActionResult(ERROR, "Lost connection to remote executor", 0, FAILED)
+        if is_linked(call.stage, call.node, name):
+            return ActionResult(OK, after=1)
         if call.elapsed < call.request.timeout:
-            return Again("asked", min(RETRY, call.request.timeout - call.elapsed))
-        connection.silent(call.stage, call.node, name)
-        return Done(ERROR, "Remote executor did not respond", 0, TIMED_OUT)
+            return ActionPending("asked", min(RETRY, call.request.timeout - call.elapsed))
+        connection.drop_unresponsive(call.stage, call.node, name)
+        return ActionResult(ERROR, "Remote executor did not respond", 0, TIMED_OUT)
 
-    def reload(self, call: Call) -> Outcome:
+    def reload(self, call: AgentCall) -> ActionOutcome:
         """Accept another reconnect_interval, which only the scheduler looks at."""
-        return Done(OK, after=0)
+        return ActionResult(OK, after=0)
 
-    def reload_agent(self, call: Call) -> Outcome:
+    def reload_agent(self, call: AgentCall) -> ActionOutcome:
         """The same under its newer name."""
         return self.reload(call)

@@ -5,11 +5,11 @@ from __future__ import annotations
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.process import finish
-from hasim.linux.world import Event
-from hasim.pacemaker.daemon_log import pacemaker_log
-from hasim.pacemaker.daemon_state import Executor, Remoted, change
-from hasim.pacemaker.remote.router_node import keeper, linked
-from hasim.pacemaker.world import Stage
+from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker.daemon_log import log_pacemaker
+from hasim.pacemaker.daemon_state import ExecutorState, RemotedState, update_stack
+from hasim.pacemaker.remote.router_node import find_router_node, is_linked
+from hasim.pacemaker.world import MutableCluster
 
 NAMES = ("pacemaker-remoted", "pacemaker_remoted")
 """The program, and its name in Pacemaker 1.1."""
@@ -19,42 +19,42 @@ EXIT = 20
 """Ms from the end of the last connection, or from a signal without any, to the end of the process."""
 
 
-def settings(stage: Stage, node: str) -> dict[str, str]:
+def read_environment(stage: MutableCluster, node: str) -> dict[str, str]:
     """The variables that the unit's environment file sets."""
-    file = stage.machines[node].file("/etc/sysconfig/pacemaker")
+    file = stage.machines[node].find_file("/etc/sysconfig/pacemaker")
     lines = str(file.content).splitlines() if file is not None else []
     pairs = (line.partition("=") for line in lines if line.startswith("PCMK_"))
     return {name: value.strip().strip("\"'") for name, _, value in pairs}
 
 
-def key_of(stage: Stage, node: str) -> str:
+def read_authkey(stage: MutableCluster, node: str) -> str:
     """The content of the key file on a machine; "" if it has none."""
-    file = stage.machines[node].file(settings(stage, node).get("PCMK_authkey_location") or KEY)
+    file = stage.machines[node].find_file(read_environment(stage, node).get("PCMK_authkey_location") or KEY)
     return str(file.content) if file is not None else ""
 
 
-def log(stage: Stage, node: str, function: str, text: str, severity: str = "notice") -> None:
+def log(stage: MutableCluster, node: str, function: str, text: str, severity: str = "notice") -> None:
     """Write a log line of pacemaker-remoted."""
     remoted = stage.stacks[node].remoted
     name = NAMES[stage.dialect.has_early_daemons]
-    pacemaker_log(stage, node, name, remoted.pid if remoted else 0, function, text, severity)
+    log_pacemaker(stage, node, name, remoted.pid if remoted else 0, function, text, severity)
 
 
 @on("process-started")
-def started(stage: Stage, event: Event) -> None:
+def on_start(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Initialise a new pacemaker-remoted: an executor that knows no resource yet."""
     if event.data["name"] not in NAMES:
         return
     node, pid = event.node, event.data["pid"]
-    text = settings(stage, node).get("PCMK_remote_port", "")
+    text = read_environment(stage, node).get("PCMK_remote_port", "")
     port = int(text) if text.isdecimal() and 0 < int(text) < 65536 else PORT
-    change(stage, node, remoted=Remoted(pid, port), executor=Executor(pid))
+    update_stack(stage, node, remoted=RemotedState(pid, port), executor=ExecutorState(pid))
     log(stage, node, "main", "Starting Pacemaker remote executor")
     log(stage, node, "main", "Pacemaker remote executor successfully started and accepting connections")
 
 
 @on("process-ended")
-def ended(stage: Stage, event: Event) -> None:
+def on_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Drop the state of a pacemaker-remoted that has ended; the kernel closes its connection."""
     stack = stage.stacks[event.node]
     if stack.remoted is None or stack.remoted.pid != event.data["pid"]:
@@ -64,14 +64,14 @@ def ended(stage: Stage, event: Event) -> None:
             "killed", event.node, f"{event.data['name']} on {event.node} was killed", process=event.data["name"]
         )
     client = stack.remoted.client
-    heard = client and linked(stage, client, event.node)
-    change(stage, event.node, remoted=None, executor=None)
+    heard = client and is_linked(stage, client, event.node)
+    update_stack(stage, event.node, remoted=None, executor=None)
     if heard:
-        stage.tell("remote-closed", client, remote=event.node)
+        stage.emit("remote-closed", client, remote=event.node)
 
 
 @on("process-signalled")
-def signalled(stage: Stage, event: Event) -> None:
+def on_signal(stage: MutableCluster, event: ScheduledEvent) -> None:
     """On SIGTERM, ask the cluster to stop everything here first; without a connection, end at once.
 
     Pacemaker 2.1.5 asks as well, but does not wait for the answer. Releases before and after it do.
@@ -79,39 +79,39 @@ def signalled(stage: Stage, event: Event) -> None:
     remoted = stage.stacks[event.node].remoted
     if remoted is None or remoted.pid != event.data["pid"] or event.data["signal"] not in (2, 15) or remoted.leaving:
         return
-    host = keeper(stage, event.node)
-    if not remoted.client or remoted.client != host or not linked(stage, host, event.node):
-        stage.after(EXIT, "remoted-exit", event.node, pid=remoted.pid)
+    host = find_router_node(stage, event.node)
+    if not remoted.client or remoted.client != host or not is_linked(stage, host, event.node):
+        stage.schedule(EXIT, "remoted-exit", event.node, pid=remoted.pid)
         return
     log(stage, event.node, "handle_shutdown_ack", "Sending shutdown request to cluster", "info")
-    change(stage, event.node, remoted=replace(remoted, leaving=True))
-    stage.tell("remote-leaves", host, remote=event.node)
+    update_stack(stage, event.node, remoted=replace(remoted, leaving=True))
+    stage.emit("remote-leaves", host, remote=event.node)
     if stage.machines[event.node].packages.get("pacemaker-libs", "").startswith("2.1.5-"):
         finish(stage, event.node, remoted.pid, 0)
 
 
-def forget_recurring(stage: Stage, node: str) -> None:
+def cancel_recurring(stage: MutableCluster, node: str) -> None:
     """Cancel the recurring operations, which end with the connection that asked for them."""
     executor = stage.stacks[node].executor
     if executor is not None:
         for one in executor.recurring.values():
             stage.cancel(one.event)
-        change(stage, node, executor=replace(executor, recurring={}))
+        update_stack(stage, node, executor=replace(executor, recurring={}))
 
 
-def left(stage: Stage, node: str) -> None:
+def on_disconnect(stage: MutableCluster, node: str) -> None:
     """The cluster has closed its connection; a daemon that waits for that ends."""
     remoted = stage.stacks[node].remoted
     if remoted is None:
         return
-    forget_recurring(stage, node)
-    change(stage, node, remoted=replace(remoted, client=""))
+    cancel_recurring(stage, node)
+    update_stack(stage, node, remoted=replace(remoted, client=""))
     if remoted.leaving:
-        stage.after(EXIT, "remoted-exit", node, pid=remoted.pid)
+        stage.schedule(EXIT, "remoted-exit", node, pid=remoted.pid)
 
 
 @on("remoted-exit")
-def leave(stage: Stage, event: Event) -> None:
+def leave(stage: MutableCluster, event: ScheduledEvent) -> None:
     """End the process in an orderly way."""
     remoted = stage.stacks[event.node].remoted
     if remoted is not None and remoted.pid == event.data["pid"]:

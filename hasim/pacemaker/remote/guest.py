@@ -1,6 +1,6 @@
 """Guest nodes: machines inside another machine, which run as long as their process there.
 
-A virtual machine or a container is a process on its host; its data name the machine in it (:class:`Inside`). When the
+A virtual machine or a container is a process on its host; its data name the machine in it (:class:`GuestSpec`). When the
 process starts, the machine boots; when it ends, whatever the reason, the machine is off.
 """
 
@@ -13,18 +13,18 @@ from dataclasses import dataclass
 from hasim.linux.fast_replace import replace
 from hasim.linux.libvirt import MOVED
 from hasim.linux.log import syslog
-from hasim.linux.machine import Address, Interface, Machine, Power
+from hasim.linux.machine import InterfaceAddress, Machine, NetworkInterface, PowerState
 from hasim.linux.mutable_world import on
 from hasim.linux.packages.base_image import install
 from hasim.linux.power import power_off, power_on, without_power
 from hasim.linux.process import Process, finish
-from hasim.linux.reachability import is_address, listed
-from hasim.linux.world import Event
+from hasim.linux.reachability import is_address, lookup_hosts_file
+from hasim.linux.world import ScheduledEvent
 from hasim.pacemaker.daemon_state import NodeStack
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.world import MutableCluster
 
 INSIDE = "inside"
-"""The name under which a process has its :class:`Inside` among its data."""
+"""The name under which a process has its :class:`GuestSpec` among its data."""
 VIRTUAL_BOOT, CONTAINER_BOOT = 8000, 300
 """Ms from the start of the process until the machine's services start; hardware takes longer."""
 WANTED = "/etc/systemd/system/multi-user.target.wants"
@@ -33,7 +33,7 @@ _PUBLISHED = re.compile(r"(?:^| )-p (?:([\d.]+):)?(\d+):(\d+)(?:/\w+)?(?= |$)")
 
 
 @dataclass(frozen=True, slots=True)
-class Inside:
+class GuestSpec:
     """The machine in a process: its name, its address and pacemaker-remoted's port ("" for the usual ones).
 
     A container has no address of its own: ``published`` are the (address, port) of its host that lead to it.
@@ -46,15 +46,15 @@ class Inside:
     published: frozenset[tuple[str, int]] = frozenset()
 
 
-def guest_in(meta: Mapping[str, str]) -> Inside | None:
+def read_guest_spec(meta: Mapping[str, str]) -> GuestSpec | None:
     """The guest node that a resource launches, by the meta-attributes in its request; None if it launches none."""
     name = meta.get("CRM_meta_remote_node")
     if not name:
         return None
-    return Inside(name, meta.get("CRM_meta_remote_addr", ""), meta.get("CRM_meta_remote_port", ""))
+    return GuestSpec(name, meta.get("CRM_meta_remote_addr", ""), meta.get("CRM_meta_remote_port", ""))
 
 
-def container_in(parameters: Mapping[str, str]) -> Inside | None:
+def read_container_spec(parameters: Mapping[str, str]) -> GuestSpec | None:
     """The node in a bundle's container, by the options that the cluster gives it; None for other containers."""
     options = parameters.get("run_opts", "")
     name, port = re.search(r"(?:^| )-h (\S+)", options), re.search(r"PCMK_remote_port=(\d+)", options)
@@ -63,33 +63,33 @@ def container_in(parameters: Mapping[str, str]) -> Inside | None:
     if name is None or port is None:
         return None
     ports = frozenset((address, int(outer)) for address, outer, _ in _PUBLISHED.findall(options))
-    return Inside(name[1], "", port[1], container=True, published=ports or frozenset({("", int(port[1]))}))
+    return GuestSpec(name[1], "", port[1], container=True, published=ports or frozenset({("", int(port[1]))}))
 
 
-def process_of(stage: Stage, name: str) -> tuple[str, Process] | None:
+def find_guest_process(stage: MutableCluster, name: str) -> tuple[str, Process] | None:
     """The process that runs a machine, and its host; None if the machine is no guest or does not run."""
     host = stage.network.carriers.get(name, "")
     found = stage.machines[host].processes.by_pid.values() if host in stage.machines else ()
     return next(((host, one) for one in found if _inside(one) is not None and _inside(one).name == name), None)  # type: ignore[union-attr]
 
 
-def _inside(process: Process) -> Inside | None:
+def _inside(process: Process) -> GuestSpec | None:
     found = process.data.get(INSIDE)
-    return found if isinstance(found, Inside) else None
+    return found if isinstance(found, GuestSpec) else None
 
 
 @on("process-started")
-def started(stage: Stage, event: Event) -> None:
+def on_start(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Boot the machine in a new process, or go on with one that another host has handed over.
 
     If two hosts start the same machine, as in a split cluster, its second copy is the one that is seen from then on.
     """
-    process = stage.machines[event.node].process(event.data["pid"])
+    process = stage.machines[event.node].find_process(event.data["pid"])
     inside = _inside(process) if process is not None else None
     if process is None or inside is None:
         return
     known = stage.machines.get(inside.name)
-    if known is not None and known.power is not Power.OFF and not process.data.get(MOVED):
+    if known is not None and known.power is not PowerState.OFF and not process.data.get(MOVED):
         rest = {name: host for name, host in stage.network.carriers.items() if name != inside.name}
         stage.network = replace(stage.network, carriers=rest)
         power_off(stage, inside.name)
@@ -101,11 +101,11 @@ def started(stage: Stage, event: Event) -> None:
     forwards |= {(address or own, port): inside.name for address, port in inside.published}
     carriers = {**network.carriers, inside.name: event.node}
     stage.network = replace(network, carriers=carriers, forwards=forwards)
-    if stage.machines[inside.name].power is Power.OFF:
+    if stage.machines[inside.name].power is PowerState.OFF:
         power_on(stage, inside.name, CONTAINER_BOOT if inside.container else VIRTUAL_BOOT)
 
 
-def _install(stage: Stage, host: str, inside: Inside) -> None:
+def _install(stage: MutableCluster, host: str, inside: GuestSpec) -> None:
     """Make the machine: it has the programs and files of its host, but Pacemaker Remote instead of a cluster."""
     image = without_power(stage.machines[host])
     files = image.files
@@ -118,30 +118,30 @@ def _install(stage: Stage, host: str, inside: Inside) -> None:
         machine = replace(machine, files=machine.files.link(f"{WANTED}/pacemaker_remote.service", unit))
     machine = machine.with_file("/etc/hostname", f"{inside.name}\n", now=stage.now)
     if inside.port:
-        machine = machine.appended("/etc/sysconfig/pacemaker", f"PCMK_remote_port={inside.port}\n", now=stage.now)
+        machine = machine.append_to_file("/etc/sysconfig/pacemaker", f"PCMK_remote_port={inside.port}\n", now=stage.now)
     address = _address(stage, host, inside)
     stage.machines[inside.name] = replace(machine, interfaces=_interfaces(machine, address), booted=0)
     stage.stacks.setdefault(inside.name, NodeStack())
     stage.network = replace(stage.network, addresses={**stage.network.addresses, inside.name: address})
-    if listed(stage, host, inside.name) is None and not inside.container:
+    if lookup_hosts_file(stage, host, inside.name) is None and not inside.container:
         for name, each in stage.machines.items():
-            stage.machines[name] = each.appended("/etc/hosts", f"{address} {inside.name}\n", now=stage.now)
+            stage.machines[name] = each.append_to_file("/etc/hosts", f"{address} {inside.name}\n", now=stage.now)
 
 
-def _interfaces(machine: Machine, address: str) -> tuple[Interface, ...]:
+def _interfaces(machine: Machine, address: str) -> tuple[NetworkInterface, ...]:
     """The loopback and one network card, which is called like that of the host."""
     loopback, card = machine.interfaces[0], machine.interfaces[1]
     mac = "52:54:" + ":".join(f"{int(part):02x}" for part in address.split("."))
     broadcast = f"{address.rpartition('.')[0]}.255"
-    own = Address(address, 24, broadcast, card.name, permanent=True)
-    return loopback, Interface(card.name, mac, (own,))
+    own = InterfaceAddress(address, 24, broadcast, card.name, permanent=True)
+    return loopback, NetworkInterface(card.name, mac, (own,))
 
 
-def _address(stage: Stage, host: str, inside: Inside) -> str:
+def _address(stage: MutableCluster, host: str, inside: GuestSpec) -> str:
     """Where the machine is found: as configured, else as /etc/hosts says, else the next free address."""
     if is_address(inside.address):
         return inside.address
-    known = listed(stage, host, inside.address or inside.name)
+    known = lookup_hosts_file(stage, host, inside.address or inside.name)
     if known is not None:
         return known
     network = "10.88.0" if inside.container else "192.168.0"
@@ -151,21 +151,21 @@ def _address(stage: Stage, host: str, inside: Inside) -> str:
 
 
 @on("process-ended")
-def ended(stage: Stage, event: Event) -> None:
+def on_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Switch a machine off with the process that ran it, unless another host has taken it over."""
     inside = _inside(event.data["process"])
     if inside is not None and stage.network.carriers.get(inside.name) == event.node:
-        if stage.machines[inside.name].power is not Power.OFF:
+        if stage.machines[inside.name].power is not PowerState.OFF:
             syslog(stage, event.node, "kernel", f"{inside.name} is off")
             power_off(stage, inside.name)
 
 
 @on("machine-off")
-def power_lost(stage: Stage, event: Event) -> None:
+def on_power_loss(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Switch off the guests of a host that is off, and end the process of a guest that is off."""
     for name, host in stage.network.carriers.items():
         if host == event.node:
             power_off(stage, name)
-    found = process_of(stage, event.node)
+    found = find_guest_process(stage, event.node)
     if found is not None:
         finish(stage, found[0], found[1].pid, 0)

@@ -1,7 +1,7 @@
 """Which cluster node's controller has operations run on a node, and receives their results.
 
 A cluster node's own controller does. A Pacemaker Remote node is served by the cluster node that is connected to it.
-Everything that concerns "the controller of a node" asks :func:`keeper`, so nothing else tells the two apart.
+Everything that concerns "the controller of a node" asks :func:`find_router_node`, so nothing else tells the two apart.
 """
 
 from __future__ import annotations
@@ -13,11 +13,11 @@ from hasim.linux.reachability import connect
 
 if TYPE_CHECKING:
     from hasim.cib import Element
-    from hasim.pacemaker.daemon_state import Remoted
-    from hasim.pacemaker.world import Stage
+    from hasim.pacemaker.daemon_state import RemotedState
+    from hasim.pacemaker.world import MutableCluster
 
 
-def keeper(stage: Stage, node: str) -> str:
+def find_router_node(stage: MutableCluster, node: str) -> str:
     """The cluster node whose controller serves a node, perhaps the node itself; "" if nobody is connected to it."""
     stack = stage.stacks.get(node)
     if stack is not None and (stack.corosync is not None or stack.launcher is not None or stack.controller is not None):
@@ -33,17 +33,17 @@ def keeper(stage: Stage, node: str) -> str:
     return holders[0] if holders else ""
 
 
-def remoted_of(stage: Stage, node: str) -> Remoted | None:
+def get_remoted(stage: MutableCluster, node: str) -> RemotedState | None:
     """The pacemaker-remoted of a machine; None if there is none, or no such machine."""
     stack = stage.stacks.get(node)
     return stack.remoted if stack is not None else None
 
 
-def linked(stage: Stage, host: str, node: str) -> bool:
+def is_linked(stage: MutableCluster, host: str, node: str) -> bool:
     """Whether packets pass between the controller on ``host`` and the executor that runs operations on ``node``."""
     if host == node:
         return True
-    remoted = remoted_of(stage, node)
+    remoted = get_remoted(stage, node)
     if remoted is None or host not in stage.machines or not stage.machines[host].on:
         return False
     places = {(address, remoted.port) for address in stage.machines[node].addresses}

@@ -10,12 +10,12 @@ from hasim.linux.kernel_modules import has_watchdog
 from hasim.linux.log import syslog
 from hasim.linux.mutable_world import on
 from hasim.linux.process import TERM, finish, spawn
-from hasim.linux.services.launch import Launch, Launched, daemon
-from hasim.linux.world import Event
-from hasim.pacemaker.daemon_state import change
-from hasim.pacemaker.sbd.disk import CLEAR, EXIT, Disk, Slot, Times, initialised, write
-from hasim.pacemaker.sbd.state import NONE, Sbd, Settings, read_settings
-from hasim.pacemaker.world import Stage
+from hasim.linux.services.launch import LaunchRequest, LaunchResult, daemon
+from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker.daemon_state import update_stack
+from hasim.pacemaker.sbd.disk import CLEAR, EXIT, MessageSlot, SbdDisk, SbdTimeouts, find_initialised_disk, write
+from hasim.pacemaker.sbd.state import NONE, SbdDaemon, SbdSettings, read_settings
+from hasim.pacemaker.world import MutableCluster
 
 STARTUP = 50
 RETRY, PATIENCE = 1000, 120_000
@@ -28,41 +28,41 @@ NO_SYNC = (
 FENCED_BEFORE = "Found fencing message - aborting start-up. Manual intervention required!"
 
 
-def log(stage: Stage, node: str, text: str, severity: str = "notice", watcher: str = "") -> None:
+def log(stage: MutableCluster, node: str, text: str, severity: str = "notice", watcher: str = "") -> None:
     """Write a log line of sbd, or of one of its watchers."""
     sbd = stage.stacks[node].sbd
     head = f"{watcher:>10}: " if watcher else ""
     syslog(stage, node, "sbd", f"{head}{severity:>8}: {text}", sbd.pid if sbd else 0)
 
 
-def set_sbd(stage: Stage, node: str, **changes: Any) -> Sbd:
+def set_sbd(stage: MutableCluster, node: str, **changes: Any) -> SbdDaemon:
     """Replace fields of a node's running sbd and return it."""
     old = stage.stacks[node].sbd
     assert old is not None, f"no sbd on {node}"
     new = replace(old, **changes)
-    change(stage, node, sbd=new)
+    update_stack(stage, node, sbd=new)
     return new
 
 
-def current(stage: Stage, event: Event) -> Sbd | None:
+def get_active_sbd(stage: MutableCluster, event: ScheduledEvent) -> SbdDaemon | None:
     """The running sbd that an event belongs to; None if it has ended."""
     sbd = stage.stacks[event.node].sbd
     return sbd if sbd is not None and sbd.pid == event.data["pid"] else None
 
 
 @daemon("/usr/sbin/sbd")
-def launch(stage: linux.Stage, node: str, request: Launch) -> Launched:
+def launch(stage: linux.MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:
     """Start sbd as the main process of its service; it is ready when it has opened the watchdog."""
-    assert isinstance(stage, Stage)
+    assert isinstance(stage, MutableCluster)
     pid = spawn(stage, node, "sbd", "sbd: inquisitor", unit=request.unit.name)
     settings = read_settings(request.environment, request.words)
-    change(stage, node, sbd=Sbd(pid, settings, stage.time, fed=stage.time))
+    update_stack(stage, node, sbd=SbdDaemon(pid, settings, stage.time, fed=stage.time))
     stage.machines[node] = stage.machines[node].with_file(PID_FILE, f"{pid:>10}\n", now=stage.now)
-    stage.after(STARTUP, "sbd-start", node, pid=pid)
-    return Launched(pid, ready=False)
+    stage.schedule(STARTUP, "sbd-start", node, pid=pid)
+    return LaunchResult(pid, ready=False)
 
 
-def give_up(stage: Stage, node: str, reason: str, severity: str = "error") -> None:
+def exit_with_error(stage: MutableCluster, node: str, reason: str, severity: str = "error") -> None:
     """End an sbd that cannot start."""
     log(stage, node, reason, severity)
     sbd = stage.stacks[node].sbd
@@ -71,78 +71,80 @@ def give_up(stage: Stage, node: str, reason: str, severity: str = "error") -> No
 
 
 @on("sbd-start")
-def start(stage: Stage, event: Event) -> None:
+def start(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Wait for the first disk that can be read, whose times count for all, and then as long as SBD_DELAY_START says."""
-    node, sbd = event.node, current(stage, event)
+    node, sbd = event.node, get_active_sbd(stage, event)
     if sbd is None:
         return
     settings = sbd.settings
     if not settings.pacemaker and not stage.dialect.has_early_daemons:
-        give_up(stage, node, NO_SYNC)
+        exit_with_error(stage, node, NO_SYNC)
         return
-    disks = [disk for path in settings.devices if (disk := initialised(stage, node, path)) is not None]
+    disks = [disk for path in settings.devices if (disk := find_initialised_disk(stage, node, path)) is not None]
     if settings.devices and not disks:
         if stage.time - sbd.began >= PATIENCE:
-            give_up(stage, node, f"No devices were available at start-up within {PATIENCE // 1000} seconds.")
+            exit_with_error(stage, node, f"No devices were available at start-up within {PATIENCE // 1000} seconds.")
         else:
-            stage.after(RETRY, "sbd-start", node, pid=sbd.pid)
+            stage.schedule(RETRY, "sbd-start", node, pid=sbd.pid)
         return
-    times = disks[0].times if disks else Times(watchdog=settings.timeout, msgwait=2 * settings.timeout)
+    times = disks[0].times if disks else SbdTimeouts(watchdog=settings.timeout, msgwait=2 * settings.timeout)
     set_sbd(stage, node, times=times)
     pause = 1000 * times.msgwait if settings.delay is None else settings.delay
-    stage.after(pause, "sbd-slots", node, pid=sbd.pid)
+    stage.schedule(pause, "sbd-slots", node, pid=sbd.pid)
 
 
 @on("sbd-slots")
-def take_slots(stage: Stage, event: Event) -> None:
+def allocate_slots(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Take a slot on each disk, or empty the one that the node has; with SBD_STARTMODE=clean, refuse an old message."""
-    node, sbd = event.node, current(stage, event)
+    node, sbd = event.node, get_active_sbd(stage, event)
     if sbd is None:
         return
     name = slot_name(node, sbd.settings)
-    found = {path: disk for path in sbd.settings.devices if (disk := usable(stage, node, sbd, path)) is not None}
+    found = {
+        path: disk for path in sbd.settings.devices if (disk := find_usable_disk(stage, node, sbd, path)) is not None
+    }
     slots = {path: disk.slot(name) for path, disk in found.items()}
     if sbd.settings.clean and any(slot is not None and slot.message not in (CLEAR, EXIT) for slot in slots.values()):
-        give_up(stage, node, FENCED_BEFORE, "warning")
+        exit_with_error(stage, node, FENCED_BEFORE, "warning")
         return
     for path, disk in found.items():
-        write(stage, node, path, disk.with_slot(Slot(name)))
+        write(stage, node, path, disk.with_slot(MessageSlot(name)))
     pause = 1000 * sbd.times.allocate if None in slots.values() else 0
-    number = stage.after(pause, "sbd-look", node, pid=sbd.pid)
+    number = stage.schedule(pause, "sbd-look", node, pid=sbd.pid)
     set_sbd(stage, node, look=number, fed=stage.time + pause)
 
 
-def slot_name(node: str, settings: Settings) -> str:
+def slot_name(node: str, settings: SbdSettings) -> str:
     """The name under which a node has its slot."""
     return settings.name or node
 
 
-def usable(stage: Stage, node: str, sbd: Sbd, path: str) -> Disk | None:
+def find_usable_disk(stage: MutableCluster, node: str, sbd: SbdDaemon, path: str) -> SbdDisk | None:
     """The disk at a path if the node can read it and its times are those of the first disk."""
-    disk = initialised(stage, node, path)
+    disk = find_initialised_disk(stage, node, path)
     return disk if disk is not None and disk.times == sbd.times else None
 
 
-def arm(stage: Stage, node: str) -> bool:
+def arm(stage: MutableCluster, node: str) -> bool:
     """Open the watchdog, which ends the start of sbd; return False if there is none, so that sbd has given up."""
     sbd = stage.stacks[node].sbd
     assert sbd is not None
     path = sbd.settings.watchdog
     if path != NONE and not has_watchdog(stage.machines[node], path):
         log(stage, node, f"Cannot open watchdog device '{path}': No such file or directory (2)", "error")
-        give_up(stage, node, "Not enough votes to proceed. Aborting start-up.")
+        exit_with_error(stage, node, "Not enough votes to proceed. Aborting start-up.")
         return False
-    for event in stage.pending("sbd-reset"):  # the watchdog that a killed sbd has left open is fed again
+    for event in stage.list_pending("sbd-reset"):  # the watchdog that a killed sbd has left open is fed again
         if event.node == node and not event.data.get("watchers"):
             stage.cancel(event.number)
     log(stage, node, f"Using watchdog device '{path}'" if path != NONE else "Watchdog disabled.")
     set_sbd(stage, node, armed=True, fed=stage.time)
-    stage.tell("process-ready", node, pid=sbd.pid)
+    stage.emit("process-ready", node, pid=sbd.pid)
     return True
 
 
 @on("process-ended")
-def ended(stage: Stage, event: Event) -> None:
+def on_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Let the watchdog reset the machine after the death of an sbd that could not close it.
 
     Without a disk, an sbd that systemd starts again may be in time to feed it. With disks, the watchers of the dead sbd
@@ -153,7 +155,7 @@ def ended(stage: Stage, event: Event) -> None:
         return
     stage.cancel(sbd.look)
     stage.cancel(sbd.reset)
-    change(stage, event.node, sbd=None)
+    update_stack(stage, event.node, sbd=None)
     orderly = event.data["signal"] in (None, TERM)
     if orderly or not sbd.armed:
         return
@@ -162,11 +164,11 @@ def ended(stage: Stage, event: Event) -> None:
     left = 1000 * sbd.times.loop if sbd.settings.devices else max(0, fed + sbd.timeout - stage.time)
     booted = stage.machines[event.node].booted
     watchers = bool(sbd.settings.devices)
-    stage.after(left, "sbd-reset", event.node, booted=booted, why="killed", watchers=watchers)
+    stage.schedule(left, "sbd-reset", event.node, booted=booted, why="killed", watchers=watchers)
 
 
 @on("process-ended")
-def pacemaker_ended(stage: Stage, event: Event) -> None:
+def on_pacemaker_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
     """After an orderly end of Pacemaker, feed the watchdog without it."""
     sbd = stage.stacks[event.node].sbd
     if sbd is not None and event.data["name"] == "pacemakerd" and event.data["status"] == 0:

@@ -16,7 +16,7 @@ from hasim.linux.fast_replace import replace
 from hasim.linux.mount_table import is_block_device
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.world import Stage
+    from hasim.pacemaker.world import MutableCluster
 
 STORAGES: Final[Mapping[str, str]] = {
     "/dev/sde": "192.168.0.241",
@@ -31,7 +31,7 @@ FENCING: Final = frozenset({RESET, OFF, CRASHDUMP})
 
 
 @dataclass(frozen=True, slots=True)
-class Times:
+class SbdTimeouts:
     """The times in a disk's header, in seconds.
 
     A node that does not read its disks for ``watchdog`` seconds is reset; a message is held to be delivered after
@@ -45,7 +45,7 @@ class Times:
 
 
 @dataclass(frozen=True, slots=True)
-class Slot:
+class MessageSlot:
     """The place for messages to one node: the last message, and the node that wrote it."""
 
     node: str
@@ -54,19 +54,19 @@ class Slot:
 
 
 @dataclass(frozen=True, slots=True)
-class Disk:
+class SbdDisk:
     """A shared disk; without a ``uuid`` it was never initialised for SBD."""
 
     storage: str
     uuid: str = ""
-    times: Times = Times()
-    slots: tuple[Slot, ...] = ()
+    times: SbdTimeouts = SbdTimeouts()
+    slots: tuple[MessageSlot, ...] = ()
 
-    def slot(self, node: str) -> Slot | None:
+    def slot(self, node: str) -> MessageSlot | None:
         """The slot of a node, whose name may be written in capitals or not; None if it has none."""
         return next((one for one in self.slots if one.node.lower() == node.lower()), None)
 
-    def with_slot(self, slot: Slot) -> Disk:
+    def with_slot(self, slot: MessageSlot) -> SbdDisk:
         """A copy with a new slot, or with another message in it."""
         others = [one.node for one in self.slots]
         if slot.node not in others:
@@ -74,12 +74,12 @@ class Disk:
         return replace(self, slots=tuple(slot if one.node == slot.node else one for one in self.slots))
 
 
-def shared_disks() -> dict[str, Disk]:
+def create_shared_disks() -> dict[str, SbdDisk]:
     """The disks of a new world, which nobody has initialised."""
-    return {path: Disk(storage) for path, storage in STORAGES.items()}
+    return {path: SbdDisk(storage) for path, storage in STORAGES.items()}
 
 
-def path_of(stage: Stage, node: str, path: str) -> str | None:
+def resolve_disk_path(stage: MutableCluster, node: str, path: str) -> str | None:
     """The shared disk behind a path on a node, which may be a link; None if there is no such block device."""
     machine = stage.machines[node]
     try:
@@ -89,50 +89,50 @@ def path_of(stage: Stage, node: str, path: str) -> str | None:
     return real if real in stage.disks and is_block_device(machine, real) else None
 
 
-def readable(stage: Stage, node: str, path: str) -> Disk | None:
+def find_readable_disk(stage: MutableCluster, node: str, path: str) -> SbdDisk | None:
     """The disk at a path if the node reaches its storage, else None."""
-    real = path_of(stage, node, path)
+    real = resolve_disk_path(stage, node, path)
     if real is None or not stage.machines[node].on:
         return None
     disk = stage.disks[real]
-    return disk if stage.network.host_answers(node, disk.storage) else None
+    return disk if stage.network.is_host_reachable(node, disk.storage) else None
 
 
-def initialised(stage: Stage, node: str, path: str) -> Disk | None:
+def find_initialised_disk(stage: MutableCluster, node: str, path: str) -> SbdDisk | None:
     """The disk at a path if the node reaches it and it has a header of SBD, else None."""
-    disk = readable(stage, node, path)
+    disk = find_readable_disk(stage, node, path)
     return disk if disk is not None and disk.uuid else None
 
 
-def write(stage: Stage, node: str, path: str, disk: Disk) -> None:
+def write(stage: MutableCluster, node: str, path: str, disk: SbdDisk) -> None:
     """Replace what is on the disk at a path, and tell "disk-written"."""
-    real = path_of(stage, node, path)
+    real = resolve_disk_path(stage, node, path)
     assert real is not None, path
     stage.disks[real] = disk
-    stage.tell("disk-written", node, path=real)
+    stage.emit("disk-written", node, path=real)
 
 
-def initialise(stage: Stage, node: str, path: str, times: Times) -> Disk:
+def initialise(stage: MutableCluster, node: str, path: str, times: SbdTimeouts) -> SbdDisk:
     """Write a new header and empty slots; the node must reach the disk."""
-    old = readable(stage, node, path)
+    old = find_readable_disk(stage, node, path)
     assert old is not None, path
     seed = hashlib.md5(f"{stage.time} {path} {old.uuid}".encode(), usedforsecurity=False).hexdigest()
     uuid = f"{seed[:8]}-{seed[8:12]}-4{seed[13:16]}-a{seed[17:20]}-{seed[20:]}"
-    new = Disk(old.storage, uuid, times)
+    new = SbdDisk(old.storage, uuid, times)
     write(stage, node, path, new)
     return new
 
 
-def send(stage: Stage, node: str, path: str, target: str, message: str, sender: str = "") -> bool:
+def send(stage: MutableCluster, node: str, path: str, target: str, message: str, sender: str = "") -> bool:
     """Write a message to the target's slot on one disk; return whether that was possible."""
-    disk = initialised(stage, node, path)
+    disk = find_initialised_disk(stage, node, path)
     slot = disk.slot(target) if disk is not None else None
     if disk is None or slot is None or message not in MESSAGES:
         return False
-    write(stage, node, path, disk.with_slot(Slot(slot.node, message, sender or node)))
+    write(stage, node, path, disk.with_slot(MessageSlot(slot.node, message, sender or node)))
     return True
 
 
-def enough(good: int, disks: int) -> bool:
+def is_majority(good: int, disks: int) -> bool:
     """Whether a message that was written to ``good`` of the disks counts as delivered: more than half of them."""
     return good > disks // 2

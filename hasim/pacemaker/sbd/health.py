@@ -9,10 +9,10 @@ from __future__ import annotations
 from enum import Enum, auto
 from typing import Final
 
-from hasim.pacemaker.cluster_status import View, view_of
-from hasim.pacemaker.daemons.controller import option
-from hasim.pacemaker.sbd.state import Sbd
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.cluster_status import ClusterStatus, read_cib_status
+from hasim.pacemaker.daemons.controller import get_cluster_option
+from hasim.pacemaker.sbd.state import SbdDaemon
+from hasim.pacemaker.world import MutableCluster
 
 PACEMAKER, CLUSTER = "pcmk", "cluster"
 """The names of the two watchers; those of the disks have the disks' paths as names."""
@@ -20,7 +20,7 @@ SELF_FENCING: Final = frozenset({"suicide", "fence"})
 """The values of no-quorum-policy with which a node without quorum has to be reset at once."""
 
 
-class Report(Enum):
+class HealthStatus(Enum):
     """The report of a watcher: the node is healthy, nothing is reported, or the node is unhealthy."""
 
     GOOD = auto()
@@ -28,34 +28,34 @@ class Report(Enum):
     BAD = auto()
 
 
-def pacemaker_report(stage: Stage, node: str, sbd: Sbd) -> tuple[Report, bool]:
+def check_pacemaker(stage: MutableCluster, node: str, sbd: SbdDaemon) -> tuple[HealthStatus, bool]:
     """The report about Pacemaker, and whether the node has quorum by its copy of the CIB."""
     stack = stage.stacks[node]
     if stack.launcher is None or stack.cib is None:
-        return Report.SILENT, False
-    seen = view_of(stack.cib, int(stage.now), stage.timezone)
+        return HealthStatus.SILENT, False
+    seen = read_cib_status(stack.cib, int(stage.now), stage.timezone)
     if seen.dc is None:
-        return Report.SILENT, False
+        return HealthStatus.SILENT, False
     return _of_view(stage, node, sbd, seen), seen.quorate
 
 
-def _of_view(stage: Stage, node: str, sbd: Sbd, seen: View) -> Report:
+def _of_view(stage: MutableCluster, node: str, sbd: SbdDaemon, seen: ClusterStatus) -> HealthStatus:
     state = seen.nodes.get(node, "offline")
     if state == "pending":
-        return Report.SILENT
+        return HealthStatus.SILENT
     if state in ("offline", "unclean"):
-        return Report.BAD
+        return HealthStatus.BAD
     if seen.quorate:
-        return Report.GOOD
+        return HealthStatus.GOOD
     if sbd.settings.devices:
-        return Report.BAD
+        return HealthStatus.BAD
     if not sbd.quorate:  # it has never had quorum since the start, so nothing can run on it yet
-        return Report.GOOD
-    policy = option(stage, node, "no-quorum-policy", "stop")
-    return Report.BAD if policy in SELF_FENCING else Report.SILENT
+        return HealthStatus.GOOD
+    policy = get_cluster_option(stage, node, "no-quorum-policy", "stop")
+    return HealthStatus.BAD if policy in SELF_FENCING else HealthStatus.SILENT
 
 
-def cluster_report(stage: Stage, node: str, sbd: Sbd) -> Report:
+def check_corosync(stage: MutableCluster, node: str, sbd: SbdDaemon) -> HealthStatus:
     """The report about Corosync.
 
     With two_node a single node keeps its quorum, so sbd does not trust that once it has seen both nodes. Nor does it
@@ -63,15 +63,15 @@ def cluster_report(stage: Stage, node: str, sbd: Sbd) -> Report:
     """
     corosync = stage.stacks[node].corosync
     if corosync is None or not corosync.ring[1]:
-        return Report.BAD
-    if corosync.conf.two_node and sbd.together and len(protected(stage, node)) == 1:
-        return Report.BAD
+        return HealthStatus.BAD
+    if corosync.conf.two_node and sbd.together and len(list_protected_nodes(stage, node)) == 1:
+        return HealthStatus.BAD
     device = corosync.conf.device
     late = device is not None and device.sync_timeout > sbd.timeout
-    return Report.BAD if late and not stage.dialect.has_early_daemons else Report.GOOD
+    return HealthStatus.BAD if late and not stage.dialect.has_early_daemons else HealthStatus.GOOD
 
 
-def protected(stage: Stage, node: str) -> list[str]:
+def list_protected_nodes(stage: MutableCluster, node: str) -> list[str]:
     """The members of the node's partition on which sbd runs."""
     corosync = stage.stacks[node].corosync
     return [name for name in corosync.members if stage.stacks[name].sbd is not None] if corosync else []

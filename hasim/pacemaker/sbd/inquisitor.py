@@ -6,16 +6,23 @@ Whether the watchdog is fed is decided as by `inquisitor_child` in `src/sbd-inqu
 
 from __future__ import annotations
 
-from hasim.i18n import say
+from hasim.i18n import translate
 from hasim.linux.mutable_world import on
 from hasim.linux.power import power_off, power_reset
 from hasim.linux.process import finish, spawn
-from hasim.linux.world import Event
-from hasim.pacemaker.sbd.daemon import NEVER, arm, current, log, set_sbd, slot_name, usable
-from hasim.pacemaker.sbd.disk import CLEAR, EXIT, FENCING, OFF, TEST, Slot, write
-from hasim.pacemaker.sbd.health import CLUSTER, PACEMAKER, Report, cluster_report, pacemaker_report, protected
-from hasim.pacemaker.sbd.state import Sbd
-from hasim.pacemaker.world import Stage
+from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker.sbd.daemon import NEVER, arm, find_usable_disk, get_active_sbd, log, set_sbd, slot_name
+from hasim.pacemaker.sbd.disk import CLEAR, EXIT, FENCING, OFF, TEST, MessageSlot, write
+from hasim.pacemaker.sbd.health import (
+    CLUSTER,
+    PACEMAKER,
+    HealthStatus,
+    check_corosync,
+    check_pacemaker,
+    list_protected_nodes,
+)
+from hasim.pacemaker.sbd.state import SbdDaemon
+from hasim.pacemaker.world import MutableCluster
 
 PERIOD = 1000
 """Ms between two looks."""
@@ -24,24 +31,24 @@ FRESH = 4000
 
 
 @on("sbd-look")
-def look(stage: Stage, event: Event) -> None:
+def poll(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Obey a message, ask all watchers, and feed the watchdog if enough of them have given a good report lately."""
-    node, sbd = event.node, current(stage, event)
+    node, sbd = event.node, get_active_sbd(stage, event)
     if sbd is None or sbd.look != event.number:
         return
     if sbd.asleep and not sbd.reset:  # nothing has changed until now, so it was fed at the last turn
         sbd = set_sbd(stage, node, fed=max(sbd.fed, stage.time - PERIOD))
     if _is_frozen(stage, node, sbd):
         if sbd.armed and not sbd.reset:
-            _starve(stage, node, sbd, "killed")
+            _stop_feeding(stage, node, sbd, "killed")
         _sleep(stage, node, steady=True)
         return
-    if _obeys(stage, node, sbd):
+    if _process_messages(stage, node, sbd):
         return
-    sbd, reports = _asked(stage, node, sbd)
+    sbd, reports = _poll_watchers(stage, node, sbd)
     fresh = {name for name, time in sbd.seen.items() if stage.time - time < FRESH}
     sbd = set_sbd(stage, node, seen={name: time if name in fresh else NEVER for name, time in sbd.seen.items()})
-    feeding = _feeds(sbd, fresh)
+    feeding = _should_feed(sbd, fresh)
     if feeding and not sbd.armed and _can_arm(sbd, fresh) and not arm(stage, node):
         return
     if PACEMAKER in fresh and CLUSTER in fresh:
@@ -50,36 +57,39 @@ def look(stage: Stage, event: Event) -> None:
         _feed(stage, node, sbd, bool(sbd.settings.devices) and not _reads_enough(sbd, fresh))
     elif sbd.armed and not sbd.reset:
         log(stage, node, f"Latency: No liveness for {PERIOD // 1000}s (healthy servants: {len(fresh)})", "warning")
-        _starve(stage, node, sbd, _reason(stage, node, sbd, fresh))
-    _watchers(stage, node, sbd)
-    _sleep(stage, node, all(report is Report.GOOD or name not in fresh for name, report in reports.items()))
+        _stop_feeding(stage, node, sbd, _reason(stage, node, sbd, fresh))
+    _start_watchers(stage, node, sbd)
+    _sleep(stage, node, all(report is HealthStatus.GOOD or name not in fresh for name, report in reports.items()))
 
 
-def _is_frozen(stage: Stage, node: str, sbd: Sbd) -> bool:
+def _is_frozen(stage: MutableCluster, node: str, sbd: SbdDaemon) -> bool:
     """Whether somebody has stopped the process with a signal, so that it does nothing at all."""
-    process = stage.machines[node].process(sbd.pid)
+    process = stage.machines[node].find_process(sbd.pid)
     return process is not None and process.stopped
 
 
-def _asked(stage: Stage, node: str, sbd: Sbd) -> tuple[Sbd, dict[str, Report]]:
+def _poll_watchers(stage: MutableCluster, node: str, sbd: SbdDaemon) -> tuple[SbdDaemon, dict[str, HealthStatus]]:
     """Ask all watchers; return sbd with the times of their last good reports, and what each has just said."""
-    reports = {path: Report.GOOD if usable(stage, node, sbd, path) else Report.BAD for path in sbd.settings.devices}
+    reports = {
+        path: HealthStatus.GOOD if find_usable_disk(stage, node, sbd, path) else HealthStatus.BAD
+        for path in sbd.settings.devices
+    }
     quorate = sbd.quorate
     if sbd.settings.pacemaker:
-        reports[PACEMAKER], now_quorate = pacemaker_report(stage, node, sbd)
-        reports[CLUSTER] = cluster_report(stage, node, sbd)
-        quorate = quorate or (now_quorate and reports[PACEMAKER] is Report.GOOD)
+        reports[PACEMAKER], now_quorate = check_pacemaker(stage, node, sbd)
+        reports[CLUSTER] = check_corosync(stage, node, sbd)
+        quorate = quorate or (now_quorate and reports[PACEMAKER] is HealthStatus.GOOD)
     last = stage.time - PERIOD
     before = {name: max(time, last) if sbd.asleep and time > NEVER else time for name, time in sbd.seen.items()}
     seen = {}
     for name, report in reports.items():
-        kept = before.get(name, NEVER) if report is Report.SILENT else NEVER
-        seen[name] = stage.time if report is Report.GOOD else kept
-    together = sbd.together or len(protected(stage, node)) > 1
+        kept = before.get(name, NEVER) if report is HealthStatus.SILENT else NEVER
+        seen[name] = stage.time if report is HealthStatus.GOOD else kept
+    together = sbd.together or len(list_protected_nodes(stage, node)) > 1
     return set_sbd(stage, node, seen=seen, quorate=quorate, together=together), reports
 
 
-def _feeds(sbd: Sbd, fresh: set[str]) -> bool:
+def _should_feed(sbd: SbdDaemon, fresh: set[str]) -> bool:
     """Whether sbd feeds the watchdog.
 
     With disks, it does while it reads enough of them: one of one or two, two of three. If it does not, it survives on
@@ -91,18 +101,18 @@ def _feeds(sbd: Sbd, fresh: set[str]) -> bool:
     return len(cluster) == 2 or (not sbd.appeared and (bool(cluster) or not sbd.armed))
 
 
-def _reads_enough(sbd: Sbd, fresh: set[str]) -> bool:
+def _reads_enough(sbd: SbdDaemon, fresh: set[str]) -> bool:
     disks = sbd.settings.devices
     good = sum(path in fresh for path in disks)
     return good > len(disks) // 2 if len(disks) > 2 else good > 0
 
 
-def _can_arm(sbd: Sbd, fresh: set[str]) -> bool:
+def _can_arm(sbd: SbdDaemon, fresh: set[str]) -> bool:
     """Whether sbd opens the watchdog, which ends its start: the disks are there or, without one, Corosync is."""
     return bool(sbd.settings.devices) or CLUSTER in fresh
 
 
-def _feed(stage: Stage, node: str, sbd: Sbd, outvoted: bool) -> None:
+def _feed(stage: MutableCluster, node: str, sbd: SbdDaemon, outvoted: bool) -> None:
     """Feed the watchdog; ``outvoted`` says that too few disks are left, so that only Pacemaker keeps the node alive."""
     if sbd.reset:
         stage.cancel(sbd.reset)
@@ -111,14 +121,14 @@ def _feed(stage: Stage, node: str, sbd: Sbd, outvoted: bool) -> None:
     set_sbd(stage, node, fed=stage.time, reset=0, outvoted=outvoted)
 
 
-def _starve(stage: Stage, node: str, sbd: Sbd, why: str) -> None:
+def _stop_feeding(stage: MutableCluster, node: str, sbd: SbdDaemon, why: str) -> None:
     """Leave the watchdog alone: it resets the machine unless sbd can feed it again in time."""
     left = max(0, sbd.fed + sbd.timeout - stage.time)
     booted = stage.machines[node].booted
-    set_sbd(stage, node, reset=stage.after(left, "sbd-reset", node, booted=booted, why=why))
+    set_sbd(stage, node, reset=stage.schedule(left, "sbd-reset", node, booted=booted, why=why))
 
 
-def _reason(stage: Stage, node: str, sbd: Sbd, fresh: set[str]) -> str:
+def _reason(stage: MutableCluster, node: str, sbd: SbdDaemon, fresh: set[str]) -> str:
     corosync = stage.stacks[node].corosync
     if sbd.settings.devices:
         return "disks"
@@ -130,31 +140,31 @@ def _reason(stage: Stage, node: str, sbd: Sbd, fresh: set[str]) -> str:
 
 
 @on("sbd-reset")
-def reset(stage: Stage, event: Event) -> None:
+def on_watchdog_expired(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Reset a machine whose watchdog was not fed, unless it was off meanwhile."""
     machine, why = stage.machines[event.node], event.data["why"]
     if machine.on and machine.booted == event.data["booted"]:
-        stage.record("watchdog", event.node, say(f"event.watchdog.{why}", "en", node=event.node), why=why)
+        stage.record("watchdog", event.node, translate(f"event.watchdog.{why}", "en", node=event.node), why=why)
         power_reset(stage, event.node)
-        stage.rouse()
+        stage.wake_dormant()
 
 
 # -- messages ------------------------------------------------------------------------------------------------------
 
 
-def _obeys(stage: Stage, node: str, sbd: Sbd) -> bool:
+def _process_messages(stage: MutableCluster, node: str, sbd: SbdDaemon) -> bool:
     """Read the node's slot on each disk; return whether a message has ended sbd or the machine."""
     for path in sbd.settings.devices if sbd.armed else ():
-        disk = usable(stage, node, sbd, path)
+        disk = find_usable_disk(stage, node, sbd, path)
         slot = disk.slot(slot_name(node, sbd.settings)) if disk else None
         if disk is None or (slot is not None and slot.message == CLEAR):
             continue
         if slot is None:  # somebody has initialised the disk anew
-            write(stage, node, path, disk.with_slot(Slot(slot_name(node, sbd.settings))))
+            write(stage, node, path, disk.with_slot(MessageSlot(slot_name(node, sbd.settings))))
             continue
         log(stage, node, f"Received command {slot.message} from {slot.sender} on disk {path}", "notice", path)
         if slot.message == TEST:
-            write(stage, node, path, disk.with_slot(Slot(slot.node)))
+            write(stage, node, path, disk.with_slot(MessageSlot(slot.node)))
         elif slot.message == EXIT:
             finish(stage, node, sbd.pid, 0)
             return True
@@ -164,25 +174,25 @@ def _obeys(stage: Stage, node: str, sbd: Sbd) -> bool:
     return False
 
 
-def _die(stage: Stage, node: str, path: str, slot: Slot) -> None:
+def _die(stage: MutableCluster, node: str, path: str, slot: MessageSlot) -> None:
     details = {"message": slot.message, "sender": slot.sender, "disk": path}
-    stage.record("panic", node, say("event.panic.message", "en", node=node, **details), **details)
+    stage.record("panic", node, translate("event.panic.message", "en", node=node, **details), **details)
     if slot.message == OFF:
         power_off(stage, node)
     else:
         power_reset(stage, node)
-    stage.rouse()
+    stage.wake_dormant()
 
 
 # -- time ----------------------------------------------------------------------------------------------------------
 
 
-def _watchers(stage: Stage, node: str, sbd: Sbd) -> None:
+def _start_watchers(stage: MutableCluster, node: str, sbd: SbdDaemon) -> None:
     """Start the watchers that do not run, as processes of their own."""
     names = {path: path for path in sbd.settings.devices} | {PACEMAKER: "Pacemaker", CLUSTER: "Cluster"}
-    running = {one.command for one in stage.machines[node].processes.children(sbd.pid)}
+    running = {one.command for one in stage.machines[node].processes.list_children(sbd.pid)}
     for watcher, title in names.items():
-        disk = usable(stage, node, sbd, watcher) if watcher in sbd.settings.devices else None
+        disk = find_usable_disk(stage, node, sbd, watcher) if watcher in sbd.settings.devices else None
         wanted = f"sbd: watcher: {title}"
         if disk is not None:
             own = slot_name(node, sbd.settings).lower()
@@ -192,32 +202,32 @@ def _watchers(stage: Stage, node: str, sbd: Sbd) -> None:
             spawn(stage, node, "sbd", wanted, parent=sbd.pid)
 
 
-def _sleep(stage: Stage, node: str, steady: bool) -> None:
+def _sleep(stage: MutableCluster, node: str, steady: bool) -> None:
     """Plan the next look: it may sleep if, as long as nothing changes, it would find the same."""
     sbd = stage.stacks[node].sbd
     if sbd is None:
         return
     if steady:
-        number = stage.doze(PERIOD, "sbd-look", node, first=PERIOD, pid=sbd.pid)
+        number = stage.schedule_dormant(PERIOD, "sbd-look", node, first=PERIOD, pid=sbd.pid)
     else:
-        number = stage.after(PERIOD, "sbd-look", node, pid=sbd.pid)
+        number = stage.schedule(PERIOD, "sbd-look", node, pid=sbd.pid)
     set_sbd(stage, node, look=number, asleep=steady)
 
 
 @on("disk-written")
-def disk_written(stage: Stage, event: Event) -> None:
+def on_disk_write(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Have every sbd look at its disks again after somebody has written to one."""
     for node in stage.nodes:
         _wake(stage, node)
 
 
 @on("membership")
-def membership(stage: Stage, event: Event) -> None:
+def on_membership_change(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Have sbd look again when the membership has changed."""
     _wake(stage, event.node)
 
 
-def _wake(stage: Stage, node: str) -> None:
+def _wake(stage: MutableCluster, node: str) -> None:
     sbd = stage.stacks[node].sbd
     if sbd is not None and sbd.asleep:
-        stage.rouse(node)
+        stage.wake_dormant(node)

@@ -12,7 +12,7 @@ from hasim.cib.values import parse_boolean
 from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileSystem
 from hasim.linux.kernel_modules import WATCHDOG
-from hasim.pacemaker.sbd.disk import Times
+from hasim.pacemaker.sbd.disk import SbdTimeouts
 
 if TYPE_CHECKING:
     from hasim.pacemaker.world import World
@@ -21,11 +21,11 @@ PATH = "/etc/sysconfig/sbd"
 NONE = "/dev/null"
 """The value of SBD_WATCHDOG_DEV for no watchdog."""
 DEFAULT_WATCHDOG = 5
-USUAL = Times()
+USUAL = SbdTimeouts()
 
 
 @dataclass(frozen=True, slots=True)
-class Settings:
+class SbdSettings:
     """What /etc/sysconfig/sbd and the command line say.
 
     ``timeout`` is that of the watchdog in seconds, used without a disk. ``delay`` is the pause after the start in ms;
@@ -42,17 +42,17 @@ class Settings:
     name: str = ""
 
 
-def devices_in(text: str) -> tuple[str, ...]:
+def parse_devices(text: str) -> tuple[str, ...]:
     """The paths in SBD_DEVICE, which are separated by semicolons."""
     return tuple(one.strip() for one in text.split(";") if one.strip())
 
 
-def read_settings(environment: Mapping[str, str], words: Sequence[str] = ()) -> Settings:
+def read_settings(environment: Mapping[str, str], words: Sequence[str] = ()) -> SbdSettings:
     """The settings from the environment of the service and the words of its command line, which count more."""
     pause = environment.get("SBD_DELAY_START", "").strip()
     asked = parse_boolean(pause)
-    settings = Settings(
-        devices=devices_in(environment.get("SBD_DEVICE", "")),
+    settings = SbdSettings(
+        devices=parse_devices(environment.get("SBD_DEVICE", "")),
         pacemaker=parse_boolean(environment.get("SBD_PACEMAKER") or "yes") is not False,
         clean=environment.get("SBD_STARTMODE", "").strip() == "clean",
         delay=None if asked else 0 if asked is False else parse_duration(pause),
@@ -71,7 +71,7 @@ def read_settings(environment: Mapping[str, str], words: Sequence[str] = ()) -> 
     )
 
 
-def configured(files: FileSystem) -> dict[str, str]:
+def read_sysconfig(files: FileSystem) -> dict[str, str]:
     """The variables in /etc/sysconfig/sbd; {} without the file."""
     lines = files.read(PATH).splitlines() if files.is_file(PATH) else []
     pairs = (line.partition("=") for line in lines if "=" in line and not line.lstrip().startswith("#"))
@@ -79,7 +79,7 @@ def configured(files: FileSystem) -> dict[str, str]:
 
 
 @dataclass(frozen=True, slots=True)
-class Sbd:
+class SbdDaemon:
     """A running sbd.
 
     Its watchers, one for each disk, one for Pacemaker and one for Corosync, report to it: ``seen`` has the time (ms)
@@ -93,9 +93,9 @@ class Sbd:
     """
 
     pid: int
-    settings: Settings
+    settings: SbdSettings
     began: int
-    times: Times = USUAL
+    times: SbdTimeouts = USUAL
     seen: Mapping[str, int] = field(default_factory=dict)
     fed: int = 0
     armed: bool = False
@@ -113,8 +113,8 @@ class Sbd:
         return 1000 * (self.times.watchdog if self.settings.devices else self.settings.timeout)
 
 
-def storages(world: World) -> dict[str, str]:
+def list_sbd_storage(world: World) -> dict[str, str]:
     """The shared disks that the nodes are configured to use for SBD, and the address of the storage of each."""
-    texts = (configured(machine.files).get("SBD_DEVICE", "") for machine in world.machines.values())
-    paths = sorted({path for text in texts for path in devices_in(text)})
+    texts = (read_sysconfig(machine.files).get("SBD_DEVICE", "") for machine in world.machines.values())
+    paths = sorted({path for text in texts for path in parse_devices(text)})
     return {path: world.disks[path].storage for path in paths if path in world.disks}

@@ -10,12 +10,12 @@ from __future__ import annotations
 from hasim.cib import Cib
 from hasim.cib.duration import parse_duration
 from hasim.linux.mutable_world import on
-from hasim.linux.world import Event
-from hasim.pacemaker.daemons.cibstore import cib_of, sharing, update_configuration
-from hasim.pacemaker.daemons.controller import controllers, log
+from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker.daemons.cibstore import get_cib, list_synced_nodes, update_configuration
+from hasim.pacemaker.daemons.controller import list_controllers, log
 from hasim.pacemaker.daemons.election import put_property
-from hasim.pacemaker.sbd.state import configured
-from hasim.pacemaker.world import Stage
+from hasim.pacemaker.sbd.state import read_sysconfig
+from hasim.pacemaker.world import MutableCluster
 
 OPTIONS = ("stonith-watchdog-timeout", "fencing-watchdog-timeout")
 """The cluster property, by its old name and that of Pacemaker 3."""
@@ -27,7 +27,7 @@ def configured_timeout(cib: Cib) -> str:
     return next((pair.get("value") or "" for pair in pairs if pair.get("name") in OPTIONS), "")
 
 
-def watchdog_timeout(stage: Stage, node: str) -> int:
+def watchdog_timeout(stage: MutableCluster, node: str) -> int:
     """Ms after which this node assumes that a lost node has reset itself; 0 if it never assumes that.
 
     A negative value stands for twice the SBD_WATCHDOG_TIMEOUT of this node.
@@ -37,12 +37,12 @@ def watchdog_timeout(stage: Stage, node: str) -> int:
     return 2 * _own_timeout(stage, node) if text.startswith("-") else parse_duration(text)
 
 
-def _own_timeout(stage: Stage, node: str) -> int:
+def _own_timeout(stage: MutableCluster, node: str) -> int:
     """SBD_WATCHDOG_TIMEOUT of a node in ms; 0 if it is not set."""
-    return parse_duration(configured(stage.machines[node].files).get("SBD_WATCHDOG_TIMEOUT"))
+    return parse_duration(read_sysconfig(stage.machines[node].files).get("SBD_WATCHDOG_TIMEOUT"))
 
 
-def unfit(stage: Stage, node: str) -> str:
+def find_watchdog_problem(stage: MutableCluster, node: str) -> str:
     """Why Pacemaker must not run here with the configured stonith-watchdog-timeout, in its own words; "" if it may."""
     timeout = watchdog_timeout(stage, node)
     cib = stage.stacks[node].cib
@@ -56,33 +56,33 @@ def unfit(stage: Stage, node: str) -> str:
 
 
 @on("configuration")
-def changed(stage: Stage, event: Event) -> None:
+def on_configuration_change(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Check all nodes that get a changed cluster property."""
     if event.data["properties"]:
-        for node in sharing(stage, event.node):
+        for node in list_synced_nodes(stage, event.node):
             _check(stage, node)
 
 
 @on("join")
-def joined(stage: Stage, event: Event) -> None:
+def on_join(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Check all nodes of a partition after a join, by which they get the DC's configuration."""
-    for node in controllers(stage, event.node):
+    for node in list_controllers(stage, event.node):
         _check(stage, node)
 
 
-def _check(stage: Stage, node: str) -> None:
+def _check(stage: MutableCluster, node: str) -> None:
     """End Pacemaker on a node that is not fit; its resources go on running."""
-    if stage.stacks[node].controller is None or not (reason := unfit(stage, node)):
+    if stage.stacks[node].controller is None or not (reason := find_watchdog_problem(stage, node)):
         return
     log(stage, node, "pcmk__valid_sbd_timeout", f"Shutting down: {reason}", "emerg")
     stage.record("fatal", node, f"Pacemaker on {node} ends and stays down: {reason}", reason=reason)
-    stage.after(0, "fence-exit", node)
+    stage.schedule(0, "fence-exit", node)
 
 
 @on("stonith-timeout-low")
-def raise_timeout(stage: Stage, event: Event) -> None:
+def raise_timeout(stage: MutableCluster, event: ScheduledEvent) -> None:
     """Set the stonith-timeout that the agent external/sbd recommends, as it does itself before it fails."""
     if stage.stacks[event.node].cib is not None:
-        cib = cib_of(stage, event.node)
+        cib = get_cib(stage, event.node)
         config = put_property(cib.crm_config, "stonith-timeout", str(event.data["seconds"]))
         update_configuration(stage, event.node, cib.with_section(config), "crm_attribute", "root")

@@ -8,11 +8,17 @@ from __future__ import annotations
 from hasim.cib.score import INFINITY
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Resource
-from hasim.pacemaker.scheduler.scores import CauseKind, Fact
+from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind
 
 
 def ban(
-    resource: Resource, node: Node, kind: CauseKind, *, id: str = "", through: str = "", detail: Fact | None = None
+    resource: Resource,
+    node: Node,
+    kind: CauseKind,
+    *,
+    id: str = "",
+    through: str = "",
+    detail: CauseDetail | None = None,
 ) -> None:
     """Make the score of the resource and all its parts on `node` -INFINITY."""
     cause = resource.cluster.cause(kind, -INFINITY, id, through, detail=detail)
@@ -21,7 +27,7 @@ def ban(
 
 
 def ban_everywhere(
-    resource: Resource, kind: CauseKind, *, id: str = "", through: str = "", detail: Fact | None = None
+    resource: Resource, kind: CauseKind, *, id: str = "", through: str = "", detail: CauseDetail | None = None
 ) -> None:
     """Ban the resource and all its parts from all nodes of the cluster, and take back its assignment to a node."""
     cause = resource.cluster.cause(kind, -INFINITY, id, through, detail=detail)
@@ -31,8 +37,8 @@ def ban_everywhere(
     resource.assigned = None
 
 
-def only_bans(
-    resource: Resource, kind: CauseKind, *, id: str = "", through: str = "", detail: Fact | None = None
+def reset_to_banned(
+    resource: Resource, kind: CauseKind, *, id: str = "", through: str = "", detail: CauseDetail | None = None
 ) -> None:
     """Replace the score table of the resource by one that bans it from all nodes; its parts keep theirs."""
     resource.scores.clear()

@@ -13,19 +13,19 @@ from hasim.cib.document import Cib
 from hasim.cib.element import Element
 from hasim.cib.rule import RuleContext
 from hasim.cib.score import INFINITY
-from hasim.cib.status import Operation
+from hasim.cib.status import HistoryEntry
 from hasim.cib.values import natural_key
 from hasim.pacemaker.scheduler.constraints import Colocation, Location, OrderingConstraint, Ticket, TicketConstraint
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.reason import Reason
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
 from hasim.pacemaker.scheduler.roles import OnFail
-from hasim.pacemaker.scheduler.scores import CauseKind, Fact, ScoreCause, ScoreRecord
-from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, ReadingPolicy
+from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind, ScoreCause, ScoreRecord
+from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 
 
-class EarlyKind(StrEnum):
-    """The kinds of actions that unpacking can request (see `Early`)."""
+class RequestedActionKind(StrEnum):
+    """The kinds of actions that unpacking can request (see `RequestedAction`)."""
 
     FENCE = "fence"
     """`node` is to be fenced; it is marked (unclean, or its launcher failed) already."""
@@ -42,10 +42,10 @@ class EarlyKind(StrEnum):
 
 
 @dataclass(slots=True, eq=False)
-class Early:
+class RequestedAction:
     """An action that unpacking requests; the planning phases create it later, in the same order as Pacemaker."""
 
-    kind: EarlyKind
+    kind: RequestedActionKind
     resource: Primitive | None = None
     node: Node | None = None
     task: str = ""
@@ -59,7 +59,7 @@ class Early:
 
 
 @dataclass(frozen=True, slots=True)
-class Options:
+class ClusterOptions:
     """The cluster options that the scheduler uses; `values` holds all configured ones as text."""
 
     values: Mapping[str, str]
@@ -97,9 +97,9 @@ class ResourceHistory:
 
     node: Node
     element: Element
-    operations: list[Operation]
+    operations: list[HistoryEntry]
     """In document order."""
-    sorted_operations: list[Operation]
+    sorted_operations: list[HistoryEntry]
     """The oldest first."""
     resource: Primitive | None = None
     """The resource it was found to belong to."""
@@ -114,7 +114,7 @@ class FailedOperation:
     """A failed operation, to be shown to the user."""
 
     node: Node
-    operation: Operation
+    operation: HistoryEntry
     resource: Primitive
     on_fail: OnFail = OnFail.IGNORE
     element: Element | None = None
@@ -122,16 +122,16 @@ class FailedOperation:
 
 
 @dataclass(slots=True, eq=False)
-class Cluster:
+class WorkingSet:
     """The working set: everything that one decision reads from the CIB and changes in place."""
 
     cib: Cib = field(repr=False)
     now: int
     """Epoch seconds at which rules and timeouts are evaluated."""
-    options: Options
+    options: ClusterOptions
     rules: RuleContext
     """The context for rules, without the data of a particular node, resource or operation."""
-    policy: ReadingPolicy = PACEMAKER_3_0
+    policy: VersionPolicy = PACEMAKER_3_0
     """How the CIB is read where releases differ."""
     explain: bool = False
     """Keep the causes of scores."""
@@ -160,7 +160,7 @@ class Cluster:
     histories: list[ResourceHistory] = field(default_factory=list)
     """In the order in which they were read."""
     failures: list[FailedOperation] = field(default_factory=list)
-    early: list[Early] = field(default_factory=list)
+    early: list[RequestedAction] = field(default_factory=list)
     containers_to_stop: list[Primitive] = field(default_factory=list)
     """Containers whose connection failed; they are stopped on their current node once all histories have been read."""
     clearing: set[tuple[Resource, Node]] = field(default_factory=set)
@@ -171,7 +171,7 @@ class Cluster:
     """In the order of creation: configured ones first."""
     ticket_constraints: list[TicketConstraint] = field(default_factory=list)
     orderings: list[OrderingConstraint] = field(default_factory=list)
-    constraint_log: list[OrderingConstraint | Colocation | Early] = field(default_factory=list)
+    constraint_log: list[OrderingConstraint | Colocation | RequestedAction] = field(default_factory=list)
     """Orderings, colocations and requested actions from the constraints section, in the order of their evaluation."""
 
     records: list[ScoreRecord] = field(default_factory=list)
@@ -185,7 +185,7 @@ class Cluster:
         id: str = "",
         resource: str = "",
         rule: str = "",
-        detail: Fact | None = None,
+        detail: CauseDetail | None = None,
     ) -> ScoreCause | None:
         """A cause for a score; None unless `explain` is set."""
         return ScoreCause(kind, score, id, resource, rule, detail) if self.explain else None

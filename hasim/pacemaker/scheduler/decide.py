@@ -18,8 +18,8 @@ from hasim.pacemaker.scheduler.actions.config_changes import clear_removed_failc
 from hasim.pacemaker.scheduler.actions.fencing import fence_and_shut_down
 from hasim.pacemaker.scheduler.actions.plan import Plan
 from hasim.pacemaker.scheduler.actions.probes import create_probes
-from hasim.pacemaker.scheduler.actions.requested import replay
-from hasim.pacemaker.scheduler.cluster import Cluster, Early
+from hasim.pacemaker.scheduler.actions.requested import create_requested_actions
+from hasim.pacemaker.scheduler.cluster import RequestedAction, WorkingSet
 from hasim.pacemaker.scheduler.constraints import Colocation
 from hasim.pacemaker.scheduler.graph import build_transition
 from hasim.pacemaker.scheduler.ordering.apply import apply_orderings
@@ -30,10 +30,10 @@ from hasim.pacemaker.scheduler.ordering.remote import order_remote_actions
 from hasim.pacemaker.scheduler.placement.assignment import assign_all, prepare
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import ScoreRecord
-from hasim.pacemaker.scheduler.summary import Summary, summarize
+from hasim.pacemaker.scheduler.summary import TransitionSummary, summarize
 from hasim.pacemaker.scheduler.transition import Transition
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, ReadingPolicy
+from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 
 _DEEP = 20_000
 """The recursion limit during a decision: edges between actions are followed recursively, and chains can be long."""
@@ -48,11 +48,11 @@ class Decision:
     be carried out, with their reasons), `graph` the transition to carry out.
     """
 
-    cluster: Cluster
+    cluster: WorkingSet
     scores: tuple[ScoreRecord, ...]
     actions: tuple[Action, ...]
     graph: Transition
-    summary: Summary
+    summary: TransitionSummary
 
     @property
     def recheck_by(self) -> int | None:
@@ -65,7 +65,7 @@ def schedule(
     now: int,
     *,
     explain: bool = False,
-    policy: ReadingPolicy = PACEMAKER_3_0,
+    policy: VersionPolicy = PACEMAKER_3_0,
     zone: tzinfo = UTC,
     sanitized: bool = False,
 ) -> Decision:
@@ -79,21 +79,21 @@ def schedule(
     return decide(cluster, sanitized=sanitized)
 
 
-def decide(cluster: Cluster, *, sanitized: bool = False) -> Decision:
+def decide(cluster: WorkingSet, *, sanitized: bool = False) -> Decision:
     """Run all phases on a working set that was just unpacked; it is changed in place."""
     plan = Plan(cluster, sanitized=sanitized)
-    replay(plan, list(cluster.early))
+    create_requested_actions(plan, list(cluster.early))
     known = len(cluster.early)
     prepare(cluster)
     for entry in cluster.constraint_log:
-        if isinstance(entry, Early):
-            replay(plan, [entry])
+        if isinstance(entry, RequestedAction):
+            create_requested_actions(plan, [entry])
         elif isinstance(entry, Colocation):
             if entry.score <= -1_000_000:
                 order_anti_colocated(plan, entry)
         else:
             order_configured(plan, entry.element)
-    replay(plan, cluster.early[known:])
+    create_requested_actions(plan, cluster.early[known:])
     for resource in cluster.resources:
         order_internally(plan, resource)
     handle_changes(plan)

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from hasim.pacemaker.scheduler.actions.action import Action, Edge, notify_key, operation_key
-from hasim.pacemaker.scheduler.actions.connection import host_of
+from hasim.pacemaker.scheduler.actions.connection import find_router_node
 from hasim.pacemaker.scheduler.actions.flags import FORCED, IN_GRAPH, PSEUDO
 from hasim.pacemaker.scheduler.actions.notify import send_notifications
 from hasim.pacemaker.scheduler.actions.operation_meta import action_meta, operation_parameters
@@ -22,7 +22,7 @@ from hasim.pacemaker.scheduler.transition import GraphAction, PrimitiveReference
 
 if TYPE_CHECKING:
     from hasim.pacemaker.scheduler.actions.plan import Plan
-    from hasim.pacemaker.scheduler.cluster import Cluster
+    from hasim.pacemaker.scheduler.cluster import WorkingSet
     from hasim.pacemaker.scheduler.node import Node
 
 _CLUSTER_TASKS = frozenset({"stonith", "do_shutdown", "clear_failcount", "lrm_delete"})
@@ -30,7 +30,7 @@ _CLUSTER_TASKS = frozenset({"stonith", "do_shutdown", "clear_failcount", "lrm_de
 
 def build_transition(plan: Plan) -> Transition:
     """The transition that carries out a plan."""
-    builder = _Builder(plan)
+    builder = _GraphBuilder(plan)
     for resource in plan.cluster.resources:
         builder.add_resource(resource)
     _note_maintenance(plan)
@@ -39,7 +39,7 @@ def build_transition(plan: Plan) -> Transition:
     return Transition(_root_attributes(plan.cluster), tuple(builder.synapses), builder.absent())
 
 
-def _root_attributes(cluster: Cluster) -> Mapping[str, str]:
+def _root_attributes(cluster: WorkingSet) -> Mapping[str, str]:
     options = cluster.options
     values = options.values
     attributes = {
@@ -59,7 +59,7 @@ def _root_attributes(cluster: Cluster) -> Mapping[str, str]:
 
 
 @dataclass(slots=True)
-class _Builder:
+class _GraphBuilder:
     plan: Plan
     synapses: list[Synapse] = field(default_factory=list)
     seen: set[int] = field(default_factory=set)
@@ -130,7 +130,7 @@ def graph_action(plan: Plan, action: Action) -> GraphAction:
     pseudo = bool(action.flags & PSEUDO)
     kind = "pseudo_event" if pseudo else "crm_event" if action.task in _CLUSTER_TASKS else "rsc_op"
     node = action.node if not pseudo or action.task == "stonith" else None
-    router = host_of(action) if node is not None else None
+    router = find_router_node(action) if node is not None else None
     history_key = _history_key(action)
     resource = action.resource
     return GraphAction(
@@ -187,7 +187,7 @@ def _note_maintenance(plan: Plan) -> None:
         plan.pseudo("maintenance_nodes").flags |= FORCED
 
 
-def _maintenance(cluster: Cluster) -> tuple[tuple[str, bool], ...]:
+def _maintenance(cluster: WorkingSet) -> tuple[tuple[str, bool], ...]:
     changed = (node for node in cluster.nodes if node.is_remote and node.maintenance is not node.remote_maintenance)
     return tuple((node.id, node.maintenance) for node in changed)
 

@@ -9,11 +9,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.cib.element import Element
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.resource import Resource
 
 
-def find_resource(cluster: Cluster, name: str) -> Resource | None:
+def find_resource(cluster: WorkingSet, name: str) -> Resource | None:
     """The resource with the id `name`; if only the history uses that name, the clone (or group) around the resource."""
     found = cluster.resource(name)
     if found is not None and found.id != name:
@@ -21,12 +21,12 @@ def find_resource(cluster: Cluster, name: str) -> Resource | None:
     return found
 
 
-def is_collective_name(cluster: Cluster, name: str) -> bool:
+def is_collective_name(cluster: WorkingSet, name: str) -> bool:
     """Whether `name` is that of a template or tag rather than of a resource."""
     return find_resource(cluster, name) is None and (name in cluster.templates or name in cluster.tags)
 
 
-def resolve(cluster: Cluster, name: str) -> list[Resource]:
+def resolve(cluster: WorkingSet, name: str) -> list[Resource]:
     """The resources that `name` stands for: one, those of a template, or those of a tag; none if it is unknown."""
     found = find_resource(cluster, name)
     if found is not None:
@@ -36,12 +36,12 @@ def resolve(cluster: Cluster, name: str) -> list[Resource]:
     return [member for member in members if member is not None]
 
 
-def set_members(cluster: Cluster, resource_set: Element) -> list[Resource]:
+def set_members(cluster: WorkingSet, resource_set: Element) -> list[Resource]:
     """The resources of a ``resource_set``, in order; templates and tags are replaced by their members."""
     return [resource for reference in resource_set.all("resource_ref") for resource in resolve(cluster, reference.id)]
 
 
-def resource_sets(cluster: Cluster, constraint: Element) -> Iterator[Element]:
+def resource_sets(cluster: WorkingSet, constraint: Element) -> Iterator[Element]:
     """The resource sets of a constraint."""
     for child in constraint.all("resource_set"):
         found = cluster.rules.references.resolve(child)

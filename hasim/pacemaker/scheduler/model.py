@@ -6,11 +6,18 @@ scores      `ScoreTable`, `ScoreEntry`, `ScoreCause`, `ScoreRecord`
 node        `Node`, `NodeKind`
 resource    `Resource`, `Primitive`, `Group`, `Clone`, `Bundle`, `Replica`
 constraints `Location`, `Colocation`, `TicketConstraint`, `OrderingConstraint`
-cluster     `Cluster`, `Options`, `Early`, `ResourceHistory`, `FailedOperation`
+cluster     `WorkingSet`, `ClusterOptions`, `RequestedAction`, `ResourceHistory`, `FailedOperation`
 =========== ===================================================================
 """
 
-from hasim.pacemaker.scheduler.cluster import Cluster, Early, EarlyKind, FailedOperation, Options, ResourceHistory
+from hasim.pacemaker.scheduler.cluster import (
+    ClusterOptions,
+    FailedOperation,
+    RequestedAction,
+    RequestedActionKind,
+    ResourceHistory,
+    WorkingSet,
+)
 from hasim.pacemaker.scheduler.constraints import (
     Colocation,
     Location,
@@ -28,11 +35,9 @@ __all__ = [
     "Bundle",
     "CauseKind",
     "Clone",
-    "Cluster",
+    "ClusterOptions",
     "Colocation",
     "Discovery",
-    "Early",
-    "EarlyKind",
     "FailedOperation",
     "Group",
     "Location",
@@ -41,10 +46,11 @@ __all__ = [
     "NodeKind",
     "NodeScore",
     "OnFail",
-    "Options",
     "OrderingConstraint",
     "Primitive",
     "Replica",
+    "RequestedAction",
+    "RequestedActionKind",
     "Requires",
     "Resource",
     "ResourceHistory",
@@ -55,4 +61,5 @@ __all__ = [
     "ScoreTable",
     "Ticket",
     "TicketConstraint",
+    "WorkingSet",
 ]

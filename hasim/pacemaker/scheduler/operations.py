@@ -6,7 +6,7 @@ Corresponds to `pcmk__parse_on_fail` and `pcmk__role_after_failure` in Pacemaker
 from __future__ import annotations
 
 from hasim.cib.element import Element
-from hasim.cib.nvset import name_values
+from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.values import parse_boolean
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import OnFail, Role
@@ -42,13 +42,13 @@ def operation_options(resource: Primitive, name: str, interval: int) -> dict[str
     `interval` is in milliseconds. An operation that is not configured has the defaults alone.
     """
     cluster = resource.cluster
-    context = cluster.rules.about(resource.agent, (name, interval))
+    context = cluster.rules.for_agent(resource.agent, (name, interval))
     values: dict[str, str] = {}
     element = find_operation(resource, name, interval)
     if element is not None:
-        name_values(element, "meta_attributes", context, into=values)
+        unpack_nvpairs(element, "meta_attributes", context, into=values)
         values.update(element.attributes)
-    return name_values(cluster.cib.op_defaults, "meta_attributes", context, into=values)
+    return unpack_nvpairs(cluster.cib.op_defaults, "meta_attributes", context, into=values)
 
 
 def on_fail(resource: Primitive, task: str, interval: int) -> OnFail:

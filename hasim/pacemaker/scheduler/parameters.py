@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.cib.nvset import name_values
+from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.rule import RuleContext
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
@@ -17,8 +17,8 @@ def rule_context(resource: Resource, node: Node | None = None) -> RuleContext:
     """The context for rules in the configuration of `resource`; it has node attributes only if `node` is given."""
     rules = resource.cluster.rules
     if isinstance(resource, Primitive):
-        return rules.about(resource.agent, attributes=node.attributes if node is not None else None)
-    return rules if node is None else rules.on(node.attributes)
+        return rules.for_agent(resource.agent, attributes=node.attributes if node is not None else None)
+    return rules if node is None else rules.for_node(node.attributes)
 
 
 def ancestry(resource: Resource) -> Iterator[Resource]:
@@ -39,10 +39,10 @@ def meta_attributes(resource: Resource) -> dict[str, str]:
     values = dict(resource.element.attributes)
     for each in ancestry(resource):
         if resource.cluster.policy.keeps_inner_values:
-            values = name_values(each.element, "meta_attributes", context) | values
+            values = unpack_nvpairs(each.element, "meta_attributes", context) | values
         else:
-            name_values(each.element, "meta_attributes", context, into=values)
-    name_values(resource.cluster.cib.rsc_defaults, "meta_attributes", context, into=values)
+            unpack_nvpairs(each.element, "meta_attributes", context, into=values)
+    unpack_nvpairs(resource.cluster.cib.rsc_defaults, "meta_attributes", context, into=values)
     if resource.parent is not None:
         for name, value in resource.parent.meta.items():
             values.setdefault(name, value)
@@ -56,6 +56,6 @@ def parameters(resource: Primitive, node: Node | None = None) -> dict[str, str]:
         context = rule_context(resource, node)
         known = {}
         for each in ancestry(resource):
-            name_values(each.element, "instance_attributes", context, into=known)
+            unpack_nvpairs(each.element, "instance_attributes", context, into=known)
         resource.parameters_on[node] = known
     return known

@@ -10,9 +10,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.cib.cache import by_identity
+from hasim.cib.cache import cache_by_identity
 from hasim.cib.element import Element
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.node import Node, NodeKind
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
 
@@ -26,7 +26,7 @@ def is_connection(element: Element) -> bool:
     return _CONNECTION.items() <= element.attributes.items()
 
 
-def add_remote_nodes(cluster: Cluster) -> list[Element]:
+def add_remote_nodes(cluster: WorkingSet) -> list[Element]:
     """Add the remote and guest nodes that resources define; returns the implied connections of the guest nodes."""
     connections = _connections(cluster.cib.resources)
     for element, _ in connections:
@@ -36,7 +36,7 @@ def add_remote_nodes(cluster: Cluster) -> list[Element]:
     return [element for element, is_implied in connections if is_implied]
 
 
-@by_identity(16)
+@cache_by_identity(16)
 def _connections(resources: Element) -> tuple[tuple[Element, bool], ...]:
     """All connections to remote and guest nodes, and whether each is implied by the resource that launches its node."""
     found = []
@@ -51,8 +51,8 @@ def _connections(resources: Element) -> tuple[tuple[Element, bool], ...]:
     return tuple(found)
 
 
-def add_remote_node(cluster: Cluster, name: str) -> Node:
-    """The node called `name`, added as a remote node if missing. The caller must call `Cluster.sort_nodes`."""
+def add_remote_node(cluster: WorkingSet, name: str) -> Node:
+    """The node called `name`, added as a remote node if missing. The caller must call `WorkingSet.sort_nodes`."""
     node = cluster.node(name)
     if node is None:
         node = Node(name, name, NodeKind.REMOTE)
@@ -108,7 +108,7 @@ def _pairs(tag: str, owner: str, values: dict[str, str]) -> Element:
     return Element(tag, {"id": id}, tuple(pairs))
 
 
-def link_connection(cluster: Cluster, resource: Primitive) -> None:
+def link_connection(cluster: WorkingSet, resource: Primitive) -> None:
     """Link a connection and its node to each other. The connection's `launcher` must have been set before."""
     node = cluster.node(resource.id)
     if node is None or not resource.is_remote_connection:

@@ -1,6 +1,6 @@
 """Resources in the scheduler's working set: primitives, groups, clones and bundles.
 
-A `Cluster` and everything it holds is private to the call that made it, and is changed in place while the decision
+A `WorkingSet` and everything it holds is private to the call that made it, and is changed in place while the decision
 is made.
 
 Corresponds to `pcmk_resource_t` in Pacemaker.
@@ -21,7 +21,7 @@ from hasim.pacemaker.scheduler.scores import ScoreTable
 
 if TYPE_CHECKING:
     from hasim.pacemaker.scheduler.actions.action import Action
-    from hasim.pacemaker.scheduler.cluster import Cluster
+    from hasim.pacemaker.scheduler.cluster import WorkingSet
     from hasim.pacemaker.scheduler.constraints import Colocation, Location, TicketConstraint
 
 _NEED_FENCING = (Requires.FENCING, Requires.UNFENCING)
@@ -31,7 +31,7 @@ _NEED_FENCING = (Requires.FENCING, Requires.UNFENCING)
 class Resource:
     """What primitives, groups, clones and bundles have in common. Compared by identity."""
 
-    cluster: Cluster = field(repr=False)
+    cluster: WorkingSet = field(repr=False)
     id: str
     """The full id; instances of a clone end in ``:N``."""
     element: Element = field(repr=False)
@@ -279,7 +279,7 @@ class Primitive(Resource):
     stopped_by: str = ""
     """The id of the failed operation because of whose ``on-fail`` the resource is to be stopped."""
     equals: list[Node] = field(default_factory=list)
-    """The nodes that only their names put behind the one it was newly assigned to. Kept with `Cluster.explain`."""
+    """The nodes that only their names put behind the one it was newly assigned to. Kept with `WorkingSet.explain`."""
 
     @property
     def is_container(self) -> bool:

@@ -17,7 +17,7 @@ from operator import attrgetter
 from typing import TYPE_CHECKING, NamedTuple
 
 from hasim.cib import score as arithmetic
-from hasim.cib.score import INFINITY, score_text
+from hasim.cib.score import INFINITY, format_score
 
 if TYPE_CHECKING:
     from hasim.pacemaker.scheduler.node import Node
@@ -63,14 +63,14 @@ class CauseKind(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Fact:
+class CauseDetail:
     """A detail to be shown to the user: `key` selects the message ``fact.<key>``, `values` fill its placeholders."""
 
     key: str
     values: tuple[tuple[str, str], ...] = ()
 
     @classmethod
-    def of(cls, key: str, **values: object) -> Fact:
+    def of(cls, key: str, **values: object) -> CauseDetail:
         """The fact with these values as text.
 
         >>> Fact.of("clone-max", most=2)
@@ -94,7 +94,7 @@ class ScoreCause:
     id: str = ""
     resource: str = ""
     rule: str = ""
-    detail: Fact | None = None
+    detail: CauseDetail | None = None
     because: tuple[ScoreCause, ...] = ()
 
 
@@ -205,7 +205,7 @@ class ScoreRecord(NamedTuple):
             what = f"{self.function}: {self.resource} allocation score on {self.node}"
         else:
             what = f"{self.resource} promotion score {f'on {self.node}' if self.node else '(inactive)'}"
-        return f"{what}: {score_text(self.score)}"
+        return f"{what}: {format_score(self.score)}"
 
 
 def sum_of(causes: Iterable[ScoreCause]) -> int:

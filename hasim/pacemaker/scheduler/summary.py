@@ -50,14 +50,14 @@ class ResourceRow:
 
 
 @dataclass(frozen=True, slots=True)
-class Summary:
+class TransitionSummary:
     """All rows, in the order in which they are shown."""
 
     fencing: tuple[FencingRow, ...] = ()
     resources: tuple[ResourceRow, ...] = ()
 
 
-def summarize(plan: Plan) -> Summary:
+def summarize(plan: Plan) -> TransitionSummary:
     """The summary of a plan whose orderings have been applied."""
     fencing = [
         FencingRow(action.node.name, action.meta["stonith_action"], action.reason, _launcher_name(action.node))
@@ -67,7 +67,7 @@ def summarize(plan: Plan) -> Summary:
     rows: list[ResourceRow] = []
     for resource in plan.cluster.resources:
         _add_rows(plan, resource, rows)
-    return Summary(tuple(fencing), tuple(rows))
+    return TransitionSummary(tuple(fencing), tuple(rows))
 
 
 def _launcher_name(node: Node) -> str:
@@ -77,7 +77,7 @@ def _launcher_name(node: Node) -> str:
 
 def _add_rows(plan: Plan, resource: Resource, rows: list[ResourceRow]) -> None:
     if isinstance(resource, Primitive):
-        rows.extend(_Look(plan, resource).rows())
+        rows.extend(_RowBuilder(plan, resource).rows())
         return
     for child in _parts(resource):
         _add_rows(plan, child, rows)
@@ -94,7 +94,7 @@ def _parts(resource: Resource) -> Iterator[Resource]:
                 yield part
 
 
-class _Look:
+class _RowBuilder:
     """Makes the summary rows of one primitive from its actions."""
 
     def __init__(self, plan: Plan, resource: Primitive) -> None:

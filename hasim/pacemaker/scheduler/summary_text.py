@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.summary import ResourceRow, Summary
+from hasim.pacemaker.scheduler.summary import ResourceRow, TransitionSummary
 
 
-def column_widths(summary: Summary, known: tuple[int, int] = (5, 5)) -> tuple[int, int]:
+def column_widths(summary: TransitionSummary, known: tuple[int, int] = (5, 5)) -> tuple[int, int]:
     """The widths of the columns for resources and for details, at least those in ``known`` from an earlier summary."""
     id_width, detail_width = known
     for row in summary.resources:
@@ -21,7 +21,7 @@ def column_widths(summary: Summary, known: tuple[int, int] = (5, 5)) -> tuple[in
     return id_width, detail_width
 
 
-def summary_lines(summary: Summary, known: tuple[int, int] = (5, 5)) -> Iterator[str]:
+def summary_lines(summary: TransitionSummary, known: tuple[int, int] = (5, 5)) -> Iterator[str]:
     """The lines of the transition summary, with columns of the same width."""
     for fence in summary.fencing:
         launcher = f" (resource: {fence.launcher})" if fence.launcher else ""

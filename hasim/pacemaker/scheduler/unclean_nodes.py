@@ -5,26 +5,30 @@ Corresponds to `pe_fence_node` and `pe_can_fence` in Pacemaker.
 
 from __future__ import annotations
 
-from hasim.pacemaker.scheduler.cluster import Cluster, Early, EarlyKind
+from hasim.pacemaker.scheduler.cluster import RequestedAction, RequestedActionKind, WorkingSet
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.resource import Primitive
 
 
-def mark(cluster: Cluster, node: Node, reason: Reason, *, priority_delay: bool = False) -> Early | None:
+def request_fencing(
+    cluster: WorkingSet, node: Node, reason: Reason, *, priority_delay: bool = False
+) -> RequestedAction | None:
     """Mark `node` as unclean and request its fencing because of `reason`.
 
-    Returns the request, which is also added to `Cluster.early`, or None if no fencing action is needed
-    (see `note_unclean`).
+    Returns the request, which is also added to `WorkingSet.early`, or None if no fencing action is needed
+    (see `mark_unclean`).
     """
-    if not note_unclean(node):
+    if not mark_unclean(node):
         return None
-    request = Early(EarlyKind.FENCE, node=node, reason=reason, priority_delay=priority_delay and not node.is_remote)
+    request = RequestedAction(
+        RequestedActionKind.FENCE, node=node, reason=reason, priority_delay=priority_delay and not node.is_remote
+    )
     cluster.early.append(request)
     return request
 
 
-def note_unclean(node: Node) -> bool:
+def mark_unclean(node: Node) -> bool:
     """Mark `node` as unclean; returns whether a fencing action is needed for it.
 
     None is needed for a cluster node that is unclean already, nor for a guest node: that is fenced by recovering its
@@ -50,19 +54,19 @@ def note_unclean(node: Node) -> bool:
     return True
 
 
-def ask_for_stop(cluster: Cluster, resource: Primitive, node: Node) -> None:
+def request_stop(cluster: WorkingSet, resource: Primitive, node: Node) -> None:
     """Request a stop of `resource` on `node`, and the fencing of the node if the stop cannot be run there."""
-    cluster.early.append(Early(EarlyKind.STOP, resource, node))
-    if resource.managed and not node.online and not node.unclean and not unstarted_guest(node):
-        mark(cluster, node, Reason(ReasonKind.STOP_UNRUNNABLE))
+    cluster.early.append(RequestedAction(RequestedActionKind.STOP, resource, node))
+    if resource.managed and not node.online and not node.unclean and not is_unstarted_guest(node):
+        request_fencing(cluster, node, Reason(ReasonKind.STOP_UNRUNNABLE))
 
 
-def unstarted_guest(node: Node) -> bool:
+def is_unstarted_guest(node: Node) -> bool:
     """Whether `node` is a guest node that needs no recovery: if it is offline, it is just not started yet."""
     return node.is_guest and not node.needs_reset
 
 
-def can_fence(cluster: Cluster, node: Node, beyond: frozenset[Node] = frozenset()) -> bool:
+def can_fence(cluster: WorkingSet, node: Node, beyond: frozenset[Node] = frozenset()) -> bool:
     """Whether `node` can be fenced: fence devices exist, and this partition may use them.
 
     A guest node can be fenced if each host of its launcher is online or can be fenced. `beyond` holds the guest nodes
@@ -79,7 +83,7 @@ def can_fence(cluster: Cluster, node: Node, beyond: frozenset[Node] = frozenset(
     return node.online and (not node.is_remote or _is_reachable(cluster, node))
 
 
-def _is_reachable(cluster: Cluster, node: Node) -> bool:
+def _is_reachable(cluster: WorkingSet, node: Node) -> bool:
     """Whether a remote node may be fenced without quorum: all nodes that may host its connection must be online."""
     if cluster.options.fence_remote_without_quorum:
         return True

@@ -9,7 +9,7 @@ from hasim.cib.score import INFINITY
 
 
 @dataclass(frozen=True, slots=True)
-class ReadingPolicy:
+class VersionPolicy:
     """The rules by which a CIB is read, one for each difference between releases. The defaults are those of 3.0."""
 
     # the configuration
@@ -49,8 +49,8 @@ class ReadingPolicy:
     """A pending operation counts although the same one is recorded as failed at a later time."""
 
 
-PACEMAKER_3_0: Final = ReadingPolicy()
-PACEMAKER_2_1: Final = ReadingPolicy(
+PACEMAKER_3_0: Final = VersionPolicy()
+PACEMAKER_2_1: Final = VersionPolicy(
     rules_need_node=True,
     keeps_removed_kinds=True,
     keeps_inner_values=True,

@@ -10,11 +10,11 @@ from typing import TYPE_CHECKING
 from hasim.cib import Cib, Element
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.transition import GraphAction, PrimitiveReference
-from hasim.pacemaker.simulate.status_builder import DOWN, UP, StatusDraft
-from hasim.pacemaker.simulate.transition import OperationSpec, record
+from hasim.pacemaker.simulate.status_builder import DOWN, UP, StatusBuilder
+from hasim.pacemaker.simulate.transition import OperationSpec, record_result
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.scheduler.cluster import Cluster
+    from hasim.pacemaker.scheduler.cluster import WorkingSet
 
 BOOTSTRAP = "cib-bootstrap-options"
 
@@ -54,7 +54,7 @@ _TEXTS = {
 
 
 @dataclass(frozen=True, slots=True)
-class Deed:
+class InjectedChange:
     """One change that was written into the CIB.
 
     `kind` is quorum, watchdog, node, ticket, operation or attribute; `name` is what was changed, `word` the tool's term
@@ -74,11 +74,11 @@ class Deed:
 
 
 @dataclass(frozen=True, slots=True)
-class Injected:
+class InjectionOutcome:
     """The changed CIB, the changes, and the messages about events that could not be written."""
 
     cib: Cib
-    deeds: tuple[Deed, ...]
+    deeds: tuple[InjectedChange, ...]
     problems: tuple[str, ...] = ()
 
     @property
@@ -87,11 +87,11 @@ class Injected:
         return tuple(deed.text for deed in self.deeds)
 
 
-class UnknownNode(Exception):
+class UnknownNodeError(Exception):
     """Raised for a node that the CIB does not mention."""
 
 
-def inject(cluster: Cluster, injections: Injections) -> Injected:
+def inject(cluster: WorkingSet, injections: Injections) -> InjectionOutcome:
     """Write `injections` into the cluster's CIB, in the same order as ``crm_simulate``.
 
     Raises UnknownNode if a node that shall go down, fail or have an operation's result does not exist.
@@ -101,45 +101,45 @@ def inject(cluster: Cluster, injections: Injections) -> Injected:
     injector.tickets(injections)
     for text in injections.operations:
         injector.operation(text)
-    return Injected(injector.finished(), tuple(injector.deeds), tuple(injector.problems))
+    return InjectionOutcome(injector.build(), tuple(injector.deeds), tuple(injector.problems))
 
 
 class _Injector:
-    def __init__(self, cluster: Cluster) -> None:
+    def __init__(self, cluster: WorkingSet) -> None:
         self.cluster = cluster
         self.cib = cluster.cib
-        self.draft = StatusDraft(self.cib)
-        self.deeds: list[Deed] = []
+        self.draft = StatusBuilder(self.cib)
+        self.deeds: list[InjectedChange] = []
         self.problems: list[str] = []
 
-    def finished(self) -> Cib:
+    def build(self) -> Cib:
         """The CIB with all changes."""
         return self.cib.with_section(self.draft.status())
 
     def nodes_and_quorum(self, injections: Injections) -> None:
         """Set quorum, watchdog and the states of nodes."""
         if injections.quorum:
-            self.deeds.append(Deed("quorum", injections.quorum))
+            self.deeds.append(InjectedChange("quorum", injections.quorum))
             self.cib = self.cib.with_root_attributes({"have-quorum": injections.quorum})
         if injections.watchdog:
-            self.deeds.append(Deed("watchdog", injections.watchdog))
+            self.deeds.append(InjectedChange("watchdog", injections.watchdog))
             self.cib = _with_property(self.cib, "have-watchdog", injections.watchdog)
         for name in injections.node_up:
-            self.deeds.append(Deed("node", name, "Online"))
+            self.deeds.append(InjectedChange("node", name, "Online"))
             self._make_node(name)
             self._state(name, UP)
         for name in injections.node_down:
-            self.deeds.append(Deed("node", name, "Offline"))
+            self.deeds.append(InjectedChange("node", name, "Offline"))
             self._state(name, DOWN)
             self.draft.node(name).take_down()
         for name in injections.node_fail:
-            self.deeds.append(Deed("node", name, "Failing"))
+            self.deeds.append(InjectedChange("node", name, "Failing"))
             self._state(name, {**UP, "in_ccm": "false"})
 
     def _state(self, name: str, state: dict[str, str]) -> None:
         node = self.cluster.node(name)
         if node is None and self.draft.find(name) is None:
-            raise UnknownNode(name)
+            raise UnknownNodeError(name)
         self.draft.node(name, node.id if node else "").attributes |= {**state, "crm-debug-origin": "crm_simulate"}
 
     def _make_node(self, name: str) -> None:
@@ -160,12 +160,12 @@ class _Injector:
             self._ticket("Activating", name, "standby", "false")
 
     def _ticket(self, word: str, name: str, attribute: str, value: str) -> None:
-        self.deeds.append(Deed("ticket", name, word))
+        self.deeds.append(InjectedChange("ticket", name, word))
         self.draft.set_ticket(name, attribute, value)
 
     def operation(self, text: str) -> None:
         """Write the result of an operation, given as ``RESOURCE_TASK_INTERVAL@NODE=RC``."""
-        self.deeds.append(Deed("operation", text))
+        self.deeds.append(InjectedChange("operation", text))
         spec = OperationSpec.parse(text)
         if spec is None:
             fields = _fields(text)
@@ -178,18 +178,18 @@ class _Injector:
             return
         node = self.cluster.node(spec.node)
         if node is None and self.draft.find(spec.node) is None:
-            raise UnknownNode(spec.node)
+            raise UnknownNodeError(spec.node)
         state = self.draft.node(spec.node, node.id if node else "")
         fatal = self.cluster.options.start_failure_is_fatal
         for attribute, value, id in state.count_failure(spec, spec.resource, self.cluster.now, fatal_starts=fatal):
-            self.deeds.append(Deed("attribute", attribute, value=value, node=id))
+            self.deeds.append(InjectedChange("attribute", attribute, value=value, node=id))
         reference = PrimitiveReference(spec.resource, resource.agent_class, resource.type, resource.provider)
         meta = {"CRM_meta_interval": str(spec.interval_ms)} if spec.interval_ms else {}
         action = GraphAction(0, "rsc_op", spec.task, text.partition("@")[0], node=spec.node, attributes=meta)
         feature_set = ".".join(str(part) for part in self.cib.feature_set)
         entry = state.resource(spec.resource, reference)
         told = "Simulated action result"
-        record(entry, action, spec.resource, spec.rc, self.cluster.now, feature_set, told, with_digest=False)
+        record_result(entry, action, spec.resource, spec.rc, self.cluster.now, feature_set, told, with_digest=False)
 
 
 _ALL_FIELDS = 3

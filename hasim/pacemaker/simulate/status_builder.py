@@ -15,7 +15,7 @@ UP = {"in_ccm": "true", "crmd": "online", "join": "member", "expected": "member"
 DOWN = {"in_ccm": "false", "crmd": "offline", "join": "down", "expected": "down"}
 
 
-class ResourceDraft:
+class ResourceHistoryBuilder:
     """The history of one resource on one node."""
 
     def __init__(self, element: Element) -> None:
@@ -35,18 +35,18 @@ class ResourceDraft:
                 return
         self.entries.append(entry)
 
-    def finished(self) -> Element:
+    def build(self) -> Element:
         """The ``lrm_resource`` element."""
         return self.element.with_children(self.entries)
 
 
 @dataclass(slots=True)
-class NodeDraft:
+class NodeStateBuilder:
     """A draft of one node state; its history is unpacked only when something is recorded."""
 
     attributes: dict[str, str]
     children: list[Element]
-    histories: list[ResourceDraft] | None = None
+    histories: list[ResourceHistoryBuilder] | None = None
 
     def take_down(self) -> None:
         """Set the node to down as after successful fencing: its history and transient attributes are deleted."""
@@ -54,7 +54,7 @@ class NodeDraft:
         self.children = [child for child in self.children if child.tag not in ("lrm", "transient_attributes")]
         self.histories = None
 
-    def resource(self, name: str, primitive: PrimitiveReference) -> ResourceDraft:
+    def resource(self, name: str, primitive: PrimitiveReference) -> ResourceHistoryBuilder:
         """The history with the id `name`, else with the primitive's id, else a new one.
 
         An id that occurs more than once is ignored.
@@ -67,15 +67,15 @@ class NodeDraft:
         attributes = {"id": primitive.id, "class": primitive.agent_class}
         if primitive.provider:
             attributes["provider"] = primitive.provider
-        histories.append(ResourceDraft(Element("lrm_resource", {**attributes, "type": primitive.type})))
+        histories.append(ResourceHistoryBuilder(Element("lrm_resource", {**attributes, "type": primitive.type})))
         return histories[-1]
 
-    def _open(self) -> list[ResourceDraft]:
+    def _open(self) -> list[ResourceHistoryBuilder]:
         if self.histories is None:
             lrm = next((child for child in self.children if child.tag == "lrm"), None)
             container = lrm.first("lrm_resources") if lrm else None
             resources = container.all("lrm_resource") if container else []
-            self.histories = [ResourceDraft(element) for element in resources]
+            self.histories = [ResourceHistoryBuilder(element) for element in resources]
         return self.histories
 
     def attribute(self, name: str) -> str | None:
@@ -117,18 +117,18 @@ class NodeDraft:
         suffix = f"{name}#{spec.task}_{spec.interval_ms}"
         count = f"fail-count-{suffix}"
         fatal = spec.task == "stop" or (spec.task == "start" and fatal_starts)
-        value = "INFINITY" if fatal else _one_more(self.attribute(count))
+        value = "INFINITY" if fatal else _increment(self.attribute(count))
         written = []
         for attribute, text in ((count, value), (f"last-failure-{suffix}", str(now))):
             self.set_attribute(attribute, text)
             written.append((attribute, text, self.attributes["id"]))
         return tuple(written)
 
-    def finished(self) -> Element:
+    def build(self) -> Element:
         """The ``node_state`` element."""
         children = list(self.children)
         if self.histories is not None:
-            resources = Element("lrm_resources", {}, tuple(draft.finished() for draft in self.histories))
+            resources = Element("lrm_resources", {}, tuple(draft.build() for draft in self.histories))
             index = next((i for i, child in enumerate(children) if child.tag == "lrm"), None)
             if index is None:
                 children.append(Element("lrm", {"id": self.attributes["id"]}, (resources,)))
@@ -137,40 +137,40 @@ class NodeDraft:
         return Element("node_state", self.attributes, tuple(children))
 
 
-def _one_more(count: str | None) -> str:
+def _increment(count: str | None) -> str:
     if count == "INFINITY":
         return count
     return str(int(count) + 1) if count and count.isdecimal() else "1"
 
 
 @dataclass
-class StatusDraft:
+class StatusBuilder:
     """A draft of the whole status section of a CIB."""
 
     base: Cib
-    nodes: list[NodeDraft] = field(init=False)
+    nodes: list[NodeStateBuilder] = field(init=False)
     others: list[Element] = field(init=False)
 
     def __post_init__(self) -> None:
         states = self.base.status.all("node_state")
-        self.nodes = [NodeDraft(dict(state.attributes), list(state.children)) for state in states]
+        self.nodes = [NodeStateBuilder(dict(state.attributes), list(state.children)) for state in states]
         self.others = [child for child in self.base.status.children if child.tag != "node_state"]
 
-    def find(self, name: str, id: str = "") -> NodeDraft | None:
+    def find(self, name: str, id: str = "") -> NodeStateBuilder | None:
         """The state of the node with this name, else with this id; None if there is none."""
         for draft in self.nodes:
             if draft.attributes.get("uname", "").lower() == name.lower():
                 return draft
         return next((draft for draft in self.nodes if id and draft.attributes.get("id") == id), None)
 
-    def node(self, name: str, id: str = "", *, remote: bool = False) -> NodeDraft:
+    def node(self, name: str, id: str = "", *, remote: bool = False) -> NodeStateBuilder:
         """The state of a node, which is created if it is missing."""
         draft = self.find(name, id)
         if draft is None:
             attributes = {"id": id or name, "uname": name}
             if remote:
                 attributes["remote_node"] = "true"
-            draft = NodeDraft(attributes, [])
+            draft = NodeStateBuilder(attributes, [])
             self.nodes.append(draft)
         draft.attributes.setdefault("uname", name)
         return draft
@@ -191,7 +191,7 @@ class StatusDraft:
 
     def status(self) -> Element:
         """The status section with all changes."""
-        states = tuple(draft.finished() for draft in self.nodes)
+        states = tuple(draft.build() for draft in self.nodes)
         return self.base.status.with_children((*states, *self.others))
 
     def cib(self) -> Cib:

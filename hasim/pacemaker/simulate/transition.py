@@ -14,7 +14,7 @@ from hasim.cib import Cib, Element
 from hasim.pacemaker.scheduler.actions.action import split_key
 from hasim.pacemaker.scheduler.history.digest import parameter_digest
 from hasim.pacemaker.scheduler.transition import GraphAction, PrimitiveReference, Synapse, Transition
-from hasim.pacemaker.simulate.status_builder import ResourceDraft, StatusDraft
+from hasim.pacemaker.simulate.status_builder import ResourceHistoryBuilder, StatusBuilder
 
 FAKE_UUID = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx"
 _SILENT = frozenset({"delete"})
@@ -44,7 +44,7 @@ class OperationSpec:
 
 
 @dataclass(frozen=True, slots=True)
-class Step:
+class SimulatedAction:
     """One executed action; `resource` is its name as printed, "" for pseudo-actions and cluster actions."""
 
     action: GraphAction
@@ -55,18 +55,18 @@ class Step:
 
 
 @dataclass(frozen=True, slots=True)
-class Rehearsal:
+class SimulatedTransition:
     """The outcome: the CIB with all results, and the executed actions in order.
 
     `complete` is false if actions are left that wait for each other; actions left after a failure do not count.
     """
 
     cib: Cib
-    steps: tuple[Step, ...]
+    steps: tuple[SimulatedAction, ...]
     complete: bool
 
 
-def rehearse(
+def simulate_transition(
     cib: Cib,
     transition: Transition,
     *,
@@ -75,29 +75,29 @@ def rehearse(
     now: int,
     fatal_starts: bool = True,
     feature_set: str = "",
-) -> Rehearsal:
+) -> SimulatedTransition:
     """Play `transition` on `cib`.
 
     `known` has the ids and history names of all resources; they decide under which name an instance is recorded. `now`
     (epoch seconds) is the time of every result.
     """
-    player = _Player(StatusDraft(cib), known, failures, now, fatal_starts, feature_set)
-    complete = player.play(transition)
-    return Rehearsal(player.draft.cib(), tuple(player.steps), complete)
+    player = _TransitionSimulator(StatusBuilder(cib), known, failures, now, fatal_starts, feature_set)
+    complete = player.run_all(transition)
+    return SimulatedTransition(player.draft.cib(), tuple(player.steps), complete)
 
 
 @dataclass(slots=True)
-class _Player:
-    draft: StatusDraft
+class _TransitionSimulator:
+    draft: StatusBuilder
     known: Container[str]
     failures: Sequence[OperationSpec]
     now: int
     fatal_starts: bool
     feature_set: str
-    steps: list[Step] = field(default_factory=list)
+    steps: list[SimulatedAction] = field(default_factory=list)
     aborted: bool = False
 
-    def play(self, transition: Transition) -> bool:
+    def run_all(self, transition: Transition) -> bool:
         """Execute all synapses that are ready until there are none; return whether the transition is complete."""
         waiting = [(synapse, set(synapse.inputs)) for synapse in transition.synapses]
         failed: set[int] = set()
@@ -126,7 +126,7 @@ class _Player:
         if action.kind == "pseudo_event" or action.kind == "crm_event":
             if action.operation == "stonith" and action.kind == "crm_event":
                 self._fence(action)
-            self.steps.append(Step(action))
+            self.steps.append(SimulatedAction(action))
             return True
         return self._run(action)
 
@@ -143,23 +143,23 @@ class _Player:
     def _run(self, action: GraphAction) -> bool:
         primitive = action.primitive
         if primitive is None or not action.node:
-            self.steps.append(Step(action))
+            self.steps.append(SimulatedAction(action))
             return True
         name = self.printed_name(primitive)
         if action.operation in _SILENT or primitive.agent_class not in _CLUSTER_CLASSES:
-            self.steps.append(Step(action, name))
+            self.steps.append(SimulatedAction(action, name))
             return True
         node = self.draft.node(action.node, action.node_id, remote=bool(action.router_node))
         entry = node.resource(name, primitive)
         failure = self._failure(action, name, primitive.id)
         if failure is None:
-            record(entry, action, name, action.target_rc, self.now, self.feature_set)
-            self.steps.append(Step(action, name))
+            record_result(entry, action, name, action.target_rc, self.now, self.feature_set)
+            self.steps.append(SimulatedAction(action, name))
             return True
         self.aborted = True
         notes = node.count_failure(failure, name, self.now, fatal_starts=self.fatal_starts)
-        record(entry, action, name, failure.rc, self.now, self.feature_set)
-        self.steps.append(Step(action, name, failure, notes))
+        record_result(entry, action, name, failure.rc, self.now, self.feature_set)
+        self.steps.append(SimulatedAction(action, name, failure, notes))
         return False
 
     def _failure(self, action: GraphAction, *names: str) -> OperationSpec | None:
@@ -170,8 +170,8 @@ class _Player:
         return None
 
 
-def record(
-    entry: ResourceDraft,
+def record_result(
+    entry: ResourceHistoryBuilder,
     action: GraphAction,
     name: str,
     rc: int,

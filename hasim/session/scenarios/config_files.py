@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.cib import Dialect
-from hasim.pacemaker.corosync.conf import node_id_of
+from hasim.pacemaker.corosync.conf import derive_node_id
 
 SERVER_STATUS = """\
 ExtendedStatus On
@@ -80,7 +80,7 @@ _SECOND_RING = """\
 """
 
 
-def corosync_conf(
+def format_corosync_conf(
     dialect: Dialect,
     addresses: Mapping[str, str],
     cluster_name: str = CLUSTER_NAME,
@@ -96,30 +96,30 @@ def corosync_conf(
         if second:
             totem = totem.replace("        token:", "        rrp_mode: passive\n        token:", 1)
             totem = totem.removesuffix("}\n") + _SECOND_RING
-        return "\n".join((totem, _LOGGING % "yes", _quorum(len(addresses))))
-    nodes = "".join(_node(name, address, (second or {}).get(name, "")) for name, address in addresses.items())
+        return "\n".join((totem, _LOGGING % "yes", _format_quorum(len(addresses))))
+    nodes = "".join(_format_node(name, address, (second or {}).get(name, "")) for name, address in addresses.items())
     nodelist = f"nodelist {{\n{nodes}}}\n"
     system = "system {\n        move_to_root_cgroup: no\n}\n"
     named = f"        cluster_name: {cluster_name}\n" if cluster_name else ""
     totem = _TOTEM_NODELIST % named
     if second:
         totem = totem.replace("transport: udp", "transport: knet")
-    return "\n".join((totem, nodelist, _LOGGING % "no", _quorum(len(addresses)), system))
+    return "\n".join((totem, nodelist, _LOGGING % "no", _format_quorum(len(addresses)), system))
 
 
-def _node(name: str, address: str, second: str) -> str:
-    lines = [f"name: {name}", f"nodeid: {node_id_of(address)}", f"ring0_addr: {address}"]
+def _format_node(name: str, address: str, second: str) -> str:
+    lines = [f"name: {name}", f"nodeid: {derive_node_id(address)}", f"ring0_addr: {address}"]
     lines += [f"ring1_addr: {second}"] if second else []
     return "        node {\n" + "".join(f"                {line}\n" for line in lines) + "        }\n"
 
 
-def _quorum(count: int) -> str:
+def _format_quorum(count: int) -> str:
     """The quorum section: one vote for each node, and ``two_node`` for two nodes."""
     two = "        two_node: 1\n" if count == 2 else ""
     return f"quorum {{\n        provider: corosync_votequorum\n        expected_votes: {count}\n{two}}}\n"
 
 
-TUTORIAL = """\
+TUTORIAL_CONFIG = """\
 property no-quorum-policy=ignore stonith-enabled=false
 rsc_defaults resource-stickiness=INFINITY migration-threshold=3
 primitive vip ocf:heartbeat:IPaddr2 params ip=192.168.0.203 nic=ens33 cidr_netmask=24 op monitor interval=10s

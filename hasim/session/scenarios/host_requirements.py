@@ -10,12 +10,12 @@ from ipaddress import IPv4Address, IPv4Network
 from typing import Final
 
 from hasim.cib import Cib, Element
-from hasim.pacemaker.agents import full_name, registered
-from hasim.pacemaker.primitives import primitives
+from hasim.pacemaker.agents import format_agent_name, list_agents
+from hasim.pacemaker.primitives import list_primitives
 
-FENCES_ALONE: Final = frozenset({"stonith:null", "stonith:fence_dummy", "stonith:ssh", "stonith:external/ssh"})
+SOFTWARE_FENCE_AGENTS: Final = frozenset({"stonith:null", "stonith:fence_dummy", "stonith:ssh", "stonith:external/ssh"})
 """Fence agents that need no hardware."""
-FENCES_BY_SBD: Final = frozenset({"stonith:external/sbd", "stonith:fence_sbd", "stonith:fence_watchdog"})
+SBD_FENCE_AGENTS: Final = frozenset({"stonith:external/sbd", "stonith:fence_sbd", "stonith:fence_watchdog"})
 """Fence agents that need SBD, which the servers get."""
 
 APACHE: Final = "ocf:heartbeat:apache"
@@ -23,13 +23,23 @@ APACHE_FILE: Final = "/etc/httpd/conf/httpd.conf"
 APACHE_STATUS: Final = re.compile(r"(http://(localhost|127\.0\.0\.1)(:80)?/server-status)?")
 ADDRESS_AGENTS: Final = frozenset({"ocf:heartbeat:IPaddr2", "ocf:heartbeat:IPaddr"})
 PING: Final = "ocf:pacemaker:ping"
-UNIT: Final = re.compile(r"[\w@:-]+(\.[\w-]+)*")
-OTHER_UNITS: Final = (".socket", ".mount", ".automount", ".timer", ".path", ".slice", ".scope", ".swap", ".target")
-USUAL_PREFIX: Final = 24
+UNIT_NAME: Final = re.compile(r"[\w@:-]+(\.[\w-]+)*")
+NON_SERVICE_SUFFIXES: Final = (
+    ".socket",
+    ".mount",
+    ".automount",
+    ".timer",
+    ".path",
+    ".slice",
+    ".scope",
+    ".swap",
+    ".target",
+)
+DEFAULT_PREFIX: Final = 24
 
 
 @dataclass(frozen=True, slots=True)
-class Floating:
+class VirtualIp:
     """A floating address, its network, and the interface that it must be on ("" for any)."""
 
     ip: IPv4Address
@@ -37,102 +47,110 @@ class Floating:
     nic: str
 
 
-def agent_of(primitive: Element) -> str:
+def get_agent_name(primitive: Element) -> str:
     """The full name of a primitive's agent."""
-    return full_name(primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or "")
+    return format_agent_name(primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or "")
 
 
-def values(primitive: Element, *names: str) -> list[str]:
+def list_parameter_values(primitive: Element, *names: str) -> list[str]:
     """All values of a primitive's parameters with these names; there can be several if rules select them."""
     pairs = [pair for block in primitive.all("instance_attributes") for pair in block.all("nvpair")]
     return [(pair.get("value") or "").strip() for pair in pairs if pair.get("name") in names]
 
 
-class Needs:
+class HostRequirements:
     """What one configuration needs on its servers."""
 
     def __init__(self, cib: Cib) -> None:
-        self.primitives = [one for one in primitives(cib) if one.get("class") and one.get("type")]
+        self.primitives = [one for one in list_primitives(cib) if one.get("class") and one.get("type")]
 
     @cached_property
-    def stand_ins(self) -> frozenset[str]:
+    def stub_agents(self) -> frozenset[str]:
         """The agents that a stand-in has to replace."""
-        return frozenset(agent_of(one) for one in self.primitives if not self._modelled(agent_of(one)))
+        return frozenset(get_agent_name(one) for one in self.primitives if not self._is_simulated(get_agent_name(one)))
 
-    def _modelled(self, agent: str) -> bool:
+    def _is_simulated(self, agent: str) -> bool:
         kind, _, name = agent.partition(":")
         if kind in ("systemd", "service"):
-            return UNIT.fullmatch(name) is not None and not name.endswith(OTHER_UNITS)
+            return UNIT_NAME.fullmatch(name) is not None and not name.endswith(NON_SERVICE_SUFFIXES)
         if kind == "lsb":
-            return UNIT.fullmatch(name) is not None
+            return UNIT_NAME.fullmatch(name) is not None
         if agent in ADDRESS_AGENTS:
-            return all(_floating(one) is not None for one in self._of(agent))
+            return all(_parse_virtual_ips(one) is not None for one in self._select_by_agent(agent))
         if agent == APACHE:
-            return all(_usual_apache(one) for one in self._of(agent))
-        known = registered().get(agent)
-        return agent in FENCES_ALONE | FENCES_BY_SBD or (known is not None and known.fits_any_server)
+            return all(_is_default_apache(one) for one in self._select_by_agent(agent))
+        known = list_agents().get(agent)
+        return agent in SOFTWARE_FENCE_AGENTS | SBD_FENCE_AGENTS or (known is not None and known.fits_any_server)
 
-    def _of(self, *agents: str) -> Iterator[Element]:
-        return (one for one in self.primitives if agent_of(one) in agents)
+    def _select_by_agent(self, *agents: str) -> Iterator[Element]:
+        return (one for one in self.primitives if get_agent_name(one) in agents)
 
-    def names(self, *classes: str) -> list[str]:
+    def list_service_names(self, *classes: str) -> list[str]:
         """The names of the systemd units or init scripts that are resources, without those that have a stand-in."""
         chosen = (one for one in self.primitives if one.get("class") in classes)
-        return sorted({one.get("type") or "" for one in chosen if agent_of(one) not in self.stand_ins})
+        return sorted({one.get("type") or "" for one in chosen if get_agent_name(one) not in self.stub_agents})
 
     @cached_property
-    def floating(self) -> list[Floating]:
+    def virtual_ips(self) -> list[VirtualIp]:
         """The floating addresses."""
-        agents = ADDRESS_AGENTS - self.stand_ins
-        return [found for one in self._of(*agents) for found in _floating(one) or ()]
+        agents = ADDRESS_AGENTS - self.stub_agents
+        return [found for one in self._select_by_agent(*agents) for found in _parse_virtual_ips(one) or ()]
 
     @cached_property
     def connections(self) -> dict[str, tuple[str, str]]:
         """Where each Pacemaker Remote node is looked for: an address or a name, and a port ("" for the usual ones)."""
         found = {}
-        for one in self._of("ocf:pacemaker:remote"):
-            found[one.id] = next(iter(values(one, "server", "addr")), ""), next(iter(values(one, "port")), "")
+        for one in self._select_by_agent("ocf:pacemaker:remote"):
+            found[one.id] = (
+                next(iter(list_parameter_values(one, "server", "addr")), ""),
+                next(iter(list_parameter_values(one, "port")), ""),
+            )
         return found
 
     @cached_property
     def hosts(self) -> frozenset[str]:
         """The other hosts on the network: those that are pinged, and fence devices with an address."""
-        pinged = (word for one in self._of(PING) for text in values(one, "host_list") for word in text.split())
+        pinged = (
+            word
+            for one in self._select_by_agent(PING)
+            for text in list_parameter_values(one, "host_list")
+            for word in text.split()
+        )
         fences = (one for one in self.primitives if one.get("class") == "stonith")
-        devices = (text for one in fences for text in values(one, "ip", "ipaddr"))
+        devices = (text for one in fences for text in list_parameter_values(one, "ip", "ipaddr"))
         return frozenset({*pinged, *devices} - {""})
 
 
-def _floating(primitive: Element) -> list[Floating] | None:
+def _parse_virtual_ips(primitive: Element) -> list[VirtualIp] | None:
     """The addresses of an IPaddr2 resource; None if hasim does not support one of them (IPv6, or a name)."""
-    nic = next(iter(values(primitive, "nic")), "")
-    mask = next(iter(values(primitive, "cidr_netmask", "netmask")), "")
+    nic = next(iter(list_parameter_values(primitive, "nic")), "")
+    mask = next(iter(list_parameter_values(primitive, "cidr_netmask", "netmask")), "")
     found = []
-    for text in values(primitive, "ip"):
+    for text in list_parameter_values(primitive, "ip"):
         try:
             ip = IPv4Address(text)
-            network = IPv4Network(f"{text}/{mask or USUAL_PREFIX}", strict=False)
+            network = IPv4Network(f"{text}/{mask or DEFAULT_PREFIX}", strict=False)
         except ValueError:
             return None
-        found.append(Floating(ip, network, nic))
+        found.append(VirtualIp(ip, network, nic))
     return found
 
 
-def _usual_apache(primitive: Element) -> bool:
+def _is_default_apache(primitive: Element) -> bool:
     """Whether the resource uses Apache as it is configured on the simulated servers."""
-    files = values(primitive, "configfile")
-    urls = values(primitive, "statusurl")
-    own = values(primitive, "httpd", "envfiles", "options", "port", "testurl", "testregex", "use_ipv6")
+    files = list_parameter_values(primitive, "configfile")
+    urls = list_parameter_values(primitive, "statusurl")
+    own = list_parameter_values(primitive, "httpd", "envfiles", "options", "port", "testurl", "testregex", "use_ipv6")
     return all(each == APACHE_FILE for each in files) and all(map(APACHE_STATUS.fullmatch, urls)) and not own
 
 
-def addresses_in(cib: Cib) -> frozenset[str]:
+def find_addresses(cib: Cib) -> frozenset[str]:
     """All IPv4 addresses in a configuration."""
     pairs = (element.get("value") or "" for element in cib.configuration.walk() if element.tag == "nvpair")
     return frozenset(word for text in pairs for word in re.findall(r"\d+\.\d+\.\d+\.\d+", text))
 
 
-def cluster_name_in(cib: Cib) -> str:
+def read_cluster_name(cib: Cib) -> str:
     """The cluster's name from its properties; "" if there is none, or none that corosync.conf can have."""
     pairs = (pair for block in cib.crm_config.all("cluster_property_set") for pair in block.all("nvpair"))
     name = next((pair.get("value") or "" for pair in pairs if pair.get("name") == "cluster-name"), "")

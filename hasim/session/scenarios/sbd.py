@@ -9,56 +9,56 @@ from hasim.cib.duration import parse_duration
 from hasim.linux.kernel_modules import AT_BOOT, with_modules
 from hasim.linux.machine import Machine
 from hasim.linux.mount_table import with_device
-from hasim.linux.services.unitfile import enablement_links, read_unit
-from hasim.pacemaker.primitives import primitives
-from hasim.pacemaker.sbd.disk import STORAGES, Disk, Times
-from hasim.pacemaker.sbd.state import DEFAULT_WATCHDOG, PATH, devices_in
+from hasim.linux.services.unitfile import list_enablement_links, read_unit
+from hasim.pacemaker.primitives import list_primitives
+from hasim.pacemaker.sbd.disk import STORAGES, SbdDisk, SbdTimeouts
+from hasim.pacemaker.sbd.state import DEFAULT_WATCHDOG, PATH, parse_devices
 from hasim.pacemaker.sbd.watchdog_checks import configured_timeout
 
-AGENTS = frozenset({"external/sbd", "fence_sbd"})
+SBD_AGENTS = frozenset({"external/sbd", "fence_sbd"})
 """The fence agents that write messages to shared disks."""
-UNNAMED = next(iter(STORAGES))
+DEFAULT_DISK = next(iter(STORAGES))
 """The disk of a device that names none, because its servers have it in /etc/sysconfig/sbd."""
 
 
 @dataclass(frozen=True, slots=True)
-class Protection:
+class SbdSetup:
     """The SBD of a cluster: its disks, none without one, and the timeout of the watchdogs in seconds."""
 
     disks: tuple[str, ...] = ()
     timeout: int = DEFAULT_WATCHDOG
 
-    def breaks_ties(self, nodes: int) -> bool:
+    def needs_tie_breaker(self, nodes: int) -> bool:
         """Whether Corosync needs auto_tie_breaker: without a disk, one half of the nodes must survive a split."""
         return not self.disks and nodes % 2 == 0
 
-    def shared(self) -> dict[str, Disk]:
+    def build_disks(self) -> dict[str, SbdDisk]:
         """The disks, initialised, each in a storage of its own."""
         uuid = "0badcafe-5bd0-4d15-8000-00000000000"
         pairs = zip(self.disks, STORAGES.values(), strict=False)
-        return {path: Disk(host, f"{uuid}{number}", Times()) for number, (path, host) in enumerate(pairs)}
+        return {path: SbdDisk(host, f"{uuid}{number}", SbdTimeouts()) for number, (path, host) in enumerate(pairs)}
 
 
-def protection_of(cib: Cib) -> Protection | None:
+def infer_sbd_setup(cib: Cib) -> SbdSetup | None:
     """The SBD that a configuration relies on; None if it does not mention any."""
-    devices = [one for one in primitives(cib) if one.get("class") == "stonith" and one.get("type") in AGENTS]
-    named = dict.fromkeys(path for one in devices for path in _paths(one) if path.startswith("/"))
+    devices = [one for one in list_primitives(cib) if one.get("class") == "stonith" and one.get("type") in SBD_AGENTS]
+    named = dict.fromkeys(path for one in devices for path in _list_disk_paths(one) if path.startswith("/"))
     if devices:
-        return Protection(tuple(named)[: len(STORAGES)] or (UNNAMED,))
+        return SbdSetup(tuple(named)[: len(STORAGES)] or (DEFAULT_DISK,))
     timeout = configured_timeout(cib)
     if timeout.startswith("-"):
-        return Protection()
+        return SbdSetup()
     seconds = parse_duration(timeout) // 1000
-    return Protection(timeout=max(1, min(DEFAULT_WATCHDOG, seconds // 2))) if seconds else None
+    return SbdSetup(timeout=max(1, min(DEFAULT_WATCHDOG, seconds // 2))) if seconds else None
 
 
-def _paths(device: Element) -> list[str]:
+def _list_disk_paths(device: Element) -> list[str]:
     pairs = (pair for block in device.all("instance_attributes") for pair in block.all("nvpair"))
     texts = (pair.get("value") or "" for pair in pairs if pair.get("name") in ("sbd_device", "devices"))
-    return [path for text in texts for path in devices_in(text.replace(",", ";"))]
+    return [path for text in texts for path in parse_devices(text.replace(",", ";"))]
 
 
-def protected(machine: Machine, protection: Protection, now: float) -> Machine:
+def enable_sbd(machine: Machine, protection: SbdSetup, now: float) -> Machine:
     """The machine with a watchdog, the disks, and sbd configured and enabled."""
     machine = machine.with_file(f"{AT_BOOT}/watchdog.conf", "softdog\n", now=now)
     machine = with_modules(machine, machine.modules | {"softdog"}, now)
@@ -68,7 +68,7 @@ def protected(machine: Machine, protection: Protection, now: float) -> Machine:
     machine = machine.with_file(PATH, machine.files.read(PATH) + settings, now=now)
     files = machine.files
     unit = read_unit(files, "sbd.service")
-    for link in enablement_links(unit) if unit is not None else ():
+    for link in list_enablement_links(unit) if unit is not None else ():
         folder = link.rpartition("/")[0]
         files = files if files.is_dir(folder) else files.mkdir(folder, parents=True)
         files = files.link(link, "/usr/lib/systemd/system/sbd.service", now=now)

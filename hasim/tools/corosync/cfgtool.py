@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from hasim.cib import Unsupported
 from hasim.linux.process import TERM, kill
-from hasim.linux.programs.context import Context
+from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
-from hasim.pacemaker.corosync.conf import PATH, ConfError, NodeEntry, Section, is_loopback, parse
-from hasim.pacemaker.corosync.totem import hears, link_works, links_of
-from hasim.pacemaker.daemon_state import Corosync
-from hasim.tools.live_access import NodeContext, on_node
+from hasim.pacemaker.corosync.conf import PATH, ConfError, ConfSection, NodeEntry, is_loopback, parse
+from hasim.pacemaker.corosync.totem import can_communicate, count_links, is_link_up
+from hasim.pacemaker.daemon_state import CorosyncState
+from hasim.tools.live_access import NodeContext, require_node_context
 
 USAGE = "corosync-cfgtool [[-i <interface ip>] [-b] -s] [-n] [-R] [-H] [-h]\n"
 
@@ -17,9 +17,9 @@ BRIEF = {"localhost": "n", "connected": "3", "disconnected": "1"}
 
 
 @program("corosync-cfgtool")
-def corosync_cfgtool(context: Context, arguments: list[str]) -> int:
+def corosync_cfgtool(context: ProgramContext, arguments: list[str]) -> int:
     """Print the local links (``-s``) or those of other nodes (``-n``, Corosync 3), or shut Corosync down (``-H``)."""
-    return _run(on_node(context), arguments)
+    return _run(require_node_context(context), arguments)
 
 
 def _run(context: NodeContext, arguments: list[str]) -> int:
@@ -30,124 +30,128 @@ def _run(context: NodeContext, arguments: list[str]) -> int:
     if corosync is None or not corosync.ring[1]:
         return context.fail("Could not initialize corosync configuration API error 2")
     if sorted(set(arguments)) == ["-b", "-s"] and not context.dialect.has_corosync_2:
-        context.out(_links(context, corosync, brief=True))
+        context.out(_format_links(context, corosync, brief=True))
         return 0
     further = [each for each in arguments[1:] if each != arguments[0]]
     if arguments[0] in ("-b", "-i") or further:
         raise Unsupported(f"corosync-cfgtool {' '.join(arguments)}")
     if arguments[0] == "-s":
-        context.out(_old_links(context, corosync) if context.dialect.has_corosync_2 else _links(context, corosync))
+        context.out(
+            _format_legacy_links(context, corosync)
+            if context.dialect.has_corosync_2
+            else _format_links(context, corosync)
+        )
         return 0
     if arguments[0] == "-n" and not context.dialect.has_corosync_2:
-        context.out(_nodes(context, corosync))
+        context.out(_format_nodes(context, corosync))
         return 0
     if arguments[0] == "-H":
         context.out("Shutting down corosync\n")
         kill(context.stage, context.node, corosync.pid, TERM)
         return 0
     if arguments[0] == "-R":
-        _refuse_changes(context)
+        _reject_changed_conf(context)
         context.out("Reloading corosync.conf...\nDone\n")
         return 0
     context.err(f"corosync-cfgtool: invalid option -- '{arguments[0].lstrip('-')}'\n{USAGE}")
     return 1
 
 
-def _refuse_changes(context: NodeContext) -> None:
+def _reject_changed_conf(context: NodeContext) -> None:
     """Refuse `-R` (raises Unsupported) if the corosync.conf of any node differs from what its Corosync has loaded.
 
     A real one makes every Corosync of the cluster read its file again, which is not modelled.
     """
     for name, stack in context.stage.stacks.items():
-        if stack.corosync is not None and _tree(context, name) != stack.corosync.conf.tree:
+        if stack.corosync is not None and _read_conf(context, name) != stack.corosync.conf.tree:
             raise Unsupported(f"reading a changed corosync.conf (that of {name}) without a restart of Corosync")
 
 
-def _tree(context: NodeContext, name: str) -> Section | None:
-    file = context.stage.machines[name].file(PATH)
+def _read_conf(context: NodeContext, name: str) -> ConfSection | None:
+    file = context.stage.machines[name].find_file(PATH)
     try:
         return None if file is None else parse(str(file.content))
     except ConfError:
         return None
 
 
-def _own(context: NodeContext, link: int = 0) -> str:
+def _get_local_id(context: NodeContext, link: int = 0) -> str:
     return context.stage.network.links[link].addresses[context.node]
 
 
-def _old_links(context: NodeContext, corosync: Corosync) -> str:
+def _format_legacy_links(context: NodeContext, corosync: CorosyncState) -> str:
     """The output of `-s` in Corosync 2."""
     text = f"Printing ring status.\nLocal node ID {corosync.node_id}\n"
-    for link in range(links_of(context.stage, context.node)):
-        own = _own(context, link) if link else corosync.bound
+    for link in range(count_links(context.stage, context.node)):
+        own = _get_local_id(context, link) if link else corosync.bound
         faulty = own not in context.machine.addresses and not is_loopback(own)
         if corosync.conf.links > 1:  # a ring is faulty for all as soon as a member no longer answers in it
             others = [name for name in corosync.members if name != context.node]
-            faulty = faulty or not all(link_works(context.stage, context.node, name, link) for name in others)
+            faulty = faulty or not all(is_link_up(context.stage, context.node, name, link) for name in others)
         state = f"Marking ringid {link} interface {own} FAULTY" if faulty else f"ring {link} active with no faults"
         text += f"RING ID {link}\n\tid\t= {own}\n\tstatus\t= {state}\n"
     return text
 
 
-def _links(context: NodeContext, corosync: Corosync, *, brief: bool = False) -> str:
+def _format_links(context: NodeContext, corosync: CorosyncState, *, brief: bool = False) -> str:
     """The output of `-s` (with `-b` if `brief`): the state of the link to each node.
 
     With a transport other than knet, "addr" is the address of the last other node, as the real tool prints it.
     """
     knet = corosync.conf.transport == "knet"
-    states = _states(context, corosync)
+    states = _list_nodes(context, corosync)
     others = [context.stage.network.addresses[name] for _, name in states if name != context.node]
     text = f"Local node ID {corosync.node_id}, transport {corosync.conf.transport}\n"
-    for link in range(links_of(context.stage, context.node)):
-        own = _own(context, link) if link else corosync.bound if knet or not others else others[-1]
+    for link in range(count_links(context.stage, context.node)):
+        own = _get_local_id(context, link) if link else corosync.bound if knet or not others else others[-1]
         text += f"LINK ID {link} {'udp' if knet else ''}\n\taddr\t= {own}\n"
         if brief:
-            text += f"\tstatus\t= {''.join(BRIEF[_link_state(context, name, link)] for _, name in states)}\n"
+            text += f"\tstatus\t= {''.join(BRIEF[_get_link_state(context, name, link)] for _, name in states)}\n"
         else:
-            rows = (f"\t\tnodeid:{node_id:>11}:\t{_link_state(context, name, link)}\n" for node_id, name in states)
+            rows = (f"\t\tnodeid:{node_id:>11}:\t{_get_link_state(context, name, link)}\n" for node_id, name in states)
             text += "\tstatus:\n" + "".join(rows)
     return text
 
 
-def _states(context: NodeContext, corosync: Corosync) -> list[tuple[int, str]]:
+def _list_nodes(context: NodeContext, corosync: CorosyncState) -> list[tuple[int, str]]:
     """(node id, name) of each node in the nodelist; if that has no node ids, of each that Corosync has ever seen."""
-    listed = [(entry.node_id, _node_of(context, entry)) for entry in corosync.conf.nodes]
+    listed = [(entry.node_id, _resolve_node(context, entry)) for entry in corosync.conf.nodes]
     if any(node_id == 0 for node_id, _ in listed) or not listed:
         return sorted((seen.node_id, name) for name, seen in corosync.seen.items())
     return listed
 
 
-def _node_of(context: NodeContext, entry: NodeEntry) -> str:
+def _resolve_node(context: NodeContext, entry: NodeEntry) -> str:
     """The name of the node that an entry of the nodelist stands for; the entry's address may be a host name."""
-    known = context.stage.network.name_of(entry.address)
+    known = context.stage.network.find_machine_name(entry.address)
     return known or (entry.address if entry.address in context.stage.nodes else entry.name)
 
 
-def _link_state(context: NodeContext, name: str, link: int = 0) -> str:
+def _get_link_state(context: NodeContext, name: str, link: int = 0) -> str:
     if name == context.node:
         return "localhost"
     stage, node = context.stage, context.node
-    there = name in stage.nodes and hears(stage, node, name) and link_works(stage, node, name, link)
+    there = name in stage.nodes and can_communicate(stage, node, name) and is_link_up(stage, node, name, link)
     return "connected" if there else "disconnected"
 
 
-def _nodes(context: NodeContext, corosync: Corosync) -> str:
+def _format_nodes(context: NodeContext, corosync: CorosyncState) -> str:
     """The output of `-n`."""
     text = f"Local node ID {corosync.node_id}, transport {corosync.conf.transport}\n"
     if corosync.conf.transport != "knet":  # the members only
-        for node_id, name in _states(context, corosync):
-            if name != context.node and _link_state(context, name) == "connected":
+        for node_id, name in _list_nodes(context, corosync):
+            if name != context.node and _get_link_state(context, name) == "connected":
                 way = f"({context.stage.network.addresses[name]}) enabled connected mtu: 1410"
                 text += f"nodeid: {node_id} reachable\n   LINK: 0  {way}\n\n"
         return text
     for entry in corosync.conf.nodes:
-        name = _node_of(context, entry)
+        name = _resolve_node(context, entry)
         if name != context.node:
-            links = range(links_of(context.stage, context.node))
-            states = [_link_state(context, name, link) for link in links]
+            links = range(count_links(context.stage, context.node))
+            states = [_get_link_state(context, name, link) for link in links]
             text += f"nodeid: {entry.node_id} {'reachable' if 'connected' in states else 'unreachable'}\n"
             for link, state in zip(links, states, strict=True):
                 address = context.stage.network.links[link].addresses.get(name, entry.address)
-                text += f"   LINK: {link} udp ({_own(context, link)}->{address}) enabled {state} mtu: 1446\n"
+                text += f"   LINK: {link} udp ({_get_local_id(context, link)}->{address}) enabled {state} mtu: 1446\n"
             text += "\n"
     return text

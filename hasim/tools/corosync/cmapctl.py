@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.cib import Unsupported
-from hasim.linux.programs.context import Context
+from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
-from hasim.pacemaker.corosync.conf import Section
-from hasim.pacemaker.daemon_state import Corosync
-from hasim.tools.live_access import NodeContext, on_node
+from hasim.pacemaker.corosync.conf import ConfSection
+from hasim.pacemaker.daemon_state import CorosyncState
+from hasim.tools.live_access import NodeContext, require_node_context
 
 _NUMBERS = frozenset(
     {
@@ -24,9 +24,9 @@ Row = tuple[str, str, str]
 
 
 @program("corosync-cmapctl")
-def corosync_cmapctl(context: Context, arguments: list[str]) -> int:
+def corosync_cmapctl(context: ProgramContext, arguments: list[str]) -> int:
     """Print all keys, those that begin with a given prefix, or (``-g``) a single key."""
-    return _run(on_node(context), arguments)
+    return _run(require_node_context(context), arguments)
 
 
 def _run(context: NodeContext, arguments: list[str]) -> int:
@@ -36,7 +36,7 @@ def _run(context: NodeContext, arguments: list[str]) -> int:
     strange = next((each for each in arguments if each.startswith("-") and each != "-g"), None)
     if strange is not None:
         raise Unsupported(f"corosync-cmapctl {' '.join(arguments)}")
-    rows = sorted(_rows(context, corosync))
+    rows = sorted(_collect_keys(context, corosync))
     if arguments[:1] == ["-g"] and len(arguments) > 1:
         found = [row for row in rows if row[0] == arguments[1]]
         if not found:
@@ -49,8 +49,8 @@ def _run(context: NodeContext, arguments: list[str]) -> int:
     return 0
 
 
-def _rows(context: NodeContext, corosync: Corosync) -> Iterator[Row]:
-    yield from _configured(corosync.conf.tree, "")
+def _collect_keys(context: NodeContext, corosync: CorosyncState) -> Iterator[Row]:
+    yield from _iter_configured_keys(corosync.conf.tree, "")
     conf = corosync.conf
     own = (index for index, entry in enumerate(conf.nodes) if entry.node_id == corosync.node_id)
     if (place := next(own, None)) is not None:
@@ -60,10 +60,10 @@ def _rows(context: NodeContext, corosync: Corosync) -> Iterator[Row]:
     yield "runtime.votequorum.this_node_id", "u32", str(corosync.node_id)
     yield "runtime.votequorum.two_node", "u8", str(int(corosync.two_node))
     yield "runtime.votequorum.ev_barrier", "u32", str(corosync.expected)
-    yield from _members(context, corosync)
+    yield from _iter_member_keys(context, corosync)
 
 
-def _configured(section: Section, prefix: str) -> Iterator[Row]:
+def _iter_configured_keys(section: ConfSection, prefix: str) -> Iterator[Row]:
     """Yield the keys that a section of corosync.conf and its subsections set."""
     for key, value in section.keys.items():
         yield f"{prefix}{key}", "u32" if key in _NUMBERS and value.isdecimal() else "str", value
@@ -75,10 +75,10 @@ def _configured(section: Section, prefix: str) -> Iterator[Row]:
             numbered = f"interface.{inner.keys.get('ringnumber', number)}."
         else:
             numbered = f"node.{number}." if inner.name == "node" else f"{inner.name}."
-        yield from _configured(inner, prefix + numbered)
+        yield from _iter_configured_keys(inner, prefix + numbered)
 
 
-def _members(context: NodeContext, corosync: Corosync) -> Iterator[Row]:
+def _iter_member_keys(context: NodeContext, corosync: CorosyncState) -> Iterator[Row]:
     base = "runtime.totem.pg.mrp.srp.members" if context.dialect.has_corosync_2 else "runtime.members"
     for name, seen in corosync.seen.items():
         address = context.stage.network.addresses[name]

@@ -5,23 +5,23 @@ from __future__ import annotations
 from hashlib import sha256
 
 from hasim.cib import Unsupported
-from hasim.linux.programs.context import Context
+from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
 from hasim.pacemaker.corosync.conf import AUTHKEY
-from hasim.tools.live_access import NodeContext, on_node
+from hasim.tools.live_access import NodeContext, require_node_context
 
 ENTROPY_SECONDS = 30
 """How long the Corosync 2 tool waits for key presses unless ``-l`` is given, in seconds."""
 
 
 @program("corosync-keygen")
-def corosync_keygen(context: Context, arguments: list[str]) -> int:
+def corosync_keygen(context: ProgramContext, arguments: list[str]) -> int:
     """Write a new key; ``-l`` reads /dev/urandom instead of /dev/random, ``-k`` names another file."""
-    return _run(on_node(context), arguments)
+    return _run(require_node_context(context), arguments)
 
 
 def _run(context: NodeContext, arguments: list[str]) -> int:
-    path = context.path(arguments[arguments.index("-k") + 1]) if "-k" in arguments[:-1] else AUTHKEY
+    path = context.resolve_path(arguments[arguments.index("-k") + 1]) if "-k" in arguments[:-1] else AUTHKEY
     if "-s" in arguments:
         raise Unsupported("corosync-keygen -s")
     if "-h" in arguments:

@@ -5,12 +5,12 @@ from __future__ import annotations
 from getopt import GetoptError, getopt
 
 from hasim.cib import Dialect, Unsupported
-from hasim.linux.programs.context import Context
+from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
-from hasim.pacemaker.corosync.totem import expect
-from hasim.pacemaker.corosync.votequorum import flags, may_expect, votes_of
-from hasim.pacemaker.daemon_state import Corosync
-from hasim.tools.live_access import NodeContext, on_node
+from hasim.pacemaker.corosync.totem import set_expected_votes
+from hasim.pacemaker.corosync.votequorum import can_set_expected_votes, count_votes, list_flags
+from hasim.pacemaker.daemon_state import CorosyncState
+from hasim.tools.live_access import NodeContext, require_node_context
 
 USAGE = """\
 usage: 
@@ -40,9 +40,9 @@ NOT_QUORATE = 2
 
 
 @program("corosync-quorumtool")
-def corosync_quorumtool(context: Context, arguments: list[str]) -> int:
+def corosync_quorumtool(context: ProgramContext, arguments: list[str]) -> int:
     """Print the quorum status (the default) or only the members (``-l``), or set the expected votes (``-e``)."""
-    return _run(on_node(context), arguments)
+    return _run(require_node_context(context), arguments)
 
 
 def _run(context: NodeContext, arguments: list[str]) -> int:
@@ -80,32 +80,32 @@ _UNMODELLED = {
 }
 
 
-def _show(context: NodeContext, corosync: Corosync, options: dict[str, str]) -> int:
+def _show(context: NodeContext, corosync: CorosyncState, options: dict[str, str]) -> int:
     if "-e" in options:
-        return _expect(context, corosync, int(options["-e"]))
-    listed = _members(context, corosync, options)
+        return _set_expected_votes(context, corosync, int(options["-e"]))
+    listed = _format_members(context, corosync, options)
     if "-l" in options:
         context.out("\n" + listed)
         return 0
-    context.out(_status(context, corosync) + listed)
+    context.out(_format_status(context, corosync) + listed)
     return 0 if corosync.quorate else NOT_QUORATE
 
 
-def _expect(context: NodeContext, corosync: Corosync, votes: int) -> int:
+def _set_expected_votes(context: NodeContext, corosync: CorosyncState, votes: int) -> int:
     """Set the expected votes of all members, without a change of corosync.conf."""
-    if not may_expect(corosync, votes):
+    if not can_set_expected_votes(corosync, votes):
         return context.fail("Unable to set expected votes: CS_ERR_INVALID_PARAM")
-    expect(context.stage, corosync.members, votes)
+    set_expected_votes(context.stage, corosync.members, votes)
     return 0
 
 
-def _status(context: NodeContext, corosync: Corosync) -> str:
+def _format_status(context: NodeContext, corosync: CorosyncState) -> str:
     blocked = "" if corosync.quorate else "Activity blocked"
-    ring = ring_id(context.dialect, corosync)
+    ring = format_ring_id(context.dialect, corosync)
     rows = [
         "Quorum information",
         "------------------",
-        f"Date:             {context.calendar_time(context.now)}",
+        f"Date:             {context.format_ctime(context.now)}",
         "Quorum provider:  corosync_votequorum",
         f"Nodes:            {len(corosync.members)}",
         f"Node ID:          {corosync.node_id}",
@@ -118,25 +118,25 @@ def _status(context: NodeContext, corosync: Corosync) -> str:
         f"Highest expected: {corosync.highest}",
         f"Total votes:      {corosync.total}",
         f"Quorum:           {corosync.quorum} {blocked or ' '}",
-        f"Flags:            {''.join(word + ' ' for word in flags(corosync))}",
+        f"Flags:            {''.join(word + ' ' for word in list_flags(corosync))}",
         "",
     ]
     return "\n".join(rows) + "\n"
 
 
-def ring_id(dialect: Dialect, corosync: Corosync) -> str:
+def format_ring_id(dialect: Dialect, corosync: CorosyncState) -> str:
     """The ring id as the tools print it: hexadecimal with a dot; in Corosync 2, decimal with a slash."""
     lowest, sequence = corosync.ring
     return f"{lowest}/{sequence}" if dialect.has_corosync_2 else f"{lowest:x}.{sequence:x}"
 
 
-def _address(context: NodeContext, name: str) -> str:
+def _get_address(context: NodeContext, name: str) -> str:
     """The address that a member's Corosync is bound to."""
     corosync = context.stage.stacks[name].corosync
     return corosync.bound if corosync is not None else context.stage.network.addresses[name]
 
 
-def _members(context: NodeContext, corosync: Corosync, options: dict[str, str]) -> str:
+def _format_members(context: NodeContext, corosync: CorosyncState, options: dict[str, str]) -> str:
     device = corosync.conf.device
     wide = device is not None or "-p" in options
     head = "    Nodeid      Votes    Qdevice Name" if wide else "    Nodeid      Votes Name"
@@ -144,10 +144,10 @@ def _members(context: NodeContext, corosync: Corosync, options: dict[str, str]) 
     rows = []
     for name in corosync.members:
         number = corosync.seen[name].node_id
-        votes = votes_of(corosync, (name,), (number,))
-        shown = _address(context, name) if "-i" in options else name
+        votes = count_votes(corosync, (name,), (number,))
+        shown = _get_address(context, name) if "-i" in options else name
         local = " (local)" if name == context.node else ""
-        column = f" {_device_state(context, name):>10}" if wide else ""
+        column = f" {_format_device_flags(context, name):>10}" if wide else ""
         text = f"0x{number:08x}" if "-H" in options else f"{number:>10}"
         rows.append((number, name, f"{text} {votes:>10}{column} {shown}{local}"))
     rows.sort(key=lambda row: row[1] if options.get("-o") == "n" else f"{row[0]:>10}")
@@ -159,7 +159,7 @@ def _members(context: NodeContext, corosync: Corosync, options: dict[str, str]) 
     return "\n".join(lines) + "\n"
 
 
-def _device_state(context: NodeContext, node: str) -> str:
+def _format_device_flags(context: NodeContext, node: str) -> str:
     """The flags of the quorum device as a node sees it: A (alive), V or NV (votes or not), NMW (no master wins).
 
     NR means that no device is registered.

@@ -15,12 +15,12 @@ preferences the settings of `crm options`
 from __future__ import annotations
 
 from hasim.linux.programs import registry
-from hasim.linux.programs.context import Context
+from hasim.linux.programs.context import ProgramContext
 from hasim.tools.crm.program import run
 from hasim.tools.crm.root_level import ROOT
 
 
 @registry.program("crm")
-def crm(context: Context, arguments: list[str]) -> int:
+def crm(context: ProgramContext, arguments: list[str]) -> int:
     """Run crm. The exit status is 0, 1 if a command failed, 2 for a wrong command line."""
     return run(context, arguments, ROOT)

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from hasim.tools.crm.shell import Shell
+from hasim.tools.crm.shell import CrmShell
 
-__all__ = ["attribute_problem", "bad_usage", "manage_attribute"]
+__all__ = ["find_usage_error", "manage_attribute", "report_usage_error"]
 
 
-def attribute_problem(words: list[str], known: Collection[str]) -> str:
+def find_usage_error(words: list[str], known: Collection[str]) -> str:
     """The error in the arguments ``THING ACTION NAME [VALUE]``, or an empty text; `known` are the possible actions."""
     _, action, _, *values = words
     if action not in known:
@@ -19,14 +19,14 @@ def attribute_problem(words: list[str], known: Collection[str]) -> str:
     return f"Too many arguments to {action}" if action != "set" and values else ""
 
 
-def bad_usage(shell: Shell, name: str, words: list[str], problem: str) -> bool:
+def report_usage_error(shell: CrmShell, name: str, words: list[str], problem: str) -> bool:
     """Print an error about the arguments of a command, and return False."""
     shell.console.error(f"Bad usage: {problem}, command: '{name} {' '.join(words)}'")
     return False
 
 
 def manage_attribute(
-    shell: Shell, name: str, words: list[str], options: dict[str, list[str]], *, program: str = "crm_resource"
+    shell: CrmShell, name: str, words: list[str], options: dict[str, list[str]], *, program: str = "crm_resource"
 ) -> bool:
     """Set, delete or show a named value by running `program`.
 
@@ -34,12 +34,12 @@ def manage_attribute(
     `options` has the program's options for each action, with ``{0}``, ``{1}`` and ``{2}`` for thing, name and value.
     """
     thing, action, attribute, *values = words
-    problem = attribute_problem(words, options)
+    problem = find_usage_error(words, options)
     bad = next((word for word in (thing, attribute, *values) if "'" in word), None)
     if not problem and bad is not None:
         shell.console.error(f"{bad}: bad name")
         problem = f"Expected valid name, got '{bad}'"
     if problem:
-        return bad_usage(shell, name, words, problem)
+        return report_usage_error(shell, name, words, problem)
     filled = [each.format(thing, attribute, *values) for each in options[action]]
-    return shell.program(program, *filled) == 0
+    return shell.run_program(program, *filled) == 0

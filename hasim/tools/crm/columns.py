@@ -7,7 +7,7 @@ from collections.abc import Sequence
 _WIDTH = 80
 
 
-def in_columns(names: Sequence[str]) -> list[str]:
+def format_columns(names: Sequence[str]) -> list[str]:
     """The lines of such a list, filled row by row with as many columns of equal width as fit."""
     columns = max(1, _WIDTH // (max([8, *map(len, names)]) + 2))
     width = _WIDTH // columns

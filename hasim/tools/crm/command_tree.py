@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from hasim.tools.crm.shell import Shell
+    from hasim.tools.crm.shell import CrmShell
 
-Function = Callable[["Shell", list[str]], bool | None]
+Function = Callable[["CrmShell", list[str]], bool | None]
 
 
 class CommandError(Exception):
@@ -18,7 +18,7 @@ class CommandError(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Command:
+class CrmCommand:
     """A command of crm. `usage` lists its arguments as ``a [b] [rest ...]``; `aliases` are other, older names.
 
     `waits` marks a command after which ``crm -w`` waits until the cluster is idle again.
@@ -35,7 +35,7 @@ class Command:
     modelled: bool = True
     """False for a command of the real crm that is refused here."""
 
-    def expect(self, arguments: list[str]) -> None:
+    def check_argument_count(self, arguments: list[str]) -> None:
         """Raise CommandError if the number of arguments does not fit the usage."""
         words = re.findall(r"\[[^]]*\]|\S+", self.usage)
         least = sum(not word.startswith("[") for word in words)
@@ -50,17 +50,17 @@ class Command:
 
 
 @dataclass
-class Level:
+class CommandLevel:
     """A level of crm (such as ``resource``) with its commands and the levels below it."""
 
     name: str
     help: str = ""
     needs_cib: bool = False
     """Whether it can only be entered if the CIB can be read."""
-    when_left: Callable[[Shell], bool] | None = None
+    on_leave: Callable[[CrmShell], bool] | None = None
     """Called when the level is left; returns False if that failed."""
-    commands: dict[str, Command] = field(default_factory=dict)
-    levels: dict[str, Level] = field(default_factory=dict)
+    commands: dict[str, CrmCommand] = field(default_factory=dict)
+    levels: dict[str, CommandLevel] = field(default_factory=dict)
 
     def command(
         self,
@@ -77,22 +77,22 @@ class Level:
 
         def register(function: Function) -> Function:
             text = help or (function.__doc__ or "").strip()
-            self.commands[name] = Command(name, usage, function, aliases, waits, text, newer, modelled)
+            self.commands[name] = CrmCommand(name, usage, function, aliases, waits, text, newer, modelled)
             return function
 
         return register
 
-    def names(self, *, old: bool = False) -> dict[str, Command | Level]:
+    def get_entries(self, *, old: bool = False) -> dict[str, CrmCommand | CommandLevel]:
         """The levels and commands here by name and alias; with `old` only those names that crmsh of 1.1 has."""
-        found: dict[str, Command | Level] = {**self.levels}
+        found: dict[str, CrmCommand | CommandLevel] = {**self.levels}
         for command in self.commands.values():
             newer = command.newer if old else ()
             found |= {name: command for name in (command.name, *command.aliases) if name not in newer}
         return found
 
-    def find(self, word: str, *, old: bool) -> Command | Level | None:
+    def find(self, word: str, *, old: bool) -> CrmCommand | CommandLevel | None:
         """The level or command that `word` names, exactly or as an unambiguous abbreviation; None if there is none."""
-        names = self.names(old=old)
+        names = self.get_entries(old=old)
         if word in names:
             return names[word]
         begins = re.escape(word)

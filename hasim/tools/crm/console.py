@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from hasim.linux.programs.context import Context
-from hasim.tools.crmsh.message import Level, Message
+from hasim.linux.programs.context import ProgramContext
+from hasim.tools.crmsh.message import Diagnostic, Severity
 
-_COLOURS = {Level.ERROR: 31, Level.WARNING: 33, Level.INFO: 32}
+_COLOURS = {Severity.ERROR: 31, Severity.WARNING: 33, Severity.INFO: 32}
 
 
 class Console:
@@ -17,7 +17,7 @@ class Console:
     on a simulated node the text has no colours, so that lessons can search it.
     """
 
-    def __init__(self, context: Context) -> None:
+    def __init__(self, context: ProgramContext) -> None:
         self.context = context
         self.coloured = not context.dialect.has_crmsh_2 and not context.cluster.live
 
@@ -32,26 +32,26 @@ class Console:
 
     def error(self, text: str) -> None:
         """Write an error."""
-        self.say(Message(Level.ERROR, text))
+        self.write_message(Diagnostic(Severity.ERROR, text))
 
     def warning(self, text: str) -> None:
         """Write a warning."""
-        self.say(Message(Level.WARNING, text))
+        self.write_message(Diagnostic(Severity.WARNING, text))
 
     def info(self, text: str) -> None:
         """Write an information message."""
-        self.say(Message(Level.INFO, text))
+        self.write_message(Diagnostic(Severity.INFO, text))
 
-    def say_all(self, messages: Iterable[Message]) -> None:
+    def write_messages(self, messages: Iterable[Diagnostic]) -> None:
         """Write several messages."""
         for message in messages:
-            self.say(message)
+            self.write_message(message)
 
-    def say(self, message: Message) -> None:
+    def write_message(self, message: Diagnostic) -> None:
         """Write one message with its level and, if it has one, the number of the input line that it is about."""
         colour = self.coloured and not message.line
         level = f"\x1b[{_COLOURS[message.level]}m{message.level}\x1b[0m" if colour else message.level
         place = f"{message.line}: " if message.line else ""
-        aside = self.context.dialect.has_crmsh_2 or message.level is Level.ERROR
+        aside = self.context.dialect.has_crmsh_2 or message.level is Severity.ERROR
         write = self.context.err if aside else self.context.out
         write(f"{level}: {place}{message.text}\n")

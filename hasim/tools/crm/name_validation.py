@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from hasim.tools.crm.shell import Shell
+from hasim.tools.crm.shell import CrmShell
 
-__all__ = ["is_our_node", "known_nodes", "node_id_of", "sane"]
+__all__ = ["get_node_id", "is_known_node", "list_node_names", "validate_names"]
 
 
-def sane(shell: Shell, *names: str | None) -> bool:
+def validate_names(shell: CrmShell, *names: str | None) -> bool:
     """Whether no name contains a single quote; prints an error otherwise."""
     for name in names:
         if name and "'" in name:
@@ -16,9 +16,9 @@ def sane(shell: Shell, *names: str | None) -> bool:
     return True
 
 
-def known_nodes(shell: Shell) -> list[str]:
+def list_node_names(shell: CrmShell) -> list[str]:
     """The names of all nodes, including remote nodes."""
-    cib = shell.cib()
+    cib = shell.query_cib()
     if cib is None:
         return []
     nodes = [node.get("uname") or "" for node in cib.nodes.all("node")]
@@ -26,14 +26,14 @@ def known_nodes(shell: Shell) -> list[str]:
     return nodes + [state.get("uname") or "" for state in states if state.get("remote_node") == "true"]
 
 
-def is_our_node(shell: Shell, name: str) -> bool:
+def is_known_node(shell: CrmShell, name: str) -> bool:
     """Whether there is a node of that name; case is ignored."""
-    return name.lower() in (each.lower() for each in known_nodes(shell))
+    return name.lower() in (each.lower() for each in list_node_names(shell))
 
 
-def node_id_of(shell: Shell, name: str) -> str | None:
+def get_node_id(shell: CrmShell, name: str) -> str | None:
     """The id of a node according to ``crm_node -l``; None for an unknown node."""
-    _, text, error = shell.quietly("crm_node", "-l")
+    _, text, error = shell.capture("crm_node", "-l")
     shell.context.err(error)
     rows = (line.split() for line in text.splitlines())
     return next((row[0] for row in rows if len(row) > 1 and row[1] == name), None)

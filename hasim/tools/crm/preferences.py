@@ -16,27 +16,27 @@ Check = Callable[[str], str]
 """A function that returns the error for an impossible value, or an empty text."""
 
 
-def _any(value: str) -> str:
+def _check_any(value: str) -> str:
     return ""
 
 
-def _boolean(value: str) -> str:
+def _check_boolean(value: str) -> str:
     known = (*TRUE, *FALSE)
     return "" if value.lower() in known else f"Not a boolean: {value.lower()} (try one of: {', '.join(known)})"
 
 
-def _choice(*known: str) -> Check:
+def _make_choice_check(*known: str) -> Check:
     return lambda value: "" if value in known else f"{value} not in {', '.join(known)}"
 
 
-def _choices(*known: str) -> Check:
+def _make_multi_choice_check(*known: str) -> Check:
     def check(value: str) -> str:
         return "" if all(each.strip() in known for each in value.split(",")) else f"{value} not in {', '.join(known)}"
 
     return check
 
 
-def _colour(value: str) -> str:
+def _check_colour(value: str) -> str:
     return "" if all(each in _COLOURS for each in value.split(" ")) else f"Invalid color {value}"
 
 
@@ -45,47 +45,47 @@ class Preference:
     """One preference: its default, and the check of its values."""
 
     default: str
-    check: Check = _any
+    check: Check = _check_any
 
 
 KNOWN: dict[str, Preference] = {
-    "color.attr_name": Preference("cyan", _colour),
-    "color.attr_value": Preference("red", _colour),
-    "color.error": Preference("red bold", _colour),
-    "color.help_block": Preference("cyan", _colour),
-    "color.help_header": Preference("normal bold", _colour),
-    "color.help_keyword": Preference("blue bold underline", _colour),
-    "color.help_topic": Preference("yellow bold", _colour),
-    "color.id_reference": Preference("green", _colour),
-    "color.identifier": Preference("normal", _colour),
-    "color.info": Preference("cyan", _colour),
-    "color.keyword": Preference("yellow", _colour),
-    "color.ok": Preference("green bold", _colour),
-    "color.resource_reference": Preference("green", _colour),
-    "color.score": Preference("magenta", _colour),
-    "color.style": Preference("color", _choices("plain", "color-always", "color", "uppercase")),
-    "color.ticket": Preference("magenta", _colour),
-    "color.warn": Preference("yellow bold", _colour),
-    "core.OCF_1_1_SUPPORT": Preference("no", _boolean),
-    "core.add_quotes": Preference("yes", _boolean),
-    "core.check_frequency": Preference("always", _choice("always", "on-verify", "never")),
-    "core.check_mode": Preference("strict", _choice("strict", "relaxed")),
-    "core.debug": Preference("no", _boolean),
+    "color.attr_name": Preference("cyan", _check_colour),
+    "color.attr_value": Preference("red", _check_colour),
+    "color.error": Preference("red bold", _check_colour),
+    "color.help_block": Preference("cyan", _check_colour),
+    "color.help_header": Preference("normal bold", _check_colour),
+    "color.help_keyword": Preference("blue bold underline", _check_colour),
+    "color.help_topic": Preference("yellow bold", _check_colour),
+    "color.id_reference": Preference("green", _check_colour),
+    "color.identifier": Preference("normal", _check_colour),
+    "color.info": Preference("cyan", _check_colour),
+    "color.keyword": Preference("yellow", _check_colour),
+    "color.ok": Preference("green bold", _check_colour),
+    "color.resource_reference": Preference("green", _check_colour),
+    "color.score": Preference("magenta", _check_colour),
+    "color.style": Preference("color", _make_multi_choice_check("plain", "color-always", "color", "uppercase")),
+    "color.ticket": Preference("magenta", _check_colour),
+    "color.warn": Preference("yellow bold", _check_colour),
+    "core.OCF_1_1_SUPPORT": Preference("no", _check_boolean),
+    "core.add_quotes": Preference("yes", _check_boolean),
+    "core.check_frequency": Preference("always", _make_choice_check("always", "on-verify", "never")),
+    "core.check_mode": Preference("strict", _make_choice_check("strict", "relaxed")),
+    "core.debug": Preference("no", _check_boolean),
     "core.dot": Preference(""),
     "core.dotty": Preference(""),
     "core.editor": Preference("/usr/bin/vim"),
-    "core.force": Preference("no", _boolean),
-    "core.ignore_missing_metadata": Preference("no", _boolean),
+    "core.force": Preference("no", _check_boolean),
+    "core.ignore_missing_metadata": Preference("no", _check_boolean),
     "core.lock_timeout": Preference("120"),
-    "core.manage_children": Preference("ask", _choice("ask", "never", "always")),
+    "core.manage_children": Preference("ask", _make_choice_check("ask", "never", "always")),
     "core.obscure_pattern": Preference("passw*"),
     "core.pager": Preference("/usr/bin/less"),
     "core.ptest": Preference("/usr/sbin/crm_simulate"),
     "core.report_tool_options": Preference(""),
-    "core.skill_level": Preference("expert", _choice("operator", "administrator", "expert")),
-    "core.sort_elements": Preference("yes", _boolean),
+    "core.skill_level": Preference("expert", _make_choice_check("operator", "administrator", "expert")),
+    "core.sort_elements": Preference("yes", _check_boolean),
     "core.user": Preference(""),
-    "core.wait": Preference("no", _boolean),
+    "core.wait": Preference("no", _check_boolean),
     "path.crm_daemon_user": Preference("hacluster"),
     "path.ocf_root": Preference("/usr/lib/ocf"),
 }
@@ -108,7 +108,7 @@ class Preferences:
 
     values: dict[str, str] = field(default_factory=lambda: dict(GIVEN))
 
-    def value(self, name: str) -> str:
+    def get(self, name: str) -> str:
         """The value of a preference."""
         return self.values.get(name, KNOWN[name].default)
 
@@ -125,7 +125,7 @@ class Preferences:
 
     def is_on(self, name: str) -> bool:
         """The value of a Boolean preference."""
-        return self.value(name).lower() in TRUE
+        return self.get(name).lower() in TRUE
 
     @property
     def force(self) -> bool:

@@ -3,25 +3,25 @@
 from __future__ import annotations
 
 from hasim.cib import Dialect, Unsupported
-from hasim.linux.programs.context import Context
-from hasim.tools.crm.command_tree import Level
+from hasim.linux.programs.context import ProgramContext
+from hasim.tools.crm.command_tree import CommandLevel
 from hasim.tools.crm.levels import cib
-from hasim.tools.crm.shell import Quit, Shell
-from hasim.tools.crmsh.parser.tokenizer import logical_lines
-from hasim.tools.options import Option, Takes, UsageError, parse, refused
-from hasim.tools.shadow_cib import shadow_names
+from hasim.tools.crm.shell import CrmShell, QuitShell
+from hasim.tools.crmsh.parser.tokenizer import split_logical_lines
+from hasim.tools.options import Option, OptionArity, UsageError, make_unsupported_options, parse_args
+from hasim.tools.shadow_cib import list_shadow_names
 
 OPTIONS = [
-    Option("file", "f", "file", Takes.VALUE, "read lines from a file, - for standard input"),
-    Option("cib", "c", "cib", Takes.VALUE, "begin with a shadow configuration"),
-    Option("display", "D", "display", Takes.VALUE, "how to mark output: plain, color"),
+    Option("file", "f", "file", OptionArity.VALUE, "read lines from a file, - for standard input"),
+    Option("cib", "c", "cib", OptionArity.VALUE, "begin with a shadow configuration"),
+    Option("display", "D", "display", OptionArity.VALUE, "how to mark output: plain, color"),
     Option("force", "F", "force", help="do what else would be asked about"),
     Option("no", "n", "no", help="answer no to every question, which is done without --force anyway", idle=True),
     Option("wait", "w", "wait", help="wait after each line until the cluster is idle"),
-    Option("opt", "o", "opt", Takes.VALUE, "set a preference: SECTION.NAME=VALUE"),
+    Option("opt", "o", "opt", OptionArity.VALUE, "set a preference: SECTION.NAME=VALUE"),
     Option("help", "h", "help", help="show this help"),
     Option("version", "", "version", help="tell the version"),
-    *refused("d", "debug", "H=", "history=", "R", "regression-tests", "scriptdir=", "X="),
+    *make_unsupported_options("d", "debug", "H=", "history=", "R", "regression-tests", "scriptdir=", "X="),
 ]
 _VERSIONS = {Dialect.V1_1: "crm 2.1.9-1 (Build unknown)", Dialect.V2_1: "crm 4.4.0", Dialect.V3_0: "crm 4.6.0"}
 USAGE = """\
@@ -33,40 +33,40 @@ Without a subcommand crm reads lines: from standard input, or from the file that
 """
 
 
-def run(context: Context, arguments: list[str], root: Level) -> int:
+def run(context: ProgramContext, arguments: list[str], root: CommandLevel) -> int:
     """Run crm with these arguments; returns its exit status."""
     options, words = _split(arguments)
     try:
-        parsed = parse(OPTIONS, options)
+        parsed = parse_args(OPTIONS, options)
     except UsageError as error:
         return context.fail(f"crm: error: {error}", 2)
     if "version" in parsed:
         context.out(_VERSIONS[context.dialect] + "\n")
         return 0
-    shell = Shell(context, root)
+    shell = CrmShell(context, root)
     shell.preferences.force = "force" in parsed
     shell.preferences.wait = "wait" in parsed
     inherited = context.environment.get("CIB_shadow", "")
-    if inherited in shadow_names(context):
+    if inherited in list_shadow_names(context):
         shell.use_shadow(inherited)
     if "help" in parsed:
         words = ["help", *words]
-    problem = _set_preferences(shell, parsed.value("display"), parsed.all("opt"))
+    problem = _set_preferences(shell, parsed.get("display"), parsed.get_all("opt"))
     if problem:
         shell.console.error(problem)
         return 1
     try:
-        if parsed.value("cib") and not shell.run(f"cib use {parsed.value('cib')}"):
+        if parsed.get("cib") and not shell.run(f"cib use {parsed.get('cib')}"):
             return 1
-        return _run(shell, words, parsed.value("file"))
-    except Quit as quit_:
+        return _run(shell, words, parsed.get("file"))
+    except QuitShell as quit_:
         return 0 if quit_.whole else 1
     finally:
         if shell.shadow_is_temporary:
             cib.leave(shell)
 
 
-def _set_preferences(shell: Shell, style: str, options: list[str]) -> str:
+def _set_preferences(shell: CrmShell, style: str, options: list[str]) -> str:
     """Set preferences from the options -D and -o; returns an error text, empty if all are valid."""
     if style:
         problem = shell.preferences.set("color.style", style)
@@ -76,14 +76,14 @@ def _set_preferences(shell: Shell, style: str, options: list[str]) -> str:
             raise Unsupported(f"crm -D {style}")
     for each in options:
         name, *value = each.split("=")
-        problem = _unpacked(1 + len(value)) or _unpacked(name.count(".") + 1)
+        problem = _format_unpack_error(1 + len(value)) or _format_unpack_error(name.count(".") + 1)
         problem = problem or shell.preferences.set(name, value[0])
         if problem:
             return f"Expected -o <section>.<name>=<value>: {problem}"
     return ""
 
 
-def _unpacked(found: int) -> str:
+def _format_unpack_error(found: int) -> str:
     """The error text of Python, which crm shows, for a text that does not split into two parts; empty if it does."""
     few = f"not enough values to unpack (expected 2, got {found})"
     return "" if found == 2 else few if found < 2 else "too many values to unpack (expected 2)"
@@ -93,16 +93,19 @@ def _split(arguments: list[str]) -> tuple[list[str], list[str]]:
     """The options of crm itself, and the words of the command, which begin at the first word that is no option."""
     index = 0
     valued = [
-        spelling for each in OPTIONS if each.takes is Takes.VALUE for spelling in (f"-{each.short}", f"--{each.long}")
+        spelling
+        for each in OPTIONS
+        if each.takes is OptionArity.VALUE
+        for spelling in (f"-{each.short}", f"--{each.long}")
     ]
     while index < len(arguments) and arguments[index].startswith("-") and arguments[index] != "-":
         index += 2 if arguments[index] in valued else 1
     return arguments[:index], arguments[index:]
 
 
-def _run(shell: Shell, words: list[str], file: str) -> int:
+def _run(shell: CrmShell, words: list[str], file: str) -> int:
     if words:
-        line = words[0] if len(words) == 1 and words[0].startswith("conf") else " ".join(map(_protected, words))
+        line = words[0] if len(words) == 1 and words[0].startswith("conf") else " ".join(map(_quote_word, words))
         line = "configure" if len(words) == 1 and words[0].startswith("conf") else line
         if not shell.run(line):
             return 1
@@ -111,7 +114,7 @@ def _run(shell: Shell, words: list[str], file: str) -> int:
     text = shell.context.stdin
     if file and file != "-":
         try:
-            text = shell.context.files.read(shell.context.path(file))
+            text = shell.context.files.read(shell.context.resolve_path(file))
         except OSError:
             shell.console.error(f"[Errno 2] No such file or directory: '{file}'")
             shell.context.err(USAGE + "\n")
@@ -119,7 +122,7 @@ def _run(shell: Shell, words: list[str], file: str) -> int:
     return _run_lines(shell, text)
 
 
-def _protected(word: str) -> str:
+def _quote_word(word: str) -> str:
     """The word, in quotes if it contains blanks; the kind of quote is one that it does not contain if possible."""
     if " " not in word:
         return word
@@ -127,6 +130,6 @@ def _protected(word: str) -> str:
     return word if quote in word else quote + word + quote
 
 
-def _run_lines(shell: Shell, text: str) -> int:
-    results = [shell.run(line) for line in logical_lines(text)]
+def _run_lines(shell: CrmShell, text: str) -> int:
+    results = [shell.run(line) for line in split_logical_lines(text)]
     return 0 if shell.leave() and all(results) else 1

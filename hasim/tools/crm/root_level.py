@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.tools.crm.command_tree import CommandError, Level
+from hasim.tools.crm.command_tree import CommandError, CommandLevel
 from hasim.tools.crm.configure import assist
 from hasim.tools.crm.configure import cib_commands as configure_whole
 from hasim.tools.crm.configure import edit_commands as configure_edits
@@ -27,9 +27,9 @@ from hasim.tools.crm.levels import (
     unsupported,
 )
 from hasim.tools.crm.levels.common_commands import add_common_commands
-from hasim.tools.crm.shell import Shell
+from hasim.tools.crm.shell import CrmShell
 
-ROOT = Level("root", "the cluster's shell")
+ROOT = CommandLevel("root", "the cluster's shell")
 
 STATUS_OPTIONS = {
     "bynode": "-n",
@@ -52,12 +52,12 @@ STATUS_OPTIONS = {
 
 
 @ROOT.command("status", "[args ...]")
-def status(shell: Shell, arguments: list[str]) -> bool:
+def show_status(shell: CrmShell, arguments: list[str]) -> bool:
     """show the cluster's state, with options of crm_mon or their names: bynode, inactive, ops, timing, failcounts"""
     shows_more = not shell.context.dialect.has_crmsh_2
     chosen = [STATUS_OPTIONS.get(each, each) for each in arguments] or ["-r"] * shows_more
     pending = ["-j"] * shows_more
-    code, text, error = shell.quietly("crm_mon", "-1", *pending, *chosen)
+    code, text, error = shell.capture("crm_mon", "-1", *pending, *chosen)
     if code != 0:
         shell.context.err(error)
         raise CommandError(f"crm_mon (rc={code}): {text.strip()}")
@@ -66,16 +66,16 @@ def status(shell: Shell, arguments: list[str]) -> bool:
 
 
 @ROOT.command("verify", "[args ...]")
-def verify(shell: Shell, arguments: list[str]) -> bool:
+def verify(shell: CrmShell, arguments: list[str]) -> bool:
     """check the configuration and the state of the cluster: verify [scores]"""
-    code, text, error = shell.quietly("crm_verify", "-LVVV")
-    _, simulated, _ = shell.quietly("crm_simulate", "-L", *(["-s"] if "scores" in arguments else []))
+    code, text, error = shell.capture("crm_verify", "-LVVV")
+    _, simulated, _ = shell.capture("crm_simulate", "-L", *(["-s"] if "scores" in arguments else []))
     shell.console.out("\n".join(each for each in (text + simulated.strip(), error.strip()) if each))
     return code == 0 and not error
 
 
 @ROOT.command("report", "[args ...]", modelled=False)
-def report(shell: Shell, arguments: list[str]) -> None:
+def create_report(shell: CrmShell, arguments: list[str]) -> None:
     """collect logs and settings of all nodes"""
 
 
@@ -107,10 +107,10 @@ configure.LEVEL.levels = {each.name: each for each in _BELOW_CONFIGURE}
 cib.LEVEL.levels = {cibstatus.LEVEL.name: cibstatus.LEVEL}
 
 
-def all_levels() -> Iterator[tuple[tuple[str, ...], Level]]:
+def list_levels() -> Iterator[tuple[tuple[str, ...], CommandLevel]]:
     """Every level with the words that lead to it, the root first; one that can be reached in two ways comes once."""
-    seen: list[Level] = []
-    waiting: list[tuple[tuple[str, ...], Level]] = [((), ROOT)]
+    seen: list[CommandLevel] = []
+    waiting: list[tuple[tuple[str, ...], CommandLevel]] = [((), ROOT)]
     while waiting:
         path, level = waiting.pop(0)
         if not any(level is each for each in seen):
@@ -119,15 +119,15 @@ def all_levels() -> Iterator[tuple[tuple[str, ...], Level]]:
             waiting += [((*path, name), below) for name, below in level.levels.items()]
 
 
-for _path, _level in all_levels():
+for _path, _level in list_levels():
     add_common_commands(_level, is_root=not _path)
 
 __all__ = [
     "ROOT",
-    "all_levels",
     "configure_edits",
     "configure_whole",
     "history_transitions",
+    "list_levels",
     "resource_attributes",
     "trace",
 ]

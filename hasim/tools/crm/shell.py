@@ -3,29 +3,38 @@
 from __future__ import annotations
 
 import shlex
-from dataclasses import replace
+from dataclasses import dataclass, field, replace
 
 from hasim.cib import Cib, Unsupported
-from hasim.cib.connection import NotConnected
-from hasim.linux.programs.context import Context
+from hasim.cib.connection import NotConnectedError
+from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import run_program
-from hasim.tools.crm.command_tree import Command, CommandError, Level
+from hasim.tools.crm.command_tree import CommandError, CommandLevel, CrmCommand
 from hasim.tools.crm.console import Console
 from hasim.tools.crm.preferences import Preferences
-from hasim.tools.crm.what_if import WhatIf
-from hasim.tools.crmsh.draft_cib import Draft
-from hasim.tools.crmsh.formatter.configuration import Presenter
-from hasim.tools.crmsh.message import Messages
-from hasim.tools.crmsh.normalize import as_crm_stores, as_told
+from hasim.tools.crmsh.draft_cib import DraftCib
+from hasim.tools.crmsh.formatter.configuration import ConfigFormatter
+from hasim.tools.crmsh.message import DiagnosticList
+from hasim.tools.crmsh.normalize import normalize_cibadmin_output, normalize_for_storage
 from hasim.tools.crmsh.object_kinds import BY_TAG, COMMENT_TAG, DEFAULTS_TAGS
-from hasim.tools.crmsh.schema import Schema
+from hasim.tools.crmsh.schema import CibSchema
 from hasim.tools.shadow_cib import open_shadow
+
+
+@dataclass
+class ScratchStatus:
+    """A copy of the CIB whose status can be changed, its origin (``live``, a shadow or a file), and the changes."""
+
+    origin: str = ""
+    cib: Cib | None = None
+    changes: dict[str, str] = field(default_factory=dict)
+
 
 _COMMENT_NAME = "<cyfunction Comment at 0x7f0000000450>"
 """How the real crm names an XML comment between objects. The memory address in it differs in each real run."""
 
 
-class Quit(Exception):
+class QuitShell(Exception):
     """Raised to leave crm; `whole` is False if the last commit failed, which gives the exit status 1."""
 
     def __init__(self, whole: bool) -> None:
@@ -33,17 +42,17 @@ class Quit(Exception):
         self.whole = whole
 
 
-class Shell:
+class CrmShell:
     """One run of crm: executes lines on a node or on a CIB file."""
 
-    def __init__(self, context: Context, root: Level) -> None:
+    def __init__(self, context: ProgramContext, root: CommandLevel) -> None:
         self.context = context
         self.live = context.cluster
         """Access to the cluster, also while a shadow configuration is in use."""
         self.shadow = ""
         """The shadow configuration in use, empty for none."""
         self.shadow_is_temporary = False
-        self.what_if = WhatIf()
+        self.what_if = ScratchStatus()
         self.report: object = None
         """The `Report` of the level ``history``; None before its first use."""
         self.console = Console(context)
@@ -51,12 +60,12 @@ class Shell:
         self.stack = [root]
         self._mark = 1
         self.command_name = ""
-        self._draft: Draft | None = None
+        self._draft: DraftCib | None = None
         self.read: Cib | None = None
         """The CIB as it was when the edit began."""
 
     @property
-    def level(self) -> Level:
+    def level(self) -> CommandLevel:
         """The current level."""
         return self.stack[-1]
 
@@ -65,13 +74,13 @@ class Shell:
         """The running command with its levels: ``resource.move``."""
         return ".".join([*(level.name for level in self.stack[1:]), self.command_name])
 
-    def program(self, name: str, *arguments: str) -> int:
+    def run_program(self, name: str, *arguments: str) -> int:
         """Run a program of the node with crm's own output streams; returns its exit status."""
         return run_program(self.context, name, list(arguments))
 
-    def quietly(self, name: str, *arguments: str) -> tuple[int, str, str]:
+    def capture(self, name: str, *arguments: str) -> tuple[int, str, str]:
         """Run a program and capture its output: (exit status, standard output, standard error)."""
-        context, out, err = self.context.quiet()
+        context, out, err = self.context.capture_output()
         status = run_program(context, name, list(arguments))
         return status, "".join(out), "".join(err)
 
@@ -85,64 +94,64 @@ class Shell:
         if self.shadow:
             self.use_shadow(self.shadow)
 
-    def live_context(self) -> Context:
+    def get_live_context(self) -> ProgramContext:
         """The context with access to the cluster instead of a shadow configuration."""
         return replace(self.context, cluster=self.live)
 
-    def cib(self, *asked: str) -> Cib | None:
+    def query_cib(self, *asked: str) -> Cib | None:
         """The CIB; prints an error and returns None if there is no connection to the cluster.
 
         `asked` are the further options with which crmsh asks cibadmin; the error names them.
         """
         try:
             return self.context.cluster.query()
-        except NotConnected:
+        except NotConnectedError:
             options = ["-Ql", *asked]
-            _, _, error = self.quietly("cibadmin", *options)
+            _, _, error = self.capture("cibadmin", *options)
             self.console.error(f"running cibadmin {' '.join(options)}: {error}")
             return None
 
-    def draft(self) -> Draft | None:
+    def get_draft(self) -> DraftCib | None:
         """The configuration that is being edited, read from the CIB on first use; None without connection."""
         if self._draft is None:
-            cib = self.cib()
+            cib = self.query_cib()
             if cib is not None:
                 self.load(cib)
         return self._draft
 
-    def editable(self) -> Draft:
+    def require_draft(self) -> DraftCib:
         """The same as `draft`, but raises CommandError without connection."""
-        draft = self.draft()
+        draft = self.get_draft()
         if draft is None:
             raise CommandError("No CIB!")
         return draft
 
     @property
-    def begun(self) -> Draft | None:
+    def open_draft(self) -> DraftCib | None:
         """The configuration that is being edited; None if it has not been read yet."""
         return self._draft
 
     def load(self, cib: Cib) -> None:
         """Make `cib` the configuration to edit, with warnings about unknown elements. May raise CommandError."""
         self.read = cib
-        cib = cib.with_section(as_crm_stores(as_told(cib.configuration)))
-        self._draft = Draft(cib, is_running=self.is_running, dialect=self.context.dialect)
+        cib = cib.with_section(normalize_for_storage(normalize_cibadmin_output(cib.configuration)))
+        self._draft = DraftCib(cib, is_running=self.is_running, dialect=self.context.dialect)
         if not self.context.dialect.has_crmsh_2:
             if cib.root.get("validate-with") == "none":
-                self.tell_missing_schema("none")
-            self._tell_unrecognized(cib)
-            presenter = self.presenter(self._draft)
-            self.console.say_all(presenter.messages)
+                self.report_missing_schema("none")
+            self._report_unrecognized(cib)
+            presenter = self.make_formatter(self._draft)
+            self.console.write_messages(presenter.messages)
             if presenter.fault:
                 self._draft = None
                 raise CommandError(presenter.fault)
 
-    def tell_missing_schema(self, name: str) -> None:
+    def report_missing_schema(self, name: str) -> None:
         """Print the error about a schema that does not exist."""
         path = f"/usr/share/pacemaker/{name}.rng"
         self.console.error(f"Cannot read schema file '{path}': [Errno 2] No such file or directory: '{path}'")
 
-    def _tell_unrecognized(self, cib: Cib) -> None:
+    def _report_unrecognized(self, cib: Cib) -> None:
         for section in cib.configuration.children:
             if section.tag in (*DEFAULTS_TAGS, "fencing-topology"):
                 continue
@@ -152,28 +161,28 @@ class Shell:
                 elif child.tag not in BY_TAG:
                     self.console.warning(f"unrecognized CIB element {child.tag}")
 
-    def forget(self) -> None:
+    def discard_draft(self) -> None:
         """Drop the edited configuration with all uncommitted changes."""
         self._draft = None
 
-    def presenter(self, draft: Draft) -> Presenter:
-        """A `Presenter`, which shows the objects of a draft as statements."""
-        return Presenter(draft.cib.configuration, Schema(draft.cib.root.get("validate-with") or ""))
+    def make_formatter(self, draft: DraftCib) -> ConfigFormatter:
+        """A `ConfigFormatter`, which shows the objects of a draft as statements."""
+        return ConfigFormatter(draft.cib.configuration, CibSchema(draft.cib.root.get("validate-with") or ""))
 
-    def tell(self, messages: Messages) -> None:
+    def flush_messages(self, messages: DiagnosticList) -> None:
         """Print messages and clear the list."""
-        self.console.say_all(messages)
+        self.console.write_messages(messages)
         messages.clear()
 
     def is_running(self, resource: str) -> bool:
         """Whether a resource runs on any node; for a resource in a clone, any instance. Always False on a CIB file."""
         if not self.context.cluster.live:
             return False
-        _, text, _ = self.quietly("crm_resource", "-W", "-r", self._clone_of(resource) or resource)
+        _, text, _ = self.capture("crm_resource", "-W", "-r", self._find_clone(resource) or resource)
         return "running" in text and "NOT" not in text
 
-    def _clone_of(self, resource: str) -> str | None:
-        item = self._draft.inventory.resource(resource) if self._draft is not None else None
+    def _find_clone(self, resource: str) -> str | None:
+        item = self._draft.inventory.find_resource(resource) if self._draft is not None else None
         above = item.top if item is not None else None
         return above.id if above is not None and above.element.tag in ("clone", "master") else None
 
@@ -193,8 +202,8 @@ class Shell:
             words = shlex.split(line)
         except ValueError as error:
             self.console.error(f"{'None' if not self.command_name else self.qualified_name}: {error}")
-            return self._back_to(self._mark) and False
-        command: Command | None = None
+            return self._return_to(self._mark) and False
+        command: CrmCommand | None = None
         try:
             command, arguments = self._descend(words)
             whole = command is None or self._execute(command, arguments)
@@ -202,12 +211,12 @@ class Shell:
             self.console.error(f"{self.qualified_name}: {error}")
             whole = False
         if command is not None or not whole:
-            whole = self._back_to(self._mark) and whole
+            whole = self._return_to(self._mark) and whole
         if whole and command is not None and command.waits and self.preferences.wait:
             return self.wait_for_idle()
         return whole
 
-    def _descend(self, words: list[str]) -> tuple[Command | None, list[str]]:
+    def _descend(self, words: list[str]) -> tuple[CrmCommand | None, list[str]]:
         rest = list(words)
         while rest:
             word = rest.pop(0)
@@ -217,46 +226,46 @@ class Shell:
                 raise CommandError("No such command")
             self._announce(word, found)
             self.command_name = word if self.context.dialect.has_crmsh_2 else found.name
-            if isinstance(found, Command):
+            if isinstance(found, CrmCommand):
                 return found, rest
             self.enter(found)
         return None, []
 
-    def _announce(self, word: str, found: Command | Level) -> None:
+    def _announce(self, word: str, found: CrmCommand | CommandLevel) -> None:
         if self.context.dialect.has_crmsh_2 or word == found.name:
             return
-        if isinstance(found, Command) and word in found.aliases and word not in ("-h", "--help"):
+        if isinstance(found, CrmCommand) and word in found.aliases and word not in ("-h", "--help"):
             self.console.warning(f"This command '{word}' is deprecated, please use '{found.name}'")
         self.console.info(f'"{word}" is accepted as "{found.name}"')
 
-    def enter(self, level: Level) -> None:
+    def enter(self, level: CommandLevel) -> None:
         """Go to a level below the current one."""
-        if level.needs_cib and self.draft() is None:
+        if level.needs_cib and self.get_draft() is None:
             raise CommandError("Missing requirements")
         self.stack.append(level)
 
-    def _execute(self, command: Command, arguments: list[str]) -> bool:
-        command.expect(arguments)
+    def _execute(self, command: CrmCommand, arguments: list[str]) -> bool:
+        command.check_argument_count(arguments)
         if not command.modelled:
             raise Unsupported(" ".join(["crm", *(level.name for level in self.stack[1:]), command.name]))
         return command.function(self, arguments) is not False
 
-    def _back_to(self, depth: int) -> bool:
+    def _return_to(self, depth: int) -> bool:
         whole = True
         while len(self.stack) > max(depth, 1):
-            whole = self.up() and whole
+            whole = self.pop_level() and whole
         return whole
 
-    def up(self) -> bool:
+    def pop_level(self) -> bool:
         """Go to the level above, after the work that is due when a level is left. False if that failed."""
         whole = self.leave()
         if len(self.stack) > 1:
             self.stack.pop()
         return whole
 
-    def climb(self) -> bool:
+    def go_up(self) -> bool:
         """Go to the level above, and stay there after the current line."""
-        whole = self.up()
+        whole = self.pop_level()
         self.stay()
         return whole
 
@@ -266,7 +275,7 @@ class Shell:
 
     def leave(self) -> bool:
         """Do the work that is due when the current level is left, such as committing changes. False if it failed."""
-        return self.level.when_left is None or self.level.when_left(self)
+        return self.level.on_leave is None or self.level.on_leave(self)
 
     def wait_for_idle(self) -> bool:
         """Wait until the DC is idle, at most an hour. False if there is no DC or it is still busy."""
@@ -281,6 +290,6 @@ class Shell:
                 if cluster.controller_state(cluster.designated_controller()) == "S_IDLE":
                     return True
                 self.context.wait(1)
-        except NotConnected:
+        except NotConnectedError:
             self.console.warning("can't find DC")
         return False

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import re
 
-from hasim.tools.crm.shell import Shell
+from hasim.tools.crm.shell import CrmShell
 
 _VERBOSE = re.compile("v+")
 
 
-def simulation_options(shell: Shell, words: list[str]) -> list[str] | None:
+def parse_simulation_options(shell: CrmShell, words: list[str]) -> list[str] | None:
     """The options of ``crm_simulate`` for these words; prints an error and returns None if one is unknown."""
     known = {"nograph": [], "actions": [], "scores": ["-s"], "utilization": ["-U"]}
     found: list[str] = []

@@ -4,56 +4,61 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.pacemaker.fencing.state import FenceOperation, Phase
-from hasim.tools.crm_mon.status_report import Page
-from hasim.tools.low_level.fencing_history import old_lines, summary_line
+from hasim.pacemaker.fencing.state import FenceOperation, FencePhase
+from hasim.tools.crm_mon.status_report import StatusReport
+from hasim.tools.low_level.fencing_history import format_fencing_summary, format_legacy_fencing
 
-__all__ = ["failed_fencing", "fencing_done", "old_failed_fencing", "old_fencing_done"]
+__all__ = [
+    "build_failed_fencing",
+    "build_fencing_history",
+    "format_legacy_failed_fencing",
+    "format_legacy_fencing_history",
+]
 
 
-def _failed(page: Page) -> list[FenceOperation]:
-    return page.fencing.shown(Phase.FAILED) if page.screen.shows("fencing-failed") else []
+def _list_failed(page: StatusReport) -> list[FenceOperation]:
+    return page.fencing.select(FencePhase.FAILED) if page.screen.has_section("fencing-failed") else []
 
 
-def _others(page: Page) -> tuple[str, list[FenceOperation]]:
-    pending = (Phase.QUERYING, Phase.EXECUTING)
-    if page.screen.shows("fencing-succeeded"):
-        return "Fencing History", page.fencing.shown(*pending, Phase.DONE)
-    if page.screen.shows("fencing-pending"):
-        return "Pending Fencing Actions", page.fencing.shown(*pending)
+def _list_others(page: StatusReport) -> tuple[str, list[FenceOperation]]:
+    pending = (FencePhase.QUERYING, FencePhase.EXECUTING)
+    if page.screen.has_section("fencing-succeeded"):
+        return "Fencing History", page.fencing.select(*pending, FencePhase.DONE)
+    if page.screen.has_section("fencing-pending"):
+        return "Pending Fencing Actions", page.fencing.select(*pending)
     return "", []
 
 
-def failed_fencing(page: Page) -> list[str] | None:
+def build_failed_fencing(page: StatusReport) -> list[str] | None:
     """The section of failed operations; None if there are none."""
-    lines = [f"  * {summary_line(page.fencing, one)}" for one in _failed(page)]
+    lines = [f"  * {format_fencing_summary(page.fencing, one)}" for one in _list_failed(page)]
     return ["Failed Fencing Actions:", *lines] if lines else None
 
 
-def fencing_done(page: Page) -> list[str] | None:
+def build_fencing_history(page: StatusReport) -> list[str] | None:
     """The section of pending and, if asked for, successful operations; None if there are none."""
-    title, operations = _others(page)
-    lines = [f"  * {summary_line(page.fencing, one)}" for one in operations]
+    title, operations = _list_others(page)
+    lines = [f"  * {format_fencing_summary(page.fencing, one)}" for one in operations]
     return [f"{title}:", *lines] if lines else None
 
 
-def old_failed_fencing(page: Page) -> Iterator[str]:
-    """The lines of `failed_fencing` in the form of Pacemaker 1.1."""
-    yield from _old("Failed Fencing Actions", page, _failed(page))
+def format_legacy_failed_fencing(page: StatusReport) -> Iterator[str]:
+    """The lines of `build_failed_fencing` in the form of Pacemaker 1.1."""
+    yield from _format_legacy_section("Failed Fencing Actions", page, _list_failed(page))
 
 
-def old_fencing_done(page: Page) -> Iterator[str]:
-    """The lines of `fencing_done` in the form of Pacemaker 1.1."""
-    yield from _old(*_titled(page))
+def format_legacy_fencing_history(page: StatusReport) -> Iterator[str]:
+    """The lines of `build_fencing_history` in the form of Pacemaker 1.1."""
+    yield from _format_legacy_section(*_build_section(page))
 
 
-def _titled(page: Page) -> tuple[str, Page, list[FenceOperation]]:
-    title, operations = _others(page)
+def _build_section(page: StatusReport) -> tuple[str, StatusReport, list[FenceOperation]]:
+    title, operations = _list_others(page)
     return title, page, operations
 
 
-def _old(title: str, page: Page, operations: list[FenceOperation]) -> Iterator[str]:
+def _format_legacy_section(title: str, page: StatusReport, operations: list[FenceOperation]) -> Iterator[str]:
     if operations:
         yield from ("", f"{title}:")
         for one in operations:
-            yield from old_lines(page.fencing, one)
+            yield from format_legacy_fencing(page.fencing, one)

@@ -8,21 +8,33 @@ from dataclasses import replace
 from hasim.cib import Dialect, Unsupported
 from hasim.cib.duration import parse_duration
 from hasim.pacemaker.scheduler.model import Node
-from hasim.tools.crm_mon.fencing_history import failed_fencing, fencing_done
-from hasim.tools.crm_mon.options import Screen
-from hasim.tools.crm_mon.status_report import Page, last_change, launcher_line, no_dc, nothing_text, told_once
-from hasim.tools.crm_mon.text_output import option_texts, resource_title
-from hasim.tools.html_tree import Html, node, span, write_html
-from hasim.tools.status_format.bans_and_tickets import ban_lines, ticket_lines
-from hasim.tools.status_format.counts import node_count_text
-from hasim.tools.status_format.failures import failure_lines, listed_failures
-from hasim.tools.status_format.list_entry import Entry
-from hasim.tools.status_format.node_attributes import attribute_nodes, expected_score, leading_number, shown_attributes
-from hasim.tools.status_format.nodes import display_name, feature_set_text, mixed_versions, node_health
-from hasim.tools.status_format.operation_history import failure_summary, history_known, operation_entries
-from hasim.tools.status_format.resources import node_resources, resource_entries
+from hasim.tools.crm_mon.fencing_history import build_failed_fencing, build_fencing_history
+from hasim.tools.crm_mon.options import MonitorOptions
+from hasim.tools.crm_mon.status_report import (
+    StatusReport,
+    format_last_change,
+    format_no_resources,
+    format_pacemakerd_status,
+    get_unique_value,
+    has_no_dc,
+)
+from hasim.tools.crm_mon.text_output import format_cluster_options, get_resource_title
+from hasim.tools.html_tree import HtmlElement, make_element, make_span, serialize_html
+from hasim.tools.status_format.bans_and_tickets import format_bans, format_tickets
+from hasim.tools.status_format.counts import format_node_count
+from hasim.tools.status_format.failures import format_failure, list_failures
+from hasim.tools.status_format.list_entry import ListEntry
+from hasim.tools.status_format.node_attributes import (
+    compute_expected_score,
+    list_attribute_nodes,
+    list_visible_attributes,
+    parse_leading_int,
+)
+from hasim.tools.status_format.nodes import format_feature_set, format_node_name, get_node_health, has_mixed_versions
+from hasim.tools.status_format.operation_history import build_migration_summary, build_operation_entries, has_history
+from hasim.tools.status_format.resources import build_node_resource_entries, build_resource_entries
 
-__all__ = ["page_text", "web_page"]
+__all__ = ["render_html", "wrap_page"]
 
 _MODELLED = (Dialect.V2_1,)
 
@@ -43,208 +55,247 @@ _STYLE = """\
 """The style sheet of the page."""
 
 
-def web_page(page: Page) -> str:
+def render_html(page: StatusReport) -> str:
     """The whole page. Raises Unsupported if there is a fencing history to show."""
-    if failed_fencing(page) or fencing_done(page):
+    if build_failed_fencing(page) or build_fencing_history(page):
         raise Unsupported("fencing history on a web page", "crm_mon", "")
-    body = [node("li", launcher_line(page.launcher, page.checked))] if page.checked else []
+    body = [make_element("li", format_pacemakerd_status(page.launcher, page.checked))] if page.checked else []
     body += [each for make in _SECTIONS for each in make(page)]
-    return page_text(page.screen, body, page.style.dialect)
+    return wrap_page(page.screen, body, page.style.dialect)
 
 
-def page_text(screen: Screen, body: Iterable[Html], dialect: Dialect) -> str:
+def wrap_page(screen: MonitorOptions, body: Iterable[HtmlElement], dialect: Dialect) -> str:
     """A page with this body and the head that the options ask for. Raises Unsupported for other dialects than 2.1."""
     if dialect not in _MODELLED:
         raise Unsupported("crm_mon --output-as=html outside dialect 2.1", "crm_mon", "")
     parsed = screen.parsed
-    head = [node("title", parsed.value("html-title", "Cluster Status")), node("meta", charset="utf-8")]
+    head = [make_element("title", parsed.get("html-title", "Cluster Status")), make_element("meta", charset="utf-8")]
     if screen.target != "-":
-        seconds = str(parse_duration(parsed.value("interval", "5s")) // 1000)
-        head.append(Html("meta", {"http-equiv": "refresh", "content": seconds}))
-    head.append(node("style", _STYLE))
-    if parsed.value("html-stylesheet"):
-        head.append(node("link", rel="stylesheet", href=parsed.value("html-stylesheet")))
+        seconds = str(parse_duration(parsed.get("interval", "5s")) // 1000)
+        head.append(HtmlElement("meta", {"http-equiv": "refresh", "content": seconds}))
+    head.append(make_element("style", _STYLE))
+    if parsed.get("html-stylesheet"):
+        head.append(make_element("link", rel="stylesheet", href=parsed.get("html-stylesheet")))
     start = "Content-Type: text/html\n\n" if screen.cgi else ""
-    return start + write_html(node("html", node("head", *head), node("body", *body), lang="en"))
+    return start + serialize_html(
+        make_element("html", make_element("head", *head), make_element("body", *body), lang="en")
+    )
 
 
-def _section(title: str, items: Iterable[Html]) -> list[Html]:
-    return [node("h2", title), node("ul", *items)]
+def _build_section(title: str, items: Iterable[HtmlElement]) -> list[HtmlElement]:
+    return [make_element("h2", title), make_element("ul", *items)]
 
 
-def _if_any(title: str, items: list[Html]) -> list[Html]:
-    return _section(title, items) if items else []
+def _build_optional_section(title: str, items: list[HtmlElement]) -> list[HtmlElement]:
+    return _build_section(title, items) if items else []
 
 
-def _texts(texts: Iterable[str]) -> list[Html]:
-    return [node("li", text) for text in texts]
+def _build_text_items(texts: Iterable[str]) -> list[HtmlElement]:
+    return [make_element("li", text) for text in texts]
 
 
-def _items(entries: Iterable[Entry], colon: str = "") -> list[Html]:
+def _build_items(entries: Iterable[ListEntry], colon: str = "") -> list[HtmlElement]:
     """List items for entries; those below an entry become a nested list, or stay in this one if it has no text."""
     found = []
     for entry in entries:
-        found += [_item(entry, colon)] if entry.text else _items(entry.below)
+        found += [_build_item(entry, colon)] if entry.text else _build_items(entry.below)
     return found
 
 
-def _item(entry: Entry, colon: str) -> Html:
+def _build_item(entry: ListEntry, colon: str) -> HtmlElement:
     if not entry.heading and not entry.below:
-        return node("li", span(entry.text, entry.css) if entry.css else entry.text)
-    return node("li", node("h3", entry.text + colon), node("ul", *_items(entry.below)))
+        return make_element("li", make_span(entry.text, entry.css) if entry.css else entry.text)
+    return make_element("li", make_element("h3", entry.text + colon), make_element("ul", *_build_items(entry.below)))
 
 
-def _summary(page: Page) -> list[Html]:
-    shows, found = page.screen.shows, []
+def _build_summary(page: StatusReport) -> list[HtmlElement]:
+    shows, found = page.screen.has_section, []
     if shows("stack"):
-        found.append(_fact("Stack", span(told_once(page.cluster, "cluster-infrastructure") or "unknown")))
-    if shows("dc") or no_dc(page):
-        found.append(_fact("Current DC", *_dc(page)))
+        found.append(
+            _build_labelled_item(
+                "Stack", make_span(get_unique_value(page.cluster, "cluster-infrastructure") or "unknown")
+            )
+        )
+    if shows("dc") or has_no_dc(page):
+        found.append(_build_labelled_item("Current DC", *_build_dc(page)))
     if shows("times") and not page.quiet:
-        found.append(_fact("Last updated", span(page.calendar(page.now))))
-        found.append(_fact("Last change", span(last_change(page.cluster))))
+        found.append(_build_labelled_item("Last updated", make_span(page.calendar(page.now))))
+        found.append(_build_labelled_item("Last change", make_span(format_last_change(page.cluster))))
     if shows("counts"):
-        found += [node("li", span(node_count_text(page.cluster))), node("li", *_resource_count(page))]
-    options = [*_texts(option_texts(page.cluster)), _management(page)] if shows("options") else []
-    return _if_any("Cluster Summary", found) + _if_any("Config Options", options)
+        found += [
+            make_element("li", make_span(format_node_count(page.cluster))),
+            make_element("li", *_build_resource_count(page)),
+        ]
+    options = (
+        [*_build_text_items(format_cluster_options(page.cluster)), _build_management(page)] if shows("options") else []
+    )
+    return _build_optional_section("Cluster Summary", found) + _build_optional_section("Config Options", options)
 
 
-def _fact(name: str, *values: Html) -> Html:
-    return node("li", span(f"{name}: ", "bold"), *values)
+def _build_labelled_item(name: str, *values: HtmlElement) -> HtmlElement:
+    return make_element("li", make_span(f"{name}: ", "bold"), *values)
 
 
-def _dc(page: Page) -> list[Html]:
+def _build_dc(page: StatusReport) -> list[HtmlElement]:
     dc = next((each for each in page.cluster.nodes if each.is_dc), None)
     if dc is None:
-        return [span("NONE", "warning")]
-    version = told_once(page.cluster, "dc-version") or "unknown"
-    mixed = [span(" MIXED-VERSION", "warning")] if mixed_versions(page.cluster) else []
-    quorum = span(" with") if page.cluster.quorate else span(" WITHOUT", "warning")
-    name = f"{display_name(dc, page.style)} (version {version}) -"
-    return [span(name), *mixed, span(" partition"), quorum, span(" quorum")]
+        return [make_span("NONE", "warning")]
+    version = get_unique_value(page.cluster, "dc-version") or "unknown"
+    mixed = [make_span(" MIXED-VERSION", "warning")] if has_mixed_versions(page.cluster) else []
+    quorum = make_span(" with") if page.cluster.quorate else make_span(" WITHOUT", "warning")
+    name = f"{format_node_name(dc, page.style)} (version {version}) -"
+    return [make_span(name), *mixed, make_span(" partition"), quorum, make_span(" quorum")]
 
 
-def _resource_count(page: Page) -> list[Html]:
+def _build_resource_count(page: StatusReport) -> list[HtmlElement]:
     """The number of resource instances, and how many are disabled or blocked."""
     counts = page.counts
     text = f"{counts.instances} resource instance{'' if counts.instances == 1 else 's'} configured"
     end = " from further action due to failure)" if counts.blocked else ")"
     held = [(counts.disabled, "DISABLED"), (counts.blocked, "BLOCKED")]
-    found: list[Html] = []
+    found: list[HtmlElement] = []
     for number, word in held:
         if number:
-            found += [span(f", {number} " if found else f"{text} ({number} "), span(word, "bold")]
-    return [*found, span(end)] if found else [span(text)]
+            found += [make_span(f", {number} " if found else f"{text} ({number} "), make_span(word, "bold")]
+    return [*found, make_span(end)] if found else [make_span(text)]
 
 
-def _management(page: Page) -> Html:
+def _build_management(page: StatusReport) -> HtmlElement:
     options = page.cluster.options
-    what = span("Resource management: ")
+    what = make_span("Resource management: ")
     if options.maintenance_mode:
         text = " (the cluster will not attempt to start, stop, or recover services)"
-        return node("li", what, span("DISABLED", "bold"), span(text))
+        return make_element("li", what, make_span("DISABLED", "bold"), make_span(text))
     if options.stop_all_resources:
-        return node("li", what, span("STOPPED", "bold"), span(" (the cluster will keep all resources stopped)"))
-    return node("li", "Resource management: enabled")
+        return make_element(
+            "li", what, make_span("STOPPED", "bold"), make_span(" (the cluster will keep all resources stopped)")
+        )
+    return make_element("li", "Resource management: enabled")
 
 
-def _nodes(page: Page) -> list[Html]:
-    if not page.screen.shows("nodes"):
+def _build_nodes(page: StatusReport) -> list[HtmlElement]:
+    if not page.screen.has_section("nodes"):
         return []
-    shown = [each for each in page.cluster.nodes if page.style.shows_node(each.name)]
-    return _if_any("Node List", [_node(each, page) for each in shown])
+    shown = [each for each in page.cluster.nodes if page.style.is_node_visible(each.name)]
+    return _build_optional_section("Node List", [_build_node(each, page) for each in shown])
 
 
-def _node(each: Node, page: Page) -> Html:
-    name = f"{display_name(each, page.style)}:"
+def _build_node(each: Node, page: StatusReport) -> HtmlElement:
+    name = f"{format_node_name(each, page.style)}:"
     if not page.style.by_node:
-        return node("li", span(name, "bold"), *_status(each, page))
-    running = node_resources(each, page.style)
-    below = [node("li", node("h3", "Resources"), node("ul", *_items(running)))] if running else []
-    return node("li", node("h3", name), node("ul", node("li", span("Status:"), *_status(each, page), *below)))
+        return make_element("li", make_span(name, "bold"), *_build_status(each, page))
+    running = build_node_resource_entries(each, page.style)
+    below = (
+        [make_element("li", make_element("h3", "Resources"), make_element("ul", *_build_items(running)))]
+        if running
+        else []
+    )
+    return make_element(
+        "li",
+        make_element("h3", name),
+        make_element("ul", make_element("li", make_span("Status:"), *_build_status(each, page), *below)),
+    )
 
 
-def _status(each: Node, page: Page) -> list[Html]:
-    found = [span(" online", "online") if each.online else span(" OFFLINE", "offline")]
+def _build_status(each: Node, page: StatusReport) -> list[HtmlElement]:
+    found = [make_span(" online", "online") if each.online else make_span(" OFFLINE", "offline")]
     active = ", with active resources" if each.running else ""
     if each.standby_on_fail:
-        found.append(span(f" (in standby due to on-fail{active})", "standby"))
+        found.append(make_span(f" (in standby due to on-fail{active})", "standby"))
     elif each.standby:
-        found.append(span(f" (in standby{active})", "standby"))
+        found.append(make_span(f" (in standby{active})", "standby"))
     if each.maintenance:
-        found.append(span(" (in maintenance mode)", "maint"))
-    health = node_health(each, page.cluster)
+        found.append(make_span(" (in maintenance mode)", "maint"))
+    health = get_node_health(each, page.cluster)
     if health <= 0:
-        found.append(span(" (health is RED)", "health_red") if health < 0 else span(_YELLOW, "health_yellow"))
-    feature_set = feature_set_text(each, page.style)
-    return [*found, span(feature_set)] if feature_set else found
+        found.append(make_span(" (health is RED)", "health_red") if health < 0 else make_span(_YELLOW, "health_yellow"))
+    feature_set = format_feature_set(each, page.style)
+    return [*found, make_span(feature_set)] if feature_set else found
 
 
 _YELLOW = " (health is YELLOW)"
 
 
-def _resources(page: Page) -> list[Html]:
+def _build_resources(page: StatusReport) -> list[HtmlElement]:
     style = page.style
-    if not page.screen.shows("resources") or (style.by_node and not style.inactive):
+    if not page.screen.has_section("resources") or (style.by_node and not style.inactive):
         return []
-    items = _items(resource_entries(page.cluster, style))
-    return _section(resource_title(style), items or _texts([nothing_text(style)]))
+    items = _build_items(build_resource_entries(page.cluster, style))
+    return _build_section(get_resource_title(style), items or _build_text_items([format_no_resources(style)]))
 
 
-def _attributes(page: Page) -> list[Html]:
-    if not page.screen.shows("attributes"):
+def _build_attributes(page: StatusReport) -> list[HtmlElement]:
+    if not page.screen.has_section("attributes"):
         return []
     found = []
-    for each in attribute_nodes(page.cluster, page.style):
-        items = [_attribute(name, value, each) for name, value in shown_attributes(each, page.style)]
-        found.append(node("li", node("h3", f"{display_name(each, page.style)}:"), node("ul", *items)))
-    return _if_any("Node Attributes", found)
+    for each in list_attribute_nodes(page.cluster, page.style):
+        items = [_build_attribute(name, value, each) for name, value in list_visible_attributes(each, page.style)]
+        found.append(
+            make_element("li", make_element("h3", f"{format_node_name(each, page.style)}:"), make_element("ul", *items))
+        )
+    return _build_optional_section("Node Attributes", found)
 
 
-def _attribute(name: str, value: str, each: Node) -> Html:
+def _build_attribute(name: str, value: str, each: Node) -> HtmlElement:
     """The item for a node attribute. As in the real tool, the remark about degraded connectivity lacks its ``)``."""
-    text, expected, score = f"{name}: {value}", expected_score(name, each), leading_number(value)
+    text, expected, score = f"{name}: {value}", compute_expected_score(name, each), parse_leading_int(value)
     if expected is None or score >= max(expected, 1):
-        return node("li", text if expected is None else span(text))
+        return make_element("li", text if expected is None else make_span(text))
     remark = "(connectivity is lost)" if score <= 0 else f"(connectivity is degraded -- expected {expected}"
-    return node("li", span(text), span(remark, "bold"))
+    return make_element("li", make_span(text), make_span(remark, "bold"))
 
 
-def _history(page: Page) -> list[Html]:
-    shows = page.screen.shows
-    if not history_known(page.cluster, page.style) or not (shows("operations") or shows("failcounts")):
+def _build_history(page: StatusReport) -> list[HtmlElement]:
+    shows = page.screen.has_section
+    if not has_history(page.cluster, page.style) or not (shows("operations") or shows("failcounts")):
         return []
     if shows("operations"):
-        return _section("Operations", _by_node(operation_entries(page.cluster, page.style, page.calendar)))
-    return _section("Migration Summary", _by_node(failure_summary(page.cluster, page.style, page.calendar)))
+        return _build_section(
+            "Operations", _build_node_items(build_operation_entries(page.cluster, page.style, page.calendar))
+        )
+    return _build_section(
+        "Migration Summary", _build_node_items(build_migration_summary(page.cluster, page.style, page.calendar))
+    )
 
 
-def _by_node(entries: Iterable[Entry]) -> list[Html]:
+def _build_node_items(entries: Iterable[ListEntry]) -> list[HtmlElement]:
     """Items for entries of nodes, which are called `name:` here instead of `Node: name`."""
-    return [_item(replace(entry, text=entry.text.removeprefix("Node: ")), ":") for entry in entries]
+    return [_build_item(replace(entry, text=entry.text.removeprefix("Node: ")), ":") for entry in entries]
 
 
-def _failures(page: Page) -> list[Html]:
-    if not page.screen.shows("failures"):
+def _build_failures(page: StatusReport) -> list[HtmlElement]:
+    if not page.screen.has_section("failures"):
         return []
-    found = listed_failures(page.cluster, page.style)
-    lines = [line for failure in found for line in failure_lines(failure, page.style, page.calendar)]
-    return _if_any("Failed Resource Actions", _texts(lines))
+    found = list_failures(page.cluster, page.style)
+    lines = [line for failure in found for line in format_failure(failure, page.style, page.calendar)]
+    return _build_optional_section("Failed Resource Actions", _build_text_items(lines))
 
 
-def _tickets(page: Page) -> list[Html]:
-    if not page.screen.shows("tickets"):
+def _build_tickets(page: StatusReport) -> list[HtmlElement]:
+    if not page.screen.has_section("tickets"):
         return []
-    lines = ticket_lines(page.cluster, page.calendar, page.style, gap="\t")
-    return _if_any("Tickets", _texts(lines))
+    lines = format_tickets(page.cluster, page.calendar, page.style, gap="\t")
+    return _build_optional_section("Tickets", _build_text_items(lines))
 
 
-def _bans(page: Page) -> list[Html]:
-    if not page.screen.shows("bans"):
+def _build_bans(page: StatusReport) -> list[HtmlElement]:
+    if not page.screen.has_section("bans"):
         return []
-    return _if_any("Negative Location Constraints", _texts(ban_lines(page.cluster, page.style, page.screen.ban_prefix)))
+    return _build_optional_section(
+        "Negative Location Constraints",
+        _build_text_items(format_bans(page.cluster, page.style, page.screen.ban_prefix)),
+    )
 
 
-_SECTIONS: tuple[Callable[[Page], list[Html]], ...] = (
-    *(_summary, _nodes, _resources, _attributes, _history, _failures, _tickets, _bans),
+_SECTIONS: tuple[Callable[[StatusReport], list[HtmlElement]], ...] = (
+    *(
+        _build_summary,
+        _build_nodes,
+        _build_resources,
+        _build_attributes,
+        _build_history,
+        _build_failures,
+        _build_tickets,
+        _build_bans,
+    ),
 )

@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 
 from hasim.cib import Dialect
-from hasim.tools.options import Option, Parsed, Takes, UsageError, parse, refused
-from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, QUIET, VERBOSE, VERSION, Tool
+from hasim.tools.options import Option, OptionArity, ParsedArgs, UsageError, make_unsupported_options, parse_args
+from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, QUIET, VERBOSE, VERSION, ToolSpec
 
-__all__ = ["TOOL", "Screen", "Section", "SectionError", "read_arguments"]
+__all__ = ["TOOL", "MonitorOptions", "Section", "SectionError", "parse_arguments"]
 
 Section = str
 
@@ -59,33 +59,43 @@ _OPTIONS = (
     Option("brief", "b", "brief", help="count resources by agent"),
     Option("detail", "R", "show-detail", help="show node ids and every clone instance"),
     Option("simple", "s", "simple-status", help="one line for a monitoring system"),
-    Option("bans", "L", "neg-locations", Takes.MAYBE, help="show negative location constraints [with this prefix]"),
+    Option(
+        "bans", "L", "neg-locations", OptionArity.MAYBE, help="show negative location constraints [with this prefix]"
+    ),
     Option("tickets", "c", "tickets", help="show tickets"),
     Option("no-curses", "N", "disable-ncurses", help="plain text; the only way it works here", idle=True),
-    Option("interval", "i", "interval", Takes.VALUE, help="after which a browser renews a page in a file"),
-    Option("fence-history", "m", "fence-history", Takes.MAYBE, help="show fencing: 0 off, 1 failed and pending, 3 all"),
-    Option("include", "I", "include", Takes.VALUE, help="sections to show besides"),
-    Option("exclude", "U", "exclude", Takes.VALUE, help="sections to leave out"),
-    Option("node", "", "node", Takes.VALUE, help="only what concerns this node, or nodes with this tag"),
-    Option("resource", "", "resource", Takes.VALUE, help="only this resource, or resources with this tag"),
-    Option("output-as", "", "output-as", Takes.VALUE, help="console, text, html, xml"),
-    Option("output-to", "", "output-to", Takes.VALUE, help="name of a file for the output, - for the screen"),
-    Option("as-html", "h", "as-html", Takes.VALUE, help="as --output-as=html --output-to=FILE"),
+    Option("interval", "i", "interval", OptionArity.VALUE, help="after which a browser renews a page in a file"),
+    Option(
+        "fence-history",
+        "m",
+        "fence-history",
+        OptionArity.MAYBE,
+        help="show fencing: 0 off, 1 failed and pending, 3 all",
+    ),
+    Option("include", "I", "include", OptionArity.VALUE, help="sections to show besides"),
+    Option("exclude", "U", "exclude", OptionArity.VALUE, help="sections to leave out"),
+    Option("node", "", "node", OptionArity.VALUE, help="only what concerns this node, or nodes with this tag"),
+    Option("resource", "", "resource", OptionArity.VALUE, help="only this resource, or resources with this tag"),
+    Option("output-as", "", "output-as", OptionArity.VALUE, help="console, text, html, xml"),
+    Option("output-to", "", "output-to", OptionArity.VALUE, help="name of a file for the output, - for the screen"),
+    Option("as-html", "h", "as-html", OptionArity.VALUE, help="as --output-as=html --output-to=FILE"),
     Option("web-cgi", "w", "web-cgi", help="as --output-as=html --html-cgi, for a web server"),
     Option("html-cgi", "", "html-cgi", help="begin a web page with the header of a CGI program"),
-    Option("html-stylesheet", "", "html-stylesheet", Takes.VALUE, help="link a web page to this style sheet"),
-    Option("html-title", "", "html-title", Takes.VALUE, help="title of a web page"),
+    Option("html-stylesheet", "", "html-stylesheet", OptionArity.VALUE, help="link a web page to this style sheet"),
+    Option("html-title", "", "html-title", OptionArity.VALUE, help="title of a web page"),
     Option("xml", "X", "as-xml", help="as --output-as=xml"),
     Option("pending", "j", "pending", help="show operations under way, which is done (1.1: only with it)", idle=True),
     *(replace(QUIET, short="Q"), VERBOSE, VERSION, HELP, PLAIN_FORMAT[-1]),
-    *refused("d", "daemonize", "p=", "pid-file=", "E=", "external-agent=", "e=", "external-recipient="),
-    *refused(
+    *make_unsupported_options(
+        "d", "daemonize", "p=", "pid-file=", "E=", "external-agent=", "e=", "external-recipient="
+    ),
+    *make_unsupported_options(
         "W",
         "watch-fencing",
     ),
 )
 
-TOOL = Tool("crm_mon", "Shows the state of the cluster's nodes and resources.", _OPTIONS)
+TOOL = ToolSpec("crm_mon", "Shows the state of the cluster's nodes and resources.", _OPTIONS)
 _SECTION_OPTIONS = {
     "attributes": ("attributes",),
     "failcounts": ("failcounts",),
@@ -102,10 +112,10 @@ class SectionError(UsageError):
 
 
 @dataclass(frozen=True, slots=True)
-class Screen:
+class MonitorOptions:
     """The parsed command line, the selected sections and the output format."""
 
-    parsed: Parsed
+    parsed: ParsedArgs
     sections: frozenset[Section] = field(default_factory=frozenset)
     ban_prefix: str = ""
     form: str = "text"
@@ -114,22 +124,22 @@ class Screen:
     @property
     def target(self) -> str:
         """The file for the output, or - for standard output."""
-        return self.parsed.value("as-html") or self.parsed.value("output-to", "-")
+        return self.parsed.get("as-html") or self.parsed.get("output-to", "-")
 
     @property
     def cgi(self) -> bool:
         """Whether a web page begins with the header of a CGI program."""
         return "html-cgi" in self.parsed or "web-cgi" in self.parsed
 
-    def shows(self, section: Section) -> bool:
+    def has_section(self, section: Section) -> bool:
         """Whether a section is selected."""
         return section in self.sections
 
 
-def read_arguments(arguments: list[str], dialect: Dialect) -> Screen:
+def parse_arguments(arguments: list[str], dialect: Dialect) -> MonitorOptions:
     """Parse the command line. Raises UsageError if it is wrong."""
-    parsed = parse(TOOL.options, arguments, abbreviate=dialect.has_early_options)
-    form = "xml" if "xml" in parsed else parsed.value("output-as", "text")
+    parsed = parse_args(TOOL.options, arguments, abbreviate=dialect.has_early_options)
+    form = "xml" if "xml" in parsed else parsed.get("output-as", "text")
     if "as-html" in parsed or "web-cgi" in parsed:
         form = "html"
     default = set(SECTIONS) if form == "xml" else set(_DEFAULT)
@@ -140,17 +150,17 @@ def read_arguments(arguments: list[str], dialect: Dialect) -> Screen:
         if name == "no-headers":
             sections -= set(_GROUPS["summary"])
         elif name == "fence-history" and value is not None:
-            sections = _with_fence_history(sections, value)
+            sections = _apply_fence_history(sections, value)
         elif name == "bans":
             prefix = value or ""
         elif name == "include":
             sections, prefix = _include(sections, value or "", prefix, default)
         elif name == "exclude":
             sections = _exclude(sections, value or "")
-    return Screen(parsed, frozenset(sections), prefix, form)
+    return MonitorOptions(parsed, frozenset(sections), prefix, form)
 
 
-def _with_fence_history(sections: set[Section], level: str) -> set[Section]:
+def _apply_fence_history(sections: set[Section], level: str) -> set[Section]:
     level = level if level.lstrip("+").isdigit() else "0"
     shown = {"0": (), "1": ("fencing-failed", "fencing-pending")}.get(level, _GROUPS["fencing"])
     if level not in ("0", "1", "2", "3"):
@@ -173,7 +183,7 @@ def _include(sections: set[Section], text: str, prefix: str, default: set[Sectio
         elif word in _GROUPS or word in SECTIONS:
             sections |= set(_GROUPS.get(word, (word,)))
         else:
-            raise SectionError(f"--include options: {_names('default', bans='bans[:PREFIX]')}")
+            raise SectionError(f"--include options: {_split_names('default', bans='bans[:PREFIX]')}")
     return sections, prefix
 
 
@@ -186,10 +196,10 @@ def _exclude(sections: set[Section], text: str) -> set[Section]:
         elif word in _GROUPS or word in SECTIONS:
             sections = sections - set(_GROUPS.get(word, (word,)))
         else:
-            raise SectionError(f"--exclude options: {_names(bans='bans')}")
+            raise SectionError(f"--exclude options: {_split_names(bans='bans')}")
     return sections
 
 
-def _names(*more: str, bans: str) -> str:
+def _split_names(*more: str, bans: str) -> str:
     names = {"all", "none", *more, *_GROUPS, *SECTIONS} - {"bans"} | {bans}
     return ", ".join(sorted(names))

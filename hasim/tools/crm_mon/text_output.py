@@ -2,72 +2,72 @@
 
 from __future__ import annotations
 
-from hasim.pacemaker.scheduler.model import Cluster
-from hasim.tools.crm_mon.fencing_history import failed_fencing, fencing_done
+from hasim.pacemaker.scheduler.model import WorkingSet
+from hasim.tools.crm_mon.fencing_history import build_failed_fencing, build_fencing_history
 from hasim.tools.crm_mon.status_report import (
-    Page,
-    attribute_tree,
-    dc_text,
-    last_change,
-    management_lines,
-    no_dc,
-    node_tree,
-    nothing_text,
-    told_once,
+    StatusReport,
+    build_attribute_tree,
+    build_node_tree,
+    format_dc,
+    format_last_change,
+    format_management_warning,
+    format_no_resources,
+    get_unique_value,
+    has_no_dc,
 )
-from hasim.tools.status_format.bans_and_tickets import ban_lines, ticket_lines
-from hasim.tools.status_format.counts import node_count_text, resource_count_text
-from hasim.tools.status_format.display_options import Style
-from hasim.tools.status_format.failures import failure_lines, listed_failures
-from hasim.tools.status_format.list_entry import render
-from hasim.tools.status_format.operation_history import failure_summary, history_known, operation_entries
-from hasim.tools.status_format.resources import resource_entries
+from hasim.tools.status_format.bans_and_tickets import format_bans, format_tickets
+from hasim.tools.status_format.counts import format_node_count, format_resource_count
+from hasim.tools.status_format.display_options import DisplayOptions
+from hasim.tools.status_format.failures import format_failure, list_failures
+from hasim.tools.status_format.list_entry import render_entries
+from hasim.tools.status_format.operation_history import build_migration_summary, build_operation_entries, has_history
+from hasim.tools.status_format.resources import build_resource_entries
 
-__all__ = ["option_texts", "resource_title", "screen_text"]
+__all__ = ["format_cluster_options", "get_resource_title", "render_text"]
 
 
-def screen_text(page: Page) -> str:
+def render_text(page: StatusReport) -> str:
     """The whole text."""
     sections = [section for make in _SECTIONS if (section := make(page)) is not None]
     return "\n".join("".join(line + "\n" for line in lines) for lines in sections)
 
 
-def _section(title: str, lines: list[str]) -> list[str] | None:
+def _build_section(title: str, lines: list[str]) -> list[str] | None:
     return [f"{title}:", *lines] if lines else None
 
 
-def _items(texts: list[str]) -> list[str]:
+def _build_items(texts: list[str]) -> list[str]:
     return [f"  * {text}" for text in texts]
 
 
-def _summary(page: Page) -> list[str] | None:
-    shows = page.screen.shows
+def _build_summary(page: StatusReport) -> list[str] | None:
+    shows = page.screen.has_section
     texts = []
     if shows("stack"):
         launcher = f" ({page.launcher})" if page.launcher and page.style.dialect.has_fuller_lists else ""
-        texts.append(f"Stack: {told_once(page.cluster, 'cluster-infrastructure') or 'unknown'}{launcher}")
-    if shows("dc") or no_dc(page):
-        texts.append(f"Current DC: {dc_text(page)}")
+        texts.append(f"Stack: {get_unique_value(page.cluster, 'cluster-infrastructure') or 'unknown'}{launcher}")
+    if shows("dc") or has_no_dc(page):
+        texts.append(f"Current DC: {format_dc(page)}")
     if shows("times") and not page.quiet:
-        texts += _times(page)
+        texts += _format_times(page)
     if shows("counts"):
-        texts += [node_count_text(page.cluster), resource_count_text(page.counts, page.style)]
-    lines = _items(texts)
+        texts += [format_node_count(page.cluster), format_resource_count(page.counts, page.style)]
+    lines = _build_items(texts)
     if shows("options"):
-        lines += _items(option_texts(page.cluster))
+        lines += _build_items(format_cluster_options(page.cluster))
     if shows("maint-mode"):
-        lines += management_lines(page.cluster)
-    return _section("Cluster Summary", lines)
+        lines += format_management_warning(page.cluster)
+    return _build_section("Cluster Summary", lines)
 
 
-def _times(page: Page) -> list[str]:
+def _format_times(page: StatusReport) -> list[str]:
     updated = f"Last updated: {page.calendar(page.now)}"
     if page.style.dialect.has_fuller_lists and page.node:
         updated += f" on {page.node}"
-    return [updated, f"Last change:  {last_change(page.cluster)}"]
+    return [updated, f"Last change:  {format_last_change(page.cluster)}"]
 
 
-def option_texts(cluster: Cluster) -> list[str]:
+def format_cluster_options(cluster: WorkingSet) -> list[str]:
     """The descriptions of the cluster options."""
     options = cluster.options
     policies = {
@@ -83,72 +83,80 @@ def option_texts(cluster: Cluster) -> list[str]:
     return texts
 
 
-def _nodes(page: Page) -> list[str] | None:
-    if not page.screen.shows("nodes"):
+def _build_nodes(page: StatusReport) -> list[str] | None:
+    if not page.screen.has_section("nodes"):
         return None
-    lines = render(node_tree(page), page.style.dialect)
-    return ["Node List:", *lines] if any(page.style.shows_node(node.name) for node in page.cluster.nodes) else None
+    lines = render_entries(build_node_tree(page), page.style.dialect)
+    return ["Node List:", *lines] if any(page.style.is_node_visible(node.name) for node in page.cluster.nodes) else None
 
 
-def resource_title(style: Style) -> str:
+def get_resource_title(style: DisplayOptions) -> str:
     """The title of the list of resources."""
     if style.by_node:
         return "Inactive Resources"
     return "Full List of Resources" if style.inactive else "Active Resources"
 
 
-def _resources(page: Page) -> list[str] | None:
+def _build_resources(page: StatusReport) -> list[str] | None:
     style = page.style
-    if not page.screen.shows("resources") or (style.by_node and not style.inactive):
+    if not page.screen.has_section("resources") or (style.by_node and not style.inactive):
         return None
-    lines = render(resource_entries(page.cluster, style), style.dialect)
-    return _section(resource_title(style), lines or [f"  * {nothing_text(style)}"])
+    lines = render_entries(build_resource_entries(page.cluster, style), style.dialect)
+    return _build_section(get_resource_title(style), lines or [f"  * {format_no_resources(style)}"])
 
 
-def _attributes(page: Page) -> list[str] | None:
-    if not page.screen.shows("attributes"):
+def _build_attributes(page: StatusReport) -> list[str] | None:
+    if not page.screen.has_section("attributes"):
         return None
-    return _section("Node Attributes", render(attribute_tree(page), page.style.dialect))
+    return _build_section("Node Attributes", render_entries(build_attribute_tree(page), page.style.dialect))
 
 
-def _history(page: Page) -> list[str] | None:
+def _build_history(page: StatusReport) -> list[str] | None:
     dialect = page.style.dialect
-    if page.screen.shows("operations"):
-        tree = operation_entries(page.cluster, page.style, page.calendar)
-        return _history_section("Operations", page, render(tree, dialect))
-    if page.screen.shows("failcounts"):
-        tree = failure_summary(page.cluster, page.style, page.calendar)
-        return _history_section("Migration Summary", page, render(tree, dialect))
+    if page.screen.has_section("operations"):
+        tree = build_operation_entries(page.cluster, page.style, page.calendar)
+        return _build_history_section("Operations", page, render_entries(tree, dialect))
+    if page.screen.has_section("failcounts"):
+        tree = build_migration_summary(page.cluster, page.style, page.calendar)
+        return _build_history_section("Migration Summary", page, render_entries(tree, dialect))
     return None
 
 
-def _history_section(title: str, page: Page, lines: list[str]) -> list[str] | None:
-    return [f"{title}:", *lines] if history_known(page.cluster, page.style) else None
+def _build_history_section(title: str, page: StatusReport, lines: list[str]) -> list[str] | None:
+    return [f"{title}:", *lines] if has_history(page.cluster, page.style) else None
 
 
-def _failures(page: Page) -> list[str] | None:
-    if not page.screen.shows("failures"):
+def _build_failures(page: StatusReport) -> list[str] | None:
+    if not page.screen.has_section("failures"):
         return None
-    found = listed_failures(page.cluster, page.style)
-    texts = [line for failure in found for line in failure_lines(failure, page.style, page.calendar)]
-    return _section("Failed Resource Actions", _items(texts))
+    found = list_failures(page.cluster, page.style)
+    texts = [line for failure in found for line in format_failure(failure, page.style, page.calendar)]
+    return _build_section("Failed Resource Actions", _build_items(texts))
 
 
-def _tickets(page: Page) -> list[str] | None:
-    if not page.screen.shows("tickets"):
+def _build_tickets(page: StatusReport) -> list[str] | None:
+    if not page.screen.has_section("tickets"):
         return None
-    return _section("Tickets", _items(ticket_lines(page.cluster, page.calendar, page.style)))
+    return _build_section("Tickets", _build_items(format_tickets(page.cluster, page.calendar, page.style)))
 
 
-def _bans(page: Page) -> list[str] | None:
-    if not page.screen.shows("bans"):
+def _build_bans(page: StatusReport) -> list[str] | None:
+    if not page.screen.has_section("bans"):
         return None
-    return _section(
-        "Negative Location Constraints", _items(ban_lines(page.cluster, page.style, page.screen.ban_prefix))
+    return _build_section(
+        "Negative Location Constraints", _build_items(format_bans(page.cluster, page.style, page.screen.ban_prefix))
     )
 
 
 _SECTIONS = (
-    *(_summary, _nodes, _resources, _attributes, _history, _failures, failed_fencing),
-    *(_tickets, _bans, fencing_done),
+    *(
+        _build_summary,
+        _build_nodes,
+        _build_resources,
+        _build_attributes,
+        _build_history,
+        _build_failures,
+        build_failed_fencing,
+    ),
+    *(_build_tickets, _build_bans, build_fencing_history),
 )

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from hasim.cib.connection import NotConnected
+from hasim.cib.connection import NotConnectedError
 from hasim.cib.duration import parse_duration
 from hasim.pacemaker.scheduler.model import FailedOperation, Node, Primitive, Resource
-from hasim.tools.crm_resource.invocation import USAGE, Run, ToolError
-from hasim.tools.hash_order import hash_order
+from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError
+from hasim.tools.hash_order import sort_in_hash_order
 
 __all__ = ["cleanup", "fail", "refresh"]
 
@@ -19,21 +19,21 @@ _NOT_CONNECTED = 102
 
 
 @dataclass
-class _Replies:
+class _ReplyCounter:
     """Counts the replies that controllers still have to send, and prints those that arrive."""
 
-    run: Run
+    run: Invocation
     outstanding: int = 0
     greeting: bool = False
     """Whether the controller's greeting is still to come, which 1.1 counts as a reply."""
 
-    def take(self) -> None:
+    def poll(self) -> None:
         """Take the replies that have arrived, without waiting."""
         for _ in range(self.run.context.cluster.replies()):
             self.outstanding -= 1
-            self._say()
+            self._print()
 
-    def _say(self) -> None:
+    def _print(self) -> None:
         if self.run.dialect.has_early_messages:
             self.run.context.err(".")
         else:
@@ -54,7 +54,7 @@ class _Replies:
         while self.outstanding > 0 and waited < _PATIENCE:
             self.run.context.wait(_STEP)
             waited += _STEP
-            self._take_waiting(old)
+            self._poll_while_waiting(old)
         if self.outstanding > 0:
             self.run.warn("No messages received in 60 seconds")
             return 1
@@ -62,138 +62,138 @@ class _Replies:
             self.run.context.err(" OK\n")
         return 0
 
-    def _take_waiting(self, old: bool) -> None:
+    def _poll_while_waiting(self, old: bool) -> None:
         arrived = self.run.context.cluster.replies()
         for index in range(arrived):
             self.outstanding -= 1
             if not old:
-                self._say()
+                self._print()
             elif index or not self.greeting:
                 self.run.context.err(".")
                 self.greeting = False
 
 
-def cleanup(run: Run) -> int:
+def cleanup(run: Invocation) -> int:
     """--cleanup: delete the failures of one resource or all, on one node or all."""
     if not run.resource_id:
         return _clean_all(run)
-    return _clean(run, _parts(run), just_failures=True)
+    return _clean(run, _list_primitives(run), just_failures=True)
 
 
-def refresh(run: Run) -> int:
+def refresh(run: Invocation) -> int:
     """--refresh: delete the whole operation history of one resource or all, so that the cluster probes them again."""
     if not run.resource_id:
         return _refresh_all(run)
-    return _clean(run, _parts(run), just_failures=False)
+    return _clean(run, _list_primitives(run), just_failures=False)
 
 
-def _parts(run: Run) -> list[Primitive]:
+def _list_primitives(run: Invocation) -> list[Primitive]:
     """The primitives to clean: those in the outermost resource around the named one, with --force only in that one."""
-    resource = run.resource()
+    resource = run.require_resource()
     if not run.force:
         resource = resource.top
     return list(resource.leaves())
 
 
-def _clean(run: Run, parts: list[Primitive], *, just_failures: bool) -> int:
-    node = run.node()
-    replies = _Replies(run, greeting=run.dialect.has_early_messages)
+def _clean(run: Invocation, parts: list[Primitive], *, just_failures: bool) -> int:
+    node = run.get_node()
+    replies = _ReplyCounter(run, greeting=run.dialect.has_early_messages)
     for part in parts:
-        for place in [node] if node is not None else _places(part, run):
+        for place in [node] if node is not None else _select_nodes(part, run):
             _clean_one(run, part, place, just_failures, replies)
     return replies.wait()
 
 
-def _places(part: Resource, run: Run) -> list[Node]:
+def _select_nodes(part: Resource, run: Invocation) -> list[Node]:
     """The online nodes on which to clean a resource: those with a history of it, else those where it may run."""
     read = dict.fromkeys(history.node for history in run.cluster.histories if history.resource is part)
     known = [node for node in read if node in part.known_on] or list(part.scores) or run.cluster.nodes
-    return [node for node in hash_order(known, lambda node: node.id, as_list=True) if node.online]
+    return [node for node in sort_in_hash_order(known, lambda node: node.id, as_list=True) if node.online]
 
 
-def _clean_one(run: Run, part: Primitive, node: Node, just_failures: bool, replies: _Replies) -> None:
+def _clean_one(run: Invocation, part: Primitive, node: Node, just_failures: bool, replies: _ReplyCounter) -> None:
     cluster = run.context.cluster
     if not cluster.live:
         run.warn(f"Dry run: skipping clean-up of {part.id} on {node.name} due to CIB_file")
         return
-    operation, interval = run.parsed.value("operation"), run.parsed.value("interval")
+    operation, interval = run.parsed.get("operation"), run.parsed.get("interval")
     cluster.clear_failures(
         part.attribute_name if part.unique else part.configured_id,
         node.name,
         operation or None,
         parse_duration(interval) if operation and interval else None,
     )
-    if not just_failures or _failed(run, part, node):
+    if not just_failures or _has_failed(run, part, node):
         cluster.delete_history(part.name, node.name)
         replies.outstanding += 1
     run.out(f"Cleaned up {part.id} on {node.name}")
-    replies.take()
+    replies.poll()
 
 
-def _failed(run: Run, part: Primitive, node: Node) -> bool:
-    return any(_is_of(failure, part) and failure.node is node for failure in run.cluster.failures) and _chosen(
-        run, part
-    )
+def _has_failed(run: Invocation, part: Primitive, node: Node) -> bool:
+    return any(
+        _belongs_to(failure, part) and failure.node is node for failure in run.cluster.failures
+    ) and _is_selected(run, part)
 
 
-def _is_of(failure: FailedOperation, part: Primitive) -> bool:
+def _belongs_to(failure: FailedOperation, part: Primitive) -> bool:
     return failure.resource is part or (not part.unique and failure.resource.configured_id == part.configured_id)
 
 
-def _chosen(run: Run, part: Primitive) -> bool:
-    operation = run.parsed.value("operation")
+def _is_selected(run: Invocation, part: Primitive) -> bool:
+    operation = run.parsed.get("operation")
     if not operation:
         return True
-    interval = parse_duration(run.parsed.value("interval", "0"))
+    interval = parse_duration(run.parsed.get("interval", "0"))
     wanted = (operation, interval)
     return any(
-        _is_of(failure, part) and (failure.operation.operation, failure.operation.interval_ms) == wanted
+        _belongs_to(failure, part) and (failure.operation.operation, failure.operation.interval_ms) == wanted
         for failure in run.cluster.failures
     )
 
 
-def _clean_all(run: Run) -> int:
-    node = run.node()
+def _clean_all(run: Invocation) -> int:
+    node = run.get_node()
     where = f"node {node.name}" if node is not None else "all nodes"
     cluster = run.context.cluster
     if not cluster.live:
         run.warn(f"Dry run: skipping clean-up of {where.removeprefix('node ')} due to CIB_file")
         return 0
     cluster.clear_failures(None, node.name if node is not None else None)
-    replies = _Replies(run, greeting=run.dialect.has_early_messages)
-    for resource, place in _failed_pairs(run, run.cluster.failures):
+    replies = _ReplyCounter(run, greeting=run.dialect.has_early_messages)
+    for resource, place in _list_failed_pairs(run, run.cluster.failures):
         if node is None or place is node:
             cluster.delete_history(resource.name, place.name)
             replies.outstanding += 1
     run.out(f"Cleaned up all resources on {where}")
-    replies.take()
+    replies.poll()
     return replies.wait()
 
 
-def _failed_pairs(run: Run, failures: Iterable[FailedOperation]) -> list[tuple[Primitive, Node]]:
+def _list_failed_pairs(run: Invocation, failures: Iterable[FailedOperation]) -> list[tuple[Primitive, Node]]:
     return list(dict.fromkeys((failure.resource, failure.node) for failure in failures))
 
 
-def _refresh_all(run: Run) -> int:
+def _refresh_all(run: Invocation) -> int:
     """Refresh all resources. All controllers get one message, so the tool waits only for the first reply (as 2.1.5).
 
     1.1 waits for none and ends after the controller's greeting.
     """
-    node, cluster = run.node(), run.context.cluster
+    node, cluster = run.get_node(), run.context.cluster
     where = node.name if node is not None else "all nodes"
     if not cluster.live:
         run.out(f"Dry run: skipping clean-up of {where} due to CIB_file")
         return 0
-    replies = _Replies(run, greeting=run.dialect.has_early_messages)
+    replies = _ReplyCounter(run, greeting=run.dialect.has_early_messages)
     cluster.clear_failures(None, node.name if node is not None else None)
     cluster.refresh_all(node.name if node is not None else None)
     replies.outstanding = 0 if run.dialect.has_early_messages else 1
     return replies.wait()
 
 
-def fail(run: Run) -> int:
+def fail(run: Invocation) -> int:
     """--fail: tell the cluster that a resource has failed."""
-    node = run.parsed.value("node")
+    node = run.parsed.get("node")
     if not run.resource_id:
         raise ToolError("crm_resource: Must supply a resource id with -r", USAGE)
     if not node:
@@ -204,12 +204,12 @@ def fail(run: Run) -> int:
             "Error performing operation: Not connected",
             _NOT_CONNECTED,
         )
-    resource, place = run.resource(), run.node()
+    resource, place = run.require_resource(), run.get_node()
     if place is None or not isinstance(resource, Primitive):
         raise ToolError("crm_resource: We can only process primitive resources, not " + resource.id, 2)
     try:
         run.context.cluster.fail_resource(resource.id, place.name)
-    except NotConnected as error:
+    except NotConnectedError as error:
         raise ToolError(f"crm_resource: Error connecting to the controller: {error.reason}", _NOT_CONNECTED) from error
-    replies = _Replies(run, outstanding=1)
+    replies = _ReplyCounter(run, outstanding=1)
     return replies.wait()

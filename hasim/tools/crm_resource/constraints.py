@@ -5,47 +5,47 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.cib import Element
-from hasim.cib.score import score_text
+from hasim.cib.score import format_score
 from hasim.pacemaker.scheduler.model import Colocation, Resource, Role
 from hasim.pacemaker.scheduler.unpack.colocation import unpack_colocation
-from hasim.tools.crm_resource.invocation import Run
-from hasim.tools.status_format.labels import role_text
-from hasim.tools.status_format.list_entry import Entry, render
+from hasim.tools.crm_resource.invocation import Invocation
+from hasim.tools.status_format.labels import format_role
+from hasim.tools.status_format.list_entry import ListEntry, render_entries
 from hasim.tools.working_set import add_constraints
 
-__all__ = ["constraints"]
+__all__ = ["show_constraints"]
 
 
-def constraints(run: Run, *, recursive: bool) -> int:
+def show_constraints(run: Invocation, *, recursive: bool) -> int:
     """Print the constraints of a resource, or without --force those of the outermost resource around it."""
-    resource = run.resource()
+    resource = run.require_resource()
     add_constraints(run.cluster)
     for element in run.cib.constraints.all("rsc_colocation"):
         unpack_colocation(run.cluster, element)
     if not run.force:
         resource = resource.top
-    sections, found = [("Locations:", _locations(resource))], list(_location_elements(resource))
+    sections, found = [("Locations:", _build_location_entries(resource))], list(_build_location_elements(resource))
     for dependents in (True, False):
-        walk = _Walk(run, recursive, dependents)
-        sections.append((walk.heading(resource) + ":", walk.entries(resource)))
-        found += _Walk(run, recursive, dependents).elements(resource)
+        walk = _ColocationWalker(run, recursive, dependents)
+        sections.append((walk.format_heading(resource) + ":", walk.build_entries(resource)))
+        found += _ColocationWalker(run, recursive, dependents).build_elements(resource)
     run.parsed.content.append(Element("constraints", {}, tuple(found)))
     for heading, entries in sections:
         if entries:
             run.out(heading)
-            for line in render(entries, run.dialect):
+            for line in render_entries(entries, run.dialect):
                 run.out(line)
     return 0
 
 
-class _Walk:
+class _ColocationWalker:
     """Follows colocations to dependents or to primaries; a resource that was visited before is marked as a loop."""
 
-    def __init__(self, run: Run, recursive: bool, dependents: bool) -> None:
+    def __init__(self, run: Invocation, recursive: bool, dependents: bool) -> None:
         self.run, self.recursive, self.dependents = run, recursive, dependents
         self.seen: set[Resource] = set()
 
-    def heading(self, resource: Resource) -> str:
+    def format_heading(self, resource: Resource) -> str:
         """The line above the resources that are found for `resource`."""
         return (
             f"Resources colocated with {resource.id}"
@@ -53,65 +53,65 @@ class _Walk:
             else f"Resources {resource.id} is colocated with"
         )
 
-    def entries(self, resource: Resource) -> list[Entry]:
+    def build_entries(self, resource: Resource) -> list[ListEntry]:
         """The resources at the other end of a resource's colocations."""
         self.seen.add(resource)
-        return [self._one(each) for each in (resource.with_this if self.dependents else resource.this_with)]
+        return [self._build_entry(each) for each in (resource.with_this if self.dependents else resource.this_with)]
 
-    def elements(self, resource: Resource) -> Iterator[Element]:
+    def build_elements(self, resource: Resource) -> Iterator[Element]:
         """The same for XML output, which is a flat list."""
         self.seen.add(resource)
         for colocation in resource.with_this if self.dependents else resource.this_with:
             other = colocation.dependent if self.dependents else colocation.primary
-            yield _colocation_element(colocation, self.run)
+            yield _build_colocation_element(colocation, self.run)
             if other not in self.seen:
-                yield from _location_elements(other)
+                yield from _build_location_elements(other)
                 if self.recursive:
-                    yield from self.elements(other)
+                    yield from self.build_elements(other)
 
-    def _one(self, colocation: Colocation) -> Entry:
+    def _build_entry(self, colocation: Colocation) -> ListEntry:
         other = colocation.dependent if self.dependents else colocation.primary
         if other in self.seen:
-            return Entry(f"{other.id} (id={colocation.id} - loop)")
+            return ListEntry(f"{other.id} (id={colocation.id} - loop)")
         role = ""
         if colocation.primary_role > Role.STARTED:
             word = "needs" if self.dependents else "with"
-            role = f"{word} role={role_text(colocation.primary_role, self.run.dialect)}, "
-        locations = _locations(other)
-        below = [Entry("Locations", tuple(locations), heading=True)] if locations else []
+            role = f"{word} role={format_role(colocation.primary_role, self.run.dialect)}, "
+        locations = _build_location_entries(other)
+        below = [ListEntry("Locations", tuple(locations), heading=True)] if locations else []
         if self.recursive:
-            further = self.entries(other)
-            below += [Entry(self.heading(other), tuple(further), heading=True)] if further else []
-        return Entry(f"{other.id} (score={score_text(colocation.score)}, {role}id={colocation.id})", tuple(below))
+            further = self.build_entries(other)
+            below += [ListEntry(self.format_heading(other), tuple(further), heading=True)] if further else []
+        return ListEntry(f"{other.id} (score={format_score(colocation.score)}, {role}id={colocation.id})", tuple(below))
 
 
-def _locations(resource: Resource) -> list[Entry]:
+def _build_location_entries(resource: Resource) -> list[ListEntry]:
     scored = ((location, entry) for location in resource.locations for entry in reversed(location.entries))
     return [
-        Entry(
-            f"Node {entry.node.name} (score={score_text(entry.score)}, id={entry.rule or each.id}, rsc={resource.id})"
+        ListEntry(
+            f"Node {entry.node.name} (score={format_score(entry.score)}, id={entry.rule or each.id}, rsc={resource.id})"
         )
         for each, entry in scored
     ]
 
 
-def _location_elements(resource: Resource) -> Iterator[Element]:
+def _build_location_elements(resource: Resource) -> Iterator[Element]:
     for location in resource.locations:
         for entry in reversed(location.entries):
             attributes = {"node": entry.node.name, "rsc": resource.id, "id": entry.rule or location.id}
-            yield Element("rsc_location", {**attributes, "score": score_text(entry.score)})
+            yield Element("rsc_location", {**attributes, "score": format_score(entry.score)})
 
 
-def _colocation_element(colocation: Colocation, run: Run) -> Element:
+def _build_colocation_element(colocation: Colocation, run: Invocation) -> Element:
     attributes = {
         "id": colocation.id,
         "rsc": colocation.dependent.id,
         "with-rsc": colocation.primary.id,
-        "score": score_text(colocation.score),
+        "score": format_score(colocation.score),
     }
     if colocation.node_attribute != "#uname":
         attributes["node-attribute"] = colocation.node_attribute
     for name, role in (("rsc-role", colocation.dependent_role), ("with-rsc-role", colocation.primary_role)):
         if role is not Role.UNKNOWN:
-            attributes[name] = role_text(role, run.dialect)
+            attributes[name] = format_role(role, run.dialect)
     return Element("rsc_colocation", attributes)

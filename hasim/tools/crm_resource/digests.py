@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from hasim.cib import Element, Operation
+from hasim.cib import Element, HistoryEntry
 from hasim.cib.duration import parse_duration
-from hasim.cib.nvset import name_values
+from hasim.cib.nvset import unpack_nvpairs
 from hasim.pacemaker.scheduler.history.digest import parameter_digest
 from hasim.pacemaker.scheduler.history.parameter_changes import DEFAULT_TIMEOUT
 from hasim.pacemaker.scheduler.history.sorting import compare_age
@@ -12,11 +12,11 @@ from hasim.pacemaker.scheduler.history.status import read_entry
 from hasim.pacemaker.scheduler.model import Node, Primitive
 from hasim.pacemaker.scheduler.operations import find_operation, operation_options
 from hasim.pacemaker.scheduler.parameters import parameters
-from hasim.tools.crm_resource.invocation import USAGE, Run, ToolError
-from hasim.tools.crm_resource.parameter_overrides import overrides
-from hasim.tools.hash_order import hash_order
+from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError
+from hasim.tools.crm_resource.parameter_overrides import parse_overrides
+from hasim.tools.hash_order import sort_in_hash_order
 
-__all__ = ["digests"]
+__all__ = ["show_digests"]
 
 _EFFECTIVE = ("monitor", "start", "promote", "migrate_from")
 _PRIVATE = ("passwd", "password", "user")
@@ -24,20 +24,20 @@ _UNIMPLEMENTED = 3
 _MASKED = ("id", "crm_feature_set", "op-digest", "on_node", "on_node_uuid", "pcmk_external_ip")
 
 
-def digests(run: Run) -> int:
+def show_digests(run: Invocation) -> int:
     """--digests: print the digests of the current parameters: of all, of non-private and of non-reloadable ones."""
-    resource, node = run.resource(), run.node()
+    resource, node = run.require_resource(), run.get_node()
     if node is None:
         raise ToolError("crm_resource: Must supply a node name with -N", USAGE)
-    given = overrides(run)
+    given = parse_overrides(run)
     if not isinstance(resource, Primitive):
         raise ToolError("crm_resource: Error performing operation: Unimplemented", _UNIMPLEMENTED)
-    operation = _recorded(run, resource, node)
+    operation = _find_recorded_operation(run, resource, node)
     task, interval = (operation.operation, operation.interval_ms) if operation is not None else ("start", 0)
-    everything = _parameters(resource, node, task, interval, given)
-    found = [("all", "all", everything), ("nonprivate", "non-private", _shown(everything, operation))]
+    everything = _collect_parameters(resource, node, task, interval, given)
+    found = [("all", "all", everything), ("nonprivate", "non-private", _filter_public(everything, operation))]
     if operation is not None and "op-restart-digest" in operation.other:
-        found.append(("nonreloadable", "non-reloadable", _fixed(everything, operation)))
+        found.append(("nonreloadable", "non-reloadable", _filter_nonreloadable(everything, operation)))
     elements = []
     for kind, words, values in found:
         digest = parameter_digest(values, recurring=interval > 0)
@@ -48,45 +48,47 @@ def digests(run: Run) -> int:
     return 0
 
 
-def _recorded(run: Run, resource: Primitive, node: Node) -> Operation | None:
+def _find_recorded_operation(run: Invocation, resource: Primitive, node: Node) -> HistoryEntry | None:
     """The recorded operation to compare with: preferably one that started the resource, then one with a restart digest.
 
     Otherwise it is the newest. An instance of an anonymous clone has none, as its history has another name.
     """
     histories = (each for state in run.cib.status.all("node_state") if state.id == node.id for each in state.walk())
     history = next((each for each in histories if each.tag == "lrm_resource" and each.id == resource.id), None)
-    best: Operation | None = None
+    best: HistoryEntry | None = None
     for entry in history.all("lrm_rsc_op") if history is not None else ():
         operation = read_entry(entry)
-        if best is None or _better(operation, best):
+        if best is None or _is_better(operation, best):
             best = operation
     return best
 
 
-def _better(operation: Operation, best: Operation) -> bool:
-    if _effective(best) != _effective(operation):
-        return _effective(operation)
+def _is_better(operation: HistoryEntry, best: HistoryEntry) -> bool:
+    if _get_effective_task(best) != _get_effective_task(operation):
+        return _get_effective_task(operation)
     reloads = ["op-restart-digest" in each.other for each in (best, operation)]
     if reloads[0] and not reloads[1]:
         return False
     return compare_age(operation, best, same_node=True) > 0
 
 
-def _effective(operation: Operation) -> bool:
+def _get_effective_task(operation: HistoryEntry) -> bool:
     return operation.interval_ms == 0 and operation.operation in _EFFECTIVE
 
 
-def _parameters(resource: Primitive, node: Node, task: str, interval: int, given: dict[str, str]) -> dict[str, str]:
+def _collect_parameters(
+    resource: Primitive, node: Node, task: str, interval: int, given: dict[str, str]
+) -> dict[str, str]:
     """The parameters: given ones override the resource's, these the operation's; recurring ones have a timeout."""
     values = dict(given)
     own = parameters(resource, node)
     more: dict[str, str] = {}
     element = find_operation(resource, task, interval)
     if element is not None:
-        context = resource.cluster.rules.about(resource.agent, (task, interval), node.attributes)
-        name_values(element, "instance_attributes", context, into=more)
+        context = resource.cluster.rules.for_agent(resource.agent, (task, interval), node.attributes)
+        unpack_nvpairs(element, "instance_attributes", context, into=more)
     for table in (own, more):
-        for name, value in hash_order(table.items(), lambda pair: pair[0]):
+        for name, value in sort_in_hash_order(table.items(), lambda pair: pair[0]):
             values.setdefault(name, value)
     configured = parse_duration(operation_options(resource, task, interval).get("timeout"))
     timeout = values.get("CRM_meta_timeout", str(configured if configured > 0 else DEFAULT_TIMEOUT))
@@ -94,13 +96,13 @@ def _parameters(resource: Primitive, node: Node, task: str, interval: int, given
     return kept | ({"CRM_meta_timeout": timeout} if interval > 0 else {})
 
 
-def _shown(values: dict[str, str], operation: Operation | None) -> dict[str, str]:
+def _filter_public(values: dict[str, str], operation: HistoryEntry | None) -> dict[str, str]:
     """The parameters without private ones, which the history names; without a history they are known by name."""
     private = _PRIVATE if operation is None else tuple((operation.other.get("op-secure-params") or "").split())
     return {name: text for name, text in values.items() if name not in (*private, "CRM_meta_timeout")}
 
 
-def _fixed(values: dict[str, str], operation: Operation) -> dict[str, str]:
+def _filter_nonreloadable(values: dict[str, str], operation: HistoryEntry) -> dict[str, str]:
     """The parameters whose change requires a restart."""
     listed = operation.other.get("op-force-restart")
     return values if listed is None else {name: text for name, text in values.items() if name in listed.split()}

@@ -6,12 +6,19 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from hasim.cib import Cib, Dialect
-from hasim.linux.programs.context import Context
-from hasim.pacemaker.scheduler.model import Clone, Cluster, Node, Resource, Role
-from hasim.tools.options import Parsed
-from hasim.tools.working_set import working_set
+from hasim.linux.programs.context import ProgramContext
+from hasim.pacemaker.scheduler.model import Clone, Node, Resource, Role, WorkingSet
+from hasim.tools.options import ParsedArgs
+from hasim.tools.working_set import unpack_working_set
 
-__all__ = ["NO_OBJECT", "Run", "ToolError", "active_nodes", "no_such_object", "promoted_instances"]
+__all__ = [
+    "NO_OBJECT",
+    "Invocation",
+    "ToolError",
+    "list_active_nodes",
+    "list_promoted_instances",
+    "make_not_found_error",
+]
 
 USAGE = 64
 NO_OBJECT = 105
@@ -27,7 +34,7 @@ class ToolError(Exception):
         self.status = status
 
 
-def no_such_object(what: str, name: str, dialect: Dialect) -> ToolError:
+def make_not_found_error(what: str, name: str, dialect: Dialect) -> ToolError:
     """The error for an unknown resource or node; `what` is "Resource" or "Node"."""
     if dialect.has_early_messages:
         if what == "Node":
@@ -37,11 +44,11 @@ def no_such_object(what: str, name: str, dialect: Dialect) -> ToolError:
 
 
 @dataclass
-class Run:
+class Invocation:
     """One run of crm_resource: its context and its command line."""
 
-    context: Context
-    parsed: Parsed
+    context: ProgramContext
+    parsed: ParsedArgs
 
     @property
     def dialect(self) -> Dialect:
@@ -61,7 +68,7 @@ class Run:
     @property
     def resource_id(self) -> str:
         """The resource named with -r; empty for none."""
-        return self.parsed.value("resource")
+        return self.parsed.get("resource")
 
     @property
     def cib(self) -> Cib:
@@ -69,9 +76,9 @@ class Run:
         return self.context.cluster.query()
 
     @cached_property
-    def cluster(self) -> Cluster:
+    def cluster(self) -> WorkingSet:
         """The working set, made from the CIB on first use."""
-        return working_set(self.cib, int(self.context.now), self.dialect, live=self.context.cluster.live)
+        return unpack_working_set(self.cib, int(self.context.now), self.dialect, live=self.context.cluster.live)
 
     def out(self, line: str) -> None:
         """Write a line."""
@@ -86,7 +93,7 @@ class Run:
         """Write a line to standard error."""
         self.context.err(line + "\n")
 
-    def resource(self) -> Resource:
+    def require_resource(self) -> Resource:
         """The resource named with -r. Raises ToolError if it is missing or unknown."""
         if not self.resource_id:
             raise ToolError("crm_resource: Must supply a resource id with -r", USAGE)
@@ -99,17 +106,17 @@ class Run:
             (part for part in parts if part.configured_id == name and not part.unique), None
         )
         if found is None:
-            raise no_such_object("Resource", name, self.dialect)
+            raise make_not_found_error("Resource", name, self.dialect)
         return found
 
-    def node(self) -> Node | None:
+    def get_node(self) -> Node | None:
         """The node named with -N; None without that option. Raises ToolError for an unknown node."""
-        name = self.parsed.value("node")
+        name = self.parsed.get("node")
         if not name:
             return None
         found = self.cluster.node(name)
         if found is None:
-            raise no_such_object("Node", name, self.dialect)
+            raise make_not_found_error("Node", name, self.dialect)
         return found
 
     def store(self, cib: Cib) -> None:
@@ -117,14 +124,14 @@ class Run:
         self.context.cluster.replace(cib, client="crm_resource", user=self.context.user)
 
 
-def active_nodes(resource: Resource) -> list[Node]:
+def list_active_nodes(resource: Resource) -> list[Node]:
     """The nodes where a resource is active; if it needs no fencing only the clean online ones, if there are any."""
     nodes = resource.current_nodes
     clean = [node for node in nodes if node.online and not node.unclean]
     return nodes if resource.needs_fencing or not clean else clean
 
 
-def promoted_instances(resource: Resource) -> list[Resource]:
+def list_promoted_instances(resource: Resource) -> list[Resource]:
     """The promoted instances of a promotable clone."""
     if not isinstance(resource, Clone) or not resource.promotable:
         return []

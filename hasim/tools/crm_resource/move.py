@@ -7,36 +7,43 @@ from datetime import datetime
 
 from hasim.cib import Cib, Element
 from hasim.cib.dates import add_period, parse_date
-from hasim.cib.schema.integrity import problems
+from hasim.cib.schema.integrity import find_schema_violations
 from hasim.pacemaker.scheduler.model import Clone, Node, Resource
-from hasim.tools.crm_resource.invocation import EXISTS, USAGE, Run, ToolError, active_nodes, promoted_instances
+from hasim.tools.crm_resource.invocation import (
+    EXISTS,
+    USAGE,
+    Invocation,
+    ToolError,
+    list_active_nodes,
+    list_promoted_instances,
+)
 
-__all__ = ["allow", "ban", "clear", "forbid", "move"]
+__all__ = ["ban", "ban_silently", "clear", "clear_silently", "move"]
 
 _DURATION = re.compile(r"P(?=.)(\d+Y)?(\d+M)?(\d+W)?(\d+D)?(T(\d+H)?(\d+M)?(\d+S)?)?$")
 _UNITS = ("years", "months", "weeks", "days", "", "hours", "minutes", "seconds")
 _INVALID_CONFIGURATION = 78
 
 
-def move(run: Run) -> int:
+def move(run: Invocation) -> int:
     """--move: prefer a node, with --force also ban the current one; without a node, only ban the current one."""
-    resource, target = _movable(run), run.node()
+    resource, target = _require_movable(run), run.get_node()
     if target is None:
         return _ban_current(run, resource)
-    promoted, resource = _promoted_scope(run, resource)
-    present, number = _present(resource, promoted)
+    promoted, resource = _resolve_promoted_scope(run, resource)
+    present, number = _find_current_node(resource, promoted)
     if number > 1 and not _is_clone_part(resource):
         raise ToolError("crm_resource: Error performing operation: Resource active on multiple nodes", 1)
     already = present is target
     if already and not run.force:
-        raise _already(run)
-    name = _name(resource)
-    _remove(run, _preferences(run.cib, name, None, force=True))
-    _remove(run, _bans(run.cib, name, target.name))
-    until = _until(run)
-    _add(run, _constraint(run, f"cli-prefer-{name}", name, target, until, promoted))
+        raise _is_already_there(run)
+    name = _get_base_id(resource)
+    _remove(run, _find_preferences(run.cib, name, None, force=True))
+    _remove(run, _find_bans(run.cib, name, target.name))
+    until = _compute_expiry(run)
+    _add(run, _build_constraint(run, f"cli-prefer-{name}", name, target, until, promoted))
     if run.force and not already and present is not None:
-        _ban(run, name, present, _until(run), promoted)
+        _ban(run, name, present, _compute_expiry(run), promoted)
     elif run.force and not already and number > 1:
         state = "promoted" if promoted else "active"
         where = f"in {number} locations. One may now move to {target.name}"
@@ -47,29 +54,29 @@ def move(run: Run) -> int:
     return 0
 
 
-def ban(run: Run) -> int:
+def ban(run: Invocation) -> int:
     """--ban: ban a resource from a node, by default from the one where it is active."""
-    resource, target = _movable(run), run.node()
+    resource, target = _require_movable(run), run.get_node()
     if target is None:
         return _ban_current(run, resource)
-    _ban(run, _name(resource), target, _until(run), "promoted" in run.parsed)
+    _ban(run, _get_base_id(resource), target, _compute_expiry(run), "promoted" in run.parsed)
     return 0
 
 
-def clear(run: Run) -> int:
+def clear(run: Invocation) -> int:
     """--clear: remove the constraints of --move and --ban."""
     if not run.resource_id and "expired" not in run.parsed:
         raise ToolError("crm_resource: Must supply a resource id with -r", USAGE)
-    resource_id = _name(_movable(run)) if run.resource_id else ""
-    node = run.node()
+    resource_id = _get_base_id(_require_movable(run)) if run.resource_id else ""
+    node = run.get_node()
     if "expired" in run.parsed:
-        gone = _expired(run, resource_id, node)
+        gone = _find_expired(run, resource_id, node)
     elif node is not None:
-        gone = _bans(run.cib, resource_id, node.name)
-        gone += _preferences(run.cib, resource_id, node.name, force=run.force)
+        gone = _find_bans(run.cib, resource_id, node.name)
+        gone += _find_preferences(run.cib, resource_id, node.name, force=run.force)
     else:
-        gone = [each for node in run.cluster.nodes for each in _bans(run.cib, resource_id, node.name)]
-        gone += _preferences(run.cib, resource_id, None, force=True)
+        gone = [each for node in run.cluster.nodes for each in _find_bans(run.cib, resource_id, node.name)]
+        gone += _find_preferences(run.cib, resource_id, None, force=True)
     _remove(run, gone)
     if not run.dialect.has_early_messages and not run.quiet:
         for constraint in sorted(gone, key=lambda each: each.id):
@@ -77,20 +84,20 @@ def clear(run: Run) -> int:
     return 0
 
 
-def forbid(run: Run, name: str, node: Node) -> None:
+def ban_silently(run: Invocation, name: str, node: Node) -> None:
     """Ban a resource from a node without any output."""
-    _add(run, _constraint(run, f"cli-ban-{name}-on-{node.name}", name, node, "", promoted=False))
+    _add(run, _build_constraint(run, f"cli-ban-{name}-on-{node.name}", name, node, "", promoted=False))
 
 
-def allow(run: Run, name: str, node: Node) -> None:
+def clear_silently(run: Invocation, name: str, node: Node) -> None:
     """Remove the tool's constraints that tie a resource to a node or ban it from there, without any output."""
-    gone = _bans(run.cib, name, node.name)
-    _remove(run, gone + _preferences(run.cib, name, node.name, force=run.force))
+    gone = _find_bans(run.cib, name, node.name)
+    _remove(run, gone + _find_preferences(run.cib, name, node.name, force=run.force))
 
 
-def _movable(run: Run) -> Resource:
+def _require_movable(run: Invocation) -> Resource:
     """The named resource. Raises ToolError for a numbered instance of a clone."""
-    resource = run.resource()
+    resource = run.require_resource()
     if resource.instance is not None and run.resource_id != resource.configured_id:
         raise ToolError(
             f"crm_resource: Cannot operate on clone resource instance '{run.resource_id}'\n"
@@ -100,7 +107,7 @@ def _movable(run: Run) -> Resource:
     return resource
 
 
-def _already(run: Run) -> ToolError:
+def _is_already_there(run: Invocation) -> ToolError:
     if run.dialect.has_early_messages:
         return ToolError("Error performing operation: Situation already as requested", 0)
     return ToolError("crm_resource: Error performing operation: Requested item already exists", EXISTS)
@@ -110,7 +117,7 @@ def _is_clone_part(resource: Resource) -> bool:
     return isinstance(resource, Clone) or resource.in_clone is not None
 
 
-def _promoted_scope(run: Run, resource: Resource) -> tuple[bool, Resource]:
+def _resolve_promoted_scope(run: Invocation, resource: Resource) -> tuple[bool, Resource]:
     clone = resource.in_clone
     if "promoted" not in run.parsed or resource.promotable or (clone is not None and clone.promotable):
         return "promoted" in run.parsed, resource
@@ -121,27 +128,27 @@ def _promoted_scope(run: Run, resource: Resource) -> tuple[bool, Resource]:
     return False, resource
 
 
-def _present(resource: Resource, promoted: bool) -> tuple[Node | None, int]:
+def _find_current_node(resource: Resource, promoted: bool) -> tuple[Node | None, int]:
     """The node where a resource is active (with `promoted`, promoted), None if there are several; and their number."""
-    instances = promoted_instances(resource)
+    instances = list_promoted_instances(resource)
     if instances or promoted:
         return (instances[-1].current_node if len(instances) == 1 else None), len(instances)
-    nodes = active_nodes(resource)
+    nodes = list_active_nodes(resource)
     return (nodes[0] if len(nodes) == 1 else None), len(nodes)
 
 
-def _ban_current(run: Run, resource: Resource) -> int:
-    nodes, instances = active_nodes(resource), promoted_instances(resource)
+def _ban_current(run: Invocation, resource: Resource) -> int:
+    nodes, instances = list_active_nodes(resource), list_promoted_instances(resource)
     present = nodes[0] if len(nodes) == 1 else None
     if present is None and len(instances) == 1:
         present = instances[0].current_node
     if present is None:
-        raise ToolError(_not_moved(run, resource, len(nodes), len(instances)), USAGE)
-    _ban(run, _name(resource), present, _until(run), "promoted" in run.parsed)
+        raise ToolError(_make_move_error(run, resource, len(nodes), len(instances)), USAGE)
+    _ban(run, _get_base_id(resource), present, _compute_expiry(run), "promoted" in run.parsed)
     return 0
 
 
-def _not_moved(run: Run, resource: Resource, active: int, promoted: int) -> str:
+def _make_move_error(run: Invocation, resource: Resource, active: int, promoted: int) -> str:
     old, name = run.dialect.has_early_messages, run.resource_id
     prefix = "" if old else "crm_resource: "
     count = f" (promoted in {promoted})" if old or resource.promotable else ""
@@ -154,12 +161,12 @@ def _not_moved(run: Run, resource: Resource, active: int, promoted: int) -> str:
     return "\n".join(lines)
 
 
-def _name(resource: Resource) -> str:
+def _get_base_id(resource: Resource) -> str:
     """The id for constraints, which has no instance number."""
     return resource.configured_id
 
 
-def _ban(run: Run, resource_id: str, node: Node, until: str, promoted: bool) -> None:
+def _ban(run: Invocation, resource_id: str, node: Node, until: str, promoted: bool) -> None:
     """Store a ban, and print the tool's warning about it."""
     id = f"cli-ban-{resource_id}-on-{node.name}"
     if not run.quiet:
@@ -172,10 +179,10 @@ def _ban(run: Run, resource_id: str, node: Node, until: str, promoted: bool) -> 
             " using the clear option or by editing the CIB with an appropriate tool\n"
             f"\tThis will be the case even if {node.name} is the last node in the cluster"
         )
-    _add(run, _constraint(run, id, resource_id, node, until, promoted))
+    _add(run, _build_constraint(run, id, resource_id, node, until, promoted))
 
 
-def _constraint(run: Run, id: str, resource_id: str, node: Node, until: str, promoted: bool) -> Element:
+def _build_constraint(run: Invocation, id: str, resource_id: str, node: Node, until: str, promoted: bool) -> Element:
     preferred = id.startswith("cli-prefer-")
     score = "INFINITY" if preferred else "-INFINITY"
     role = "Started" if not promoted else "Master" if run.dialect.has_master_role_names else "Promoted"
@@ -197,16 +204,16 @@ def _constraint(run: Run, id: str, resource_id: str, node: Node, until: str, pro
     )
 
 
-def _add(run: Run, constraint: Element) -> None:
+def _add(run: Invocation, constraint: Element) -> None:
     """Store a constraint; like the CIB manager, merge it into an existing one with the same id."""
-    cib = _merged_in(run.cib, constraint)
-    if problems(cib):
+    cib = _merge_element(run.cib, constraint)
+    if find_schema_violations(cib):
         text = "Error performing operation: Invalid configuration"
         raise ToolError(text if run.dialect.has_early_messages else f"crm_resource: {text}", _INVALID_CONFIGURATION)
     run.store(cib)
 
 
-def _merged_in(cib: Cib, constraint: Element) -> Cib:
+def _merge_element(cib: Cib, constraint: Element) -> Cib:
     section = cib.constraints
     present = next((each for each in section.children if each.id == constraint.id), None)
     if present is None:
@@ -218,39 +225,39 @@ def _merged_in(cib: Cib, constraint: Element) -> Cib:
     return cib.edit(present, merged)
 
 
-def _bans(cib: Cib, resource_id: str, node: str) -> list[Element]:
+def _find_bans(cib: Cib, resource_id: str, node: str) -> list[Element]:
     return [each for each in cib.constraints.all("rsc_location") if each.id == f"cli-ban-{resource_id}-on-{node}"]
 
 
-def _preferences(cib: Cib, resource_id: str, node: str | None, *, force: bool) -> list[Element]:
+def _find_preferences(cib: Cib, resource_id: str, node: str | None, *, force: bool) -> list[Element]:
     """The constraint of --move for a resource; with a node only if it prefers that one, unless `force` is set."""
     found = [each for each in cib.constraints.all("rsc_location") if each.id == f"cli-prefer-{resource_id}"]
-    return [each for each in found if node is None or force or _prefers(each, node)]
+    return [each for each in found if node is None or force or _is_preference_for(each, node)]
 
 
-def _prefers(constraint: Element, node: str) -> bool:
+def _is_preference_for(constraint: Element, node: str) -> bool:
     rule = constraint.first("rule")
     expression = rule.first("expression") if rule is not None else None
     return node in (constraint.get("node"), expression.get("value") if expression is not None else None)
 
 
-def _expired(run: Run, resource_id: str, node: Node | None) -> list[Element]:
+def _find_expired(run: Invocation, resource_id: str, node: Node | None) -> list[Element]:
     return [
         each
         for each in run.cib.constraints.all("rsc_location")
         if each.id.startswith(("cli-ban-", "cli-prefer-"))
         and (not resource_id or each.get("rsc") == resource_id)
-        and (node is None or _prefers(each, node.name))
+        and (node is None or _is_preference_for(each, node.name))
         and _is_past(each, run)
     ]
 
 
-def _is_past(constraint: Element, run: Run) -> bool:
+def _is_past(constraint: Element, run: Invocation) -> bool:
     ends = [parse_date(each.get("end")) for each in constraint.walk() if each.tag == "date_expression"]
     return any(end is not None and end.timestamp() < run.context.now for end in ends)
 
 
-def _remove(run: Run, gone: list[Element]) -> None:
+def _remove(run: Invocation, gone: list[Element]) -> None:
     """Delete constraints, each in a separate change of the CIB."""
     for constraint in gone:
         present = run.cib.by_id(constraint.id)
@@ -258,9 +265,9 @@ def _remove(run: Run, gone: list[Element]) -> None:
             run.store(run.cib.edit(present, None))
 
 
-def _until(run: Run) -> str:
+def _compute_expiry(run: Invocation) -> str:
     """The date at which the lifetime given by --lifetime ends, which is also printed; empty without a lifetime."""
-    text = run.parsed.value("lifetime")
+    text = run.parsed.get("lifetime")
     if not text:
         return ""
     match = _DURATION.match(text)
@@ -273,7 +280,7 @@ def _until(run: Run) -> str:
     parts = {unit: part[:-1] for unit, part in zip(_UNITS, match.groups(), strict=True) if unit and part}
     start = datetime.fromtimestamp(int(run.context.now), run.context.timezone)
     end = add_period(start, Element("duration", parts)) or start
-    date = run.context.date_text(end.timestamp())
+    date = run.context.format_iso_date(end.timestamp())
     if not run.quiet:
         run.out(f"Migration will take effect until: {date}")
     return date

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, Element
-from hasim.cib.edits.nvpairs import Found, delete_pair, find_pairs, set_pair
-from hasim.cib.schema.integrity import problems
+from hasim.cib.edits.nvpairs import NvpairMatch, delete_pair, find_pairs, set_pair
+from hasim.cib.schema.integrity import find_schema_violations
 from hasim.pacemaker.scheduler.model import Clone, Group, Primitive, Resource
 from hasim.pacemaker.scheduler.parameters import parameters
-from hasim.tools.crm_resource.invocation import Run, ToolError
+from hasim.tools.crm_resource.invocation import Invocation, ToolError
 
 __all__ = ["delete_parameter", "delete_resource", "get_parameter", "get_property", "set_parameter", "set_property"]
 
@@ -15,31 +15,31 @@ __all__ = ["delete_parameter", "delete_resource", "get_parameter", "get_property
 _INVALID = 78
 
 
-def _set_tag(run: Run) -> str:
+def _get_set_tag(run: Invocation) -> str:
     """The tag of the attribute set: for the last of --meta and --utilization, by default instance attributes."""
     kinds = {"meta": "meta_attributes", "utilization": "utilization"}
     return next((kinds[name] for name, _ in reversed(run.parsed.given) if name in kinds), "instance_attributes")
 
 
-def get_parameter(run: Run) -> int:
+def get_parameter(run: Invocation) -> int:
     """--get-parameter: print the effective value, including inherited ones."""
-    resource, name = run.resource(), run.parsed.value("get-parameter")
-    value = _value(run, resource, name)
+    resource, name = run.require_resource(), run.parsed.get("get-parameter")
+    value = _get_value(run, resource, name)
     if value is None:
         run.warn(f"Attribute '{name}' not found for '{resource.id}'")
         return 6 if run.dialect.has_early_messages else 0
     run.out(value)
-    _listed(run, "attributes", name, value)
+    _print_value(run, "attributes", name, value)
     return 0
 
 
-def _listed(run: Run, what: str, name: str, value: str) -> None:
+def _print_value(run: Invocation, what: str, name: str, value: str) -> None:
     item = Element("item", {"name": name}, (), value)
     run.parsed.content.append(Element("list", {"name": what, "count": "1"}, (item,)))
 
 
-def _value(run: Run, resource: Resource, name: str) -> str | None:
-    tag = _set_tag(run)
+def _get_value(run: Invocation, resource: Resource, name: str) -> str | None:
+    tag = _get_set_tag(run)
     if isinstance(resource, Clone) and len(resource.current_nodes) > 1:
         run.warn(f"{resource.id} is active on more than one node, returning the default value for {name}")
     if tag == "meta_attributes":
@@ -56,14 +56,14 @@ def _value(run: Run, resource: Resource, name: str) -> str | None:
     return found[0].value if found else None
 
 
-def _holder(cib: Cib, resource: Resource) -> Element:
+def _find_owner(cib: Cib, resource: Resource) -> Element:
     element = cib.by_id(resource.configured_id)
     if element is None:
         raise ToolError("crm_resource: Error performing operation: No such object", 105)
     return element
 
 
-def _targets(run: Run, resource: Resource, doing: str, name: str) -> list[Resource]:
+def _resolve_targets(run: Invocation, resource: Resource, doing: str, name: str) -> list[Resource]:
     """The resources whose attribute is changed, which may differ from the named one.
 
     For a clone's child without the attribute it is the clone; for a clone, the child if that has the meta-attribute.
@@ -71,13 +71,13 @@ def _targets(run: Run, resource: Resource, doing: str, name: str) -> list[Resour
     """
     if run.force:
         return [resource]
-    tag = _set_tag(run)
+    tag = _get_set_tag(run)
 
     def has(each: Resource) -> bool:
-        return bool(find_pairs(_holder(run.cib, each), tag, name, deep=False))
+        return bool(find_pairs(_find_owner(run.cib, each), tag, name, deep=False))
 
     parent = resource.parent
-    if isinstance(parent, Clone) and tag in _shared(doing) and not has(resource):
+    if isinstance(parent, Clone) and tag in _get_inherited_tags(doing) and not has(resource):
         run.info(f"Performing {doing} of '{name}' on '{parent.id}', the parent of '{run.resource_id}'")
         return [parent]
     if isinstance(resource, Clone) and tag == "meta_attributes" and isinstance(resource.children[0], Primitive):
@@ -88,24 +88,24 @@ def _targets(run: Run, resource: Resource, doing: str, name: str) -> list[Resour
             return [child]
     if isinstance(resource, Group) and tag == "meta_attributes":
         members = [child for child in resource.children if has(child)]
-        pairs = [found for each in (*members, resource) for found in find_pairs(_holder(run.cib, each), tag, name)]
+        pairs = [found for each in (*members, resource) for found in find_pairs(_find_owner(run.cib, each), tag, name)]
         if len(pairs) > 1:
-            _ambiguous(run, pairs, name)
+            _make_ambiguity_error(run, pairs, name)
         return [*members, resource]
     return [resource]
 
 
-def _shared(doing: str) -> tuple[str, ...]:
+def _get_inherited_tags(doing: str) -> tuple[str, ...]:
     """The kinds of attributes that are changed in the clone instead of its child, by an update or a deletion."""
     return ("meta_attributes", "utilization") if doing == "update" else ("meta_attributes",)
 
 
-def _refuse_twice(run: Run, resource: Resource, name: str) -> None:
+def _reject_meta_name_clash(run: Invocation, resource: Resource, name: str) -> None:
     """Raise ToolError for a parameter with the name of a meta-attribute of the outermost resource, unless forced."""
-    if _set_tag(run) != "instance_attributes" or run.force:
+    if _get_set_tag(run) != "instance_attributes" or run.force:
         return
-    only = {"set_id": run.parsed.value("set-name"), "pair_id": run.parsed.value("nvpair")}
-    found = find_pairs(_holder(run.cib, resource.top), "meta_attributes", name, deep=True, **only)
+    only = {"set_id": run.parsed.get("set-name"), "pair_id": run.parsed.get("nvpair")}
+    found = find_pairs(_find_owner(run.cib, resource.top), "meta_attributes", name, deep=True, **only)
     if found:
         id, own = found[0].pair.id, resource.top.configured_id
         run.warn(
@@ -115,43 +115,43 @@ def _refuse_twice(run: Run, resource: Resource, name: str) -> None:
         raise ToolError("crm_resource: Error performing operation: Multiple items match request", 109)
 
 
-def set_parameter(run: Run) -> int:
+def set_parameter(run: Invocation) -> int:
     """--set-parameter: set a parameter or meta-attribute."""
-    name = run.parsed.value("set-parameter")
-    if not run.parsed.value("parameter-value"):
+    name = run.parsed.get("set-parameter")
+    if not run.parsed.get("parameter-value"):
         raise ToolError("crm_resource: You need to supply a value with the -v option", 64)
-    resource, value = run.resource(), run.parsed.value("parameter-value")
-    _refuse_twice(run, resource, name)
-    for target in _targets(run, resource, "update", name):
+    resource, value = run.require_resource(), run.parsed.get("parameter-value")
+    _reject_meta_name_clash(run, resource, name)
+    for target in _resolve_targets(run, resource, "update", name):
         run.store(_set_one(run, run.cib, target, name, value))
     return 0
 
 
-def _checked(cib: Cib) -> Cib:
+def _validate(cib: Cib) -> Cib:
     """The CIB, if it is valid. Raises ToolError otherwise."""
-    if problems(cib):
+    if find_schema_violations(cib):
         raise ToolError("crm_resource: Error performing operation: Invalid configuration", _INVALID)
     return cib
 
 
-def _set_one(run: Run, cib: Cib, target: Resource, name: str, value: str) -> Cib:
-    tag, own = _set_tag(run), target.configured_id
-    holder = _holder(cib, target)
-    given_set, given_pair = run.parsed.value("set-name"), run.parsed.value("nvpair")
-    present = _matching(run, target, name)
+def _set_one(run: Invocation, cib: Cib, target: Resource, name: str, value: str) -> Cib:
+    tag, own = _get_set_tag(run), target.configured_id
+    holder = _find_owner(cib, target)
+    given_set, given_pair = run.parsed.get("set-name"), run.parsed.get("nvpair")
+    present = _find_pairs(run, target, name)
     if present:
         found = present[0]
-        cib = _checked(cib.edit(found.pair, found.pair.with_attributes({"value": value})))
-        _say_set(run, own, found.pair.id, given_set, name, value)
+        cib = _validate(cib.edit(found.pair, found.pair.with_attributes({"value": value})))
+        _print_set(run, own, found.pair.id, given_set, name, value)
         return cib
     set_id = given_set or f"{own}-{tag}"
     cib, pair_id = set_pair(cib, holder, tag, name, value, set_id=set_id, pair_id=given_pair or f"{set_id}-{name}")
-    _checked(cib)
-    _say_set(run, own, pair_id, set_id, name, value)
+    _validate(cib)
+    _print_set(run, own, pair_id, set_id, name, value)
     return cib
 
 
-def _say_set(run: Run, resource: str, pair: str, set_id: str, name: str, value: str) -> None:
+def _print_set(run: Invocation, resource: str, pair: str, set_id: str, name: str, value: str) -> None:
     if run.quiet:
         return
     if run.dialect.has_early_messages:
@@ -160,11 +160,11 @@ def _say_set(run: Run, resource: str, pair: str, set_id: str, name: str, value: 
         run.out(f"Set '{resource}' option: id={pair}{f' set={set_id}' if set_id else ''} name={name} value={value}")
 
 
-def delete_parameter(run: Run) -> int:
+def delete_parameter(run: Invocation) -> int:
     """--delete-parameter: delete a parameter or meta-attribute; it is no error if it is not set."""
-    name, resource = run.parsed.value("delete-parameter"), run.resource()
-    for target in _targets(run, resource, "delete", name):
-        present = _matching(run, target, name)
+    name, resource = run.parsed.get("delete-parameter"), run.require_resource()
+    for target in _resolve_targets(run, resource, "delete", name):
+        present = _find_pairs(run, target, name)
         if not present:
             continue
         run.store(delete_pair(run.cib, present[0]))
@@ -174,24 +174,24 @@ def delete_parameter(run: Run) -> int:
     return 0
 
 
-def _matching(run: Run, target: Resource, name: str) -> list[Found]:
+def _find_pairs(run: Invocation, target: Resource, name: str) -> list[NvpairMatch]:
     """The matching pairs of a resource. If its parent also has one of that name, all are printed as ambiguous."""
-    set_id, pair_id, tag = run.parsed.value("set-name"), run.parsed.value("nvpair"), _set_tag(run)
+    set_id, pair_id, tag = run.parsed.get("set-name"), run.parsed.get("nvpair"), _get_set_tag(run)
 
-    def pairs(each: Resource) -> list[Found]:
-        return find_pairs(_holder(run.cib, each), tag, name, set_id=set_id, pair_id=pair_id)
+    def pairs(each: Resource) -> list[NvpairMatch]:
+        return find_pairs(_find_owner(run.cib, each), tag, name, set_id=set_id, pair_id=pair_id)
 
     present = pairs(target)
     inherited = pairs(target.parent) if target.parent is not None else []
-    told = isinstance(run.resource(), Group) and tag == "meta_attributes"
+    told = isinstance(run.require_resource(), Group) and tag == "meta_attributes"
     if present and len(present + inherited) > 1 and not told:
-        _ambiguous(run, present + inherited, name)
+        _make_ambiguity_error(run, present + inherited, name)
     if len(present) > 1:
         raise ToolError("crm_resource: Error performing operation: Multiple items match request", 109)
     return present
 
 
-def _ambiguous(run: Run, present: list[Found], name: str) -> None:
+def _make_ambiguity_error(run: Invocation, present: list[NvpairMatch], name: str) -> None:
     if not run.quiet:
         run.out(f"Multiple attributes match name={name}")
         for found in present:
@@ -199,19 +199,19 @@ def _ambiguous(run: Run, present: list[Found], name: str) -> None:
     run.out("")
 
 
-def get_property(run: Run) -> int:
+def get_property(run: Invocation) -> int:
     """--get-property: print an XML attribute of the resource's element."""
-    resource, name = run.resource(), run.parsed.value("get-property")
+    resource, name = run.require_resource(), run.parsed.get("get-property")
     value = resource.element.get(name)
     if value is not None:
         run.out(value)
-        _listed(run, "properties", name, value)
+        _print_value(run, "properties", name, value)
     return 0
 
 
-def set_property(run: Run) -> int:
+def set_property(run: Invocation) -> int:
     """--set-property: change an XML attribute of the resource's element; -t must name its tag."""
-    name, kind = run.parsed.value("set-property"), run.parsed.value("resource-type")
+    name, kind = run.parsed.get("set-property"), run.parsed.get("resource-type")
     if not kind:
         raise ToolError(
             "crm_resource: Must specify -t with resource type\nError performing operation: No such object", 105
@@ -221,27 +221,27 @@ def set_property(run: Run) -> int:
     element = run.cib.by_id(run.resource_id)
     if element is None or element.tag != kind:
         raise ToolError("crm_resource: Error performing operation: No such device or address", 105)
-    value = run.parsed.value("parameter-value")
+    value = run.parsed.get("parameter-value")
     if name == "id":  # the real tool looks for the element by its new id
         present = run.cib.by_id(value)
         if present is not None and present.tag == kind:
             return 0
         raise ToolError("crm_resource: Error performing operation: No such object", 105)
-    run.store(_checked(run.cib.edit(element, element.with_attributes({name: value}))))
+    run.store(_validate(run.cib.edit(element, element.with_attributes({name: value}))))
     return 0
 
 
-def delete_resource(run: Run) -> int:
+def delete_resource(run: Invocation) -> int:
     """--delete: delete the resource from the configuration; -t must name its tag."""
-    kind = run.parsed.value("resource-type")
+    kind = run.parsed.get("resource-type")
     if not run.resource_id:
         raise ToolError("crm_resource: Must supply a resource id with -r", 64)
     if not kind:
         raise ToolError(
             "crm_resource: You need to specify a resource type with -t\nError performing operation: No such object", 105
         )
-    run.resource()
+    run.require_resource()
     element = run.cib.by_id(run.resource_id)
     if element is not None and element.tag == kind:
-        run.store(_checked(run.cib.edit(element, None)))
+        run.store(_validate(run.cib.edit(element, None)))
     return 0

@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from hasim.tools.crm_resource.invocation import USAGE, Run, ToolError
-from hasim.tools.hash_order import hash_order
-from hasim.tools.options import Parsed
+from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError
+from hasim.tools.hash_order import sort_in_hash_order
+from hasim.tools.options import ParsedArgs
 
-__all__ = ["TAKING_WORDS", "overrides", "refuse_words"]
+__all__ = ["TAKING_WORDS", "parse_overrides", "reject_operands"]
 
 TAKING_WORDS = (*("validate", "digests", "force-demote", "force-stop", "force-start", "force-promote", "force-check"),)
 """Commands that accept such words."""
 
 
-def refuse_words(parsed: Parsed) -> None:
+def reject_operands(parsed: ParsedArgs) -> None:
     """Raise ToolError if there are any such words."""
     words = parsed.words
     if words:
@@ -20,7 +20,7 @@ def refuse_words(parsed: Parsed) -> None:
         raise ToolError(f"crm_resource: non-option ARGV-elements:\n{listed}", USAGE)
 
 
-def overrides(run: Run) -> dict[str, str]:
+def parse_overrides(run: Invocation) -> dict[str, str]:
     """The given parameters in the order in which the real tool handles them. Raises ToolError for an invalid word."""
     found: dict[str, str] = {}
     for word in run.parsed.words:
@@ -28,4 +28,4 @@ def overrides(run: Run) -> dict[str, str]:
         if not name or not value:  # the real tool names the first word of the line, whichever is wrong
             raise ToolError(f"crm_resource: Error parsing '{run.parsed.typed[0]}' as a name=value pair", USAGE)
         found[name] = value
-    return dict(hash_order(found.items(), lambda pair: pair[0]))
+    return dict(sort_in_hash_order(found.items(), lambda pair: pair[0]))

@@ -6,8 +6,8 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from hasim.cib import Cib, Dialect
-from hasim.cib.connection import NotConnected
-from hasim.linux.programs.context import Context
+from hasim.cib.connection import NotConnectedError
+from hasim.linux.programs.context import ProgramContext
 from hasim.tools.crm_resource.agents import (
     list_agents,
     list_alternatives,
@@ -16,9 +16,9 @@ from hasim.tools.crm_resource.agents import (
     show_metadata,
 )
 from hasim.tools.crm_resource.cleanup import cleanup, fail, refresh
-from hasim.tools.crm_resource.constraints import constraints
-from hasim.tools.crm_resource.digests import digests
-from hasim.tools.crm_resource.invocation import USAGE, Run, ToolError, active_nodes
+from hasim.tools.crm_resource.constraints import show_constraints
+from hasim.tools.crm_resource.digests import show_digests
+from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError, list_active_nodes
 from hasim.tools.crm_resource.move import ban, clear, move
 from hasim.tools.crm_resource.parameter import (
     delete_parameter,
@@ -28,19 +28,19 @@ from hasim.tools.crm_resource.parameter import (
     set_parameter,
     set_property,
 )
-from hasim.tools.crm_resource.parameter_overrides import TAKING_WORDS, refuse_words
-from hasim.tools.crm_resource.query import list_operations, list_raw, list_resources, locate, query_xml, why
+from hasim.tools.crm_resource.parameter_overrides import TAKING_WORDS, reject_operands
+from hasim.tools.crm_resource.query import list_operations, list_raw, list_resources, locate, query_xml, show_why
 from hasim.tools.crm_resource.restart import restart
 from hasim.tools.crm_resource.run_agent import CONFIGURATION, execute
-from hasim.tools.crm_resource.wait import settle
-from hasim.tools.options import Option, Parsed, Takes
-from hasim.tools.tool_spec import FORMAT, HELP, VERBOSE, VERSION, Tool, tool_program
-from hasim.tools.working_set import working_set
+from hasim.tools.crm_resource.wait import wait_until_stable
+from hasim.tools.options import Option, OptionArity, ParsedArgs
+from hasim.tools.tool_spec import FORMAT, HELP, VERBOSE, VERSION, ToolSpec, tool_program
+from hasim.tools.working_set import unpack_working_set
 
-__all__ = ["COMMANDS", "TOOL", "crm_resource", "running_on"]
+__all__ = ["COMMANDS", "TOOL", "crm_resource", "find_active_nodes"]
 
-_VALUE, _MAYBE = Takes.VALUE, Takes.MAYBE
-COMMANDS: tuple[tuple[Option, Callable[[Run], int]], ...] = (
+_VALUE, _MAYBE = OptionArity.VALUE, OptionArity.MAYBE
+COMMANDS: tuple[tuple[Option, Callable[[Invocation], int]], ...] = (
     (Option("list-standards", "", "list-standards", help="list the standards of agents"), list_standards),
     (Option("list-ocf-providers", "", "list-ocf-providers", help="list the providers of OCF agents"), list_providers),
     (Option("list-agents", "", "list-agents", _VALUE, help="list the agents of a standard[:provider]"), list_agents),
@@ -65,13 +65,13 @@ COMMANDS: tuple[tuple[Option, Callable[[Run], int]], ...] = (
     (Option("locate", "W", "locate", help="show where a resource is active"), locate),
     (
         Option("constraints", "a", "constraints", help="show locations and colocations of a resource"),
-        lambda run: constraints(run, recursive="recursive" in run.parsed),
+        lambda run: show_constraints(run, recursive="recursive" in run.parsed),
     ),
     (
         Option("stack", "A", "stack", help="the same, along all colocations"),
-        lambda run: constraints(run, recursive=True),
+        lambda run: show_constraints(run, recursive=True),
     ),
-    (Option("why", "Y", "why", help="say whether and why a resource is stopped"), why),
+    (Option("why", "Y", "why", help="say whether and why a resource is stopped"), show_why),
     (Option("cleanup", "C", "cleanup", help="forget failures"), cleanup),
     (Option("refresh", "R", "refresh", help="forget the history, look anew", old=("reprobe",)), refresh),
     (Option("set-parameter", "p", "set-parameter", _VALUE, help="set a parameter (with -v)"), set_parameter),
@@ -83,8 +83,8 @@ COMMANDS: tuple[tuple[Option, Callable[[Run], int]], ...] = (
     (Option("delete", "D", "delete", help="delete a resource (with -t)"), delete_resource),
     (Option("fail", "F", "fail", help="tell the cluster that a resource failed"), fail),
     (Option("restart", "", "restart", help="stop and start a resource"), restart),
-    (Option("wait", "", "wait", help="wait until the cluster is settled"), settle),
-    (Option("digests", "", "digests", help="show the digests of a resource's parameters on a node"), digests),
+    (Option("wait", "", "wait", help="wait until the cluster is settled"), wait_until_stable),
+    (Option("digests", "", "digests", help="show the digests of a resource's parameters on a node"), show_digests),
     (
         Option("validate", "", "validate", _MAYBE, help="have the agent check its parameters [at this level]"),
         lambda run: execute(run, "validate"),
@@ -143,7 +143,7 @@ _OPTIONS = (
     Option("option", "", "option", _VALUE, help="a parameter for it, NAME=VALUE"),
 )
 _UNKNOWN_FORM = "{name}: Error creating output format {form}: Unknown output format"
-TOOL = Tool(
+TOOL = ToolSpec(
     *("crm_resource", "Asks about cluster resources and changes them.", _OPTIONS),
     unknown_form=(f"{_UNKNOWN_FORM}\nError performing operation: Error occurred", 1),
 )
@@ -151,26 +151,26 @@ _DO = {option.name: function for option, function in COMMANDS}
 
 
 @tool_program(TOOL)
-def crm_resource(context: Context, parsed: Parsed) -> int:
+def crm_resource(context: ProgramContext, parsed: ParsedArgs) -> int:
     """run the last command on the line; without one, list resources."""
     parsed.given = [("node" if name == "host" else name, value) for name, value in parsed.given]
     commands = [name for name, _ in parsed.given if name in _DO]
     command = commands[-1] if commands else "list"
     try:
-        _refuse(parsed, command)
-        return _DO[command](Run(context, parsed))
+        _reject_conflicts(parsed, command)
+        return _DO[command](Invocation(context, parsed))
     except ToolError as error:
         return context.fail(error.lines, error.status)
-    except NotConnected as error:
-        return _not_connected(context, error)
+    except NotConnectedError as error:
+        return _report_not_connected(context, error)
 
 
-def _refuse(parsed: Parsed, command: str) -> None:
+def _reject_conflicts(parsed: ParsedArgs, command: str) -> None:
     """Raise ToolError for options that exclude each other."""
-    if not all(all(word.partition("=")) for word in parsed.all("option")):
+    if not all(all(word.partition("=")) for word in parsed.get_all("option")):
         raise ToolError("crm_resource: Error parsing option --option", USAGE)
     if command not in TAKING_WORDS:
-        refuse_words(parsed)
+        reject_operands(parsed)
     if "expired" in parsed and command != "clear":
         raise ToolError("crm_resource: --expired requires --clear or -U", USAGE)
     described = any(name in parsed for name in CONFIGURATION)
@@ -179,7 +179,7 @@ def _refuse(parsed: Parsed, command: str) -> None:
         raise ToolError(f"crm_resource: {only}", USAGE)
 
 
-def _not_connected(context: Context, error: NotConnected) -> int:
+def _report_not_connected(context: ProgramContext, error: NotConnectedError) -> int:
     if context.dialect.has_early_messages:
         return context.fail("Error signing on to the CIB service: Transport endpoint is not connected", 102)
     return context.fail(
@@ -189,7 +189,7 @@ def _not_connected(context: Context, error: NotConnected) -> int:
     )
 
 
-def running_on(cib: Cib, resource_id: str, now: int, dialect: Dialect = Dialect.V2_1) -> list[str]:
+def find_active_nodes(cib: Cib, resource_id: str, now: int, dialect: Dialect = Dialect.V2_1) -> list[str]:
     """The names of the nodes where a resource is active; empty also for an unknown resource."""
-    resource = working_set(cib, now, dialect).resource(resource_id)
-    return [node.name for node in active_nodes(resource)] if resource is not None else []
+    resource = unpack_working_set(cib, now, dialect).resource(resource_id)
+    return [node.name for node in list_active_nodes(resource)] if resource is not None else []

@@ -5,28 +5,28 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from hasim.cib import CDATA, Element, Operation, write_xml
-from hasim.pacemaker.scheduler.history.sorting import active_from, oldest_first
+from hasim.cib import CDATA, Element, HistoryEntry, write_xml
+from hasim.pacemaker.scheduler.history.sorting import find_active_range, sort_by_age
 from hasim.pacemaker.scheduler.history.status import read_entry
 from hasim.pacemaker.scheduler.model import Clone, Group, Node, Primitive, Resource, Role
-from hasim.tools.crm_resource.invocation import Run, active_nodes
-from hasim.tools.status_format import Style, render, resource_entries
-from hasim.tools.status_format.groups_and_clones import resource_entry
-from hasim.tools.status_format.labels import agent_text, role_text, status_text
-from hasim.tools.status_format.primitive import primitive_line
-from hasim.tools.status_format.resources import shown_resources
-from hasim.tools.status_format.xml import resource_element
-from hasim.tools.xml_output import truth
+from hasim.tools.crm_resource.invocation import Invocation, list_active_nodes
+from hasim.tools.status_format import DisplayOptions, build_resource_entries, render_entries
+from hasim.tools.status_format.groups_and_clones import build_resource_entry
+from hasim.tools.status_format.labels import describe_execution_status, format_agent, format_role
+from hasim.tools.status_format.primitive import format_primitive
+from hasim.tools.status_format.resources import list_visible_resources
+from hasim.tools.status_format.xml import build_resource_element
+from hasim.tools.xml_output import format_boolean
 
-__all__ = ["list_operations", "list_raw", "list_resources", "locate", "query_xml", "running_places", "why"]
+__all__ = ["list_locations", "list_operations", "list_raw", "list_resources", "locate", "query_xml", "show_why"]
 
 
-def list_resources(run: Run) -> int:
+def list_resources(run: Invocation) -> int:
     """--list: print all resources with their states, without the names of nodes."""
-    style = Style(run.dialect, inactive=True, node_names=False)
-    shown = (resource_element(each, style) for each in shown_resources(run.cluster, style))
+    style = DisplayOptions(run.dialect, inactive=True, node_names=False)
+    shown = (build_resource_element(each, style) for each in list_visible_resources(run.cluster, style))
     run.parsed.content.append(Element("resources", {}, tuple(each for each in shown if each is not None)))
-    lines = render(resource_entries(run.cluster, style), run.dialect)
+    lines = render_entries(build_resource_entries(run.cluster, style), run.dialect)
     if not run.dialect.has_plain_lists:
         run.out("Full List of Resources:")
         lines = lines or ["  * No resources"]
@@ -35,7 +35,7 @@ def list_resources(run: Run) -> int:
     return 0
 
 
-def list_raw(run: Run) -> int:
+def list_raw(run: Invocation) -> int:
     """--list-raw: print the ids of all primitives, for clones those of the instances."""
     ids = [leaf.id for leaf in run.cluster.leaves()]
     if not ids:
@@ -47,27 +47,27 @@ def list_raw(run: Run) -> int:
     return 0
 
 
-def running_places(resource: Resource) -> list[tuple[Node, Role]]:
+def list_locations(resource: Resource) -> list[tuple[Node, Role]]:
     """The nodes and roles in which a resource is active, in the order of --locate (a clone's last instance first)."""
     top = resource.top
     if isinstance(resource, Clone):
         instances: list[Resource] = resource.children
     elif isinstance(top, Clone) and not resource.unique and resource.history_name == resource.configured_id:
-        instances = [_same_part(instance, resource) for instance in top.children]
+        instances = [_is_same_resource(instance, resource) for instance in top.children]
     else:
         return [(node, resource.current_role) for node in reversed(resource.current_nodes)]
     return [(node, each.current_role) for each in reversed(instances) for node in each.current_nodes]
 
 
-def _same_part(instance: Resource, resource: Resource) -> Resource:
+def _is_same_resource(instance: Resource, resource: Resource) -> Resource:
     return next((part for part in instance.walk() if part.configured_id == resource.configured_id), instance)
 
 
-def locate(run: Run) -> int:
+def locate(run: Invocation) -> int:
     """--locate: print the nodes where a resource is active."""
-    resource, name, old = run.resource(), run.resource_id, run.dialect.has_early_messages
+    resource, name, old = run.require_resource(), run.resource_id, run.dialect.has_early_messages
     exact = name == resource.id and resource.id != resource.configured_id
-    places = [(n, resource.current_role) for n in resource.current_nodes] if exact else running_places(resource)
+    places = [(n, resource.current_role) for n in resource.current_nodes] if exact else list_locations(resource)
     states = [("promoted" if role is Role.PROMOTED else "", node.name) for node, role in places]
     nodes = tuple(Element("node", {"state": state} if state else {}, (), name) for state, name in states)
     run.parsed.content.append(Element("nodes", {"resource": name}, nodes))
@@ -76,17 +76,19 @@ def locate(run: Run) -> int:
             run.out(node.name)
         else:
             word = (
-                f" {role_text(role, run.dialect)}" if role is Role.PROMOTED and not isinstance(resource, Group) else ""
+                f" {format_role(role, run.dialect)}"
+                if role is Role.PROMOTED and not isinstance(resource, Group)
+                else ""
             )
             run.out(f"resource {name} is running on: {node.name}" + (word or " " * old))
-    if not places and not run.quiet and run.parsed.value("output-as") != "xml":
+    if not places and not run.quiet and run.parsed.get("output-as") != "xml":
         run.warn(f"resource {name} is NOT running")
     return 0
 
 
-def list_operations(run: Run) -> int:
+def list_operations(run: Invocation) -> int:
     """--list-operations (since the last start) and --list-all-operations: print the operation history by node."""
-    wanted, everything = run.node(), "list-all-operations" in run.parsed
+    wanted, everything = run.get_node(), "list-all-operations" in run.parsed
     found: list[Element] = []
     for state in run.cib.status.all("node_state"):
         node, lists = run.cluster.node(state.id), state.find("lrm", "lrm_resources")
@@ -100,47 +102,47 @@ def list_operations(run: Run) -> int:
     return 0
 
 
-def _list_history(run: Run, node: Node, history: Element, everything: bool) -> Iterator[Element]:
+def _list_history(run: Invocation, node: Node, history: Element, everything: bool) -> Iterator[Element]:
     resource = next((leaf for leaf in run.cluster.leaves() if history.id in (leaf.id, leaf.history_name)), None)
     if resource is not None and run.resource_id in ("", history.id):
-        operations = oldest_first([read_entry(each) for each in history.all("lrm_rsc_op")])
-        start, stop = (-1, -1) if everything else active_from(operations)
+        operations = sort_by_age([read_entry(each) for each in history.all("lrm_rsc_op")])
+        start, stop = (-1, -1) if everything else find_active_range(operations)
         for operation in operations[max(start, 0) :] if start >= stop else []:
-            _operation_line(run, resource, node, operation)
-            yield _operation_element(run, resource, node, operation)
+            _format_operation(run, resource, node, operation)
+            yield _build_operation_element(run, resource, node, operation)
 
 
-def _operation_line(run: Run, resource: Primitive, node: Node, operation: Operation) -> None:
-    bare = Style(run.dialect, node_names=False)
+def _format_operation(run: Invocation, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
+    bare = DisplayOptions(run.dialect, node_names=False)
     key = operation.operation_key or operation.id
     facts = f"node={node.name}, call={operation.call_id}, rc={operation.rc}"
     if operation.last_rc_change >= 0:
-        changed = run.context.calendar_time(operation.last_rc_change)
+        changed = run.context.format_ctime(operation.last_rc_change)
         facts += f", last-rc-change='{changed}', exec={max(operation.exec_ms, 0)}ms"
-    status = status_text(operation.status, run.dialect)
-    run.out(f"{primitive_line(resource, bare)}: {key} ({facts}): {status}")
+    status = describe_execution_status(operation.status, run.dialect)
+    run.out(f"{format_primitive(resource, bare)}: {key} ({facts}): {status}")
 
 
-def _operation_element(run: Run, resource: Primitive, node: Node, operation: Operation) -> Element:
+def _build_operation_element(run: Invocation, resource: Primitive, node: Node, operation: HistoryEntry) -> Element:
     attributes = {
         "op": operation.operation_key or operation.id,
         "node": node.name,
         "call": str(operation.call_id),
         "rc": str(operation.rc),
-        "status": status_text(operation.status, run.dialect),
+        "status": describe_execution_status(operation.status, run.dialect),
         "rsc": resource.name,
-        "agent": agent_text(resource, run.dialect).strip("()"),
+        "agent": format_agent(resource, run.dialect).strip("()"),
     }
     if operation.last_rc_change >= 0:
-        attributes["last-rc-change"] = run.context.calendar_time(operation.last_rc_change)
+        attributes["last-rc-change"] = run.context.format_ctime(operation.last_rc_change)
         attributes["exec-time"] = str(max(operation.exec_ms, 0))
     return Element("operation", attributes)
 
 
-def query_xml(run: Run, *, raw: bool) -> int:
+def query_xml(run: Invocation, *, raw: bool) -> int:
     """--query-xml and --query-xml-raw: print a resource's state and XML; unless `raw`, with its template filled in."""
-    resource = run.resource()
-    lines = _state_lines(resource, Style(run.dialect, inactive=True))
+    resource = run.require_resource()
+    lines = _format_state(resource, DisplayOptions(run.dialect, inactive=True))
     for line in lines:
         run.out(line)
     element = run.cib.by_id(resource.configured_id) if raw else resource.element
@@ -149,54 +151,54 @@ def query_xml(run: Run, *, raw: bool) -> int:
     text = write_xml(element if element is not None else resource.element)
     run.out("xml:" if run.dialect.has_plain_lists else "Resource XML:")
     run.context.out(text)
-    shown = resource_element(resource, Style(run.dialect, inactive=True), chosen=True)
+    shown = build_resource_element(resource, DisplayOptions(run.dialect, inactive=True), chosen=True)
     written = Element("xml", {}, (Element(CDATA, {}, (), text),))
     below = (written,) if shown is None else (shown, written)
     run.parsed.content.append(Element("resource_config", {}, below))
     return 0
 
 
-def _state_lines(resource: Resource, style: Style) -> list[str]:
-    entry = resource_entry(resource, replace(style, inactive=False), chosen=True)
+def _format_state(resource: Resource, style: DisplayOptions) -> list[str]:
+    entry = build_resource_entry(resource, replace(style, inactive=False), chosen=True)
     if entry is None:
         return []
     return [below.text for below in entry.below] if entry.heading else [entry.text]
 
 
-def why(run: Run) -> int:
+def show_why(run: Invocation) -> int:
     """--why: print whether resources are running, and which settings prevent it."""
-    node = run.node()
+    node = run.get_node()
     if run.resource_id:
-        _why_one(run, run.resource(), node)
+        _show_why_one(run, run.require_resource(), node)
         return 0
     found = []
     if node is not None:
         for leaf in (leaf for resource in node.running for leaf in resource.leaves()):
             run.out(f"Resource {leaf.id} is running on host {node.name}")
             attributes = {"id": leaf.id, "running": "true", "host": node.name}
-            found.append(Element("resource", attributes, (_reasons(run, leaf),)))
+            found.append(Element("resource", attributes, (_print_reasons(run, leaf),)))
     else:
         for resource in run.cluster.resources:
-            active = bool(active_nodes(resource))
+            active = bool(list_active_nodes(resource))
             run.out(f"Resource {resource.id} is {'running' if active else 'not running'}")
-            attributes = {"id": resource.id, "running": truth(active)}
-            found.append(Element("resource", attributes, (_reasons(run, resource),)))
+            attributes = {"id": resource.id, "running": format_boolean(active)}
+            found.append(Element("resource", attributes, (_print_reasons(run, resource),)))
     run.parsed.content.append(Element("reason", {}, (Element("resources", {}, tuple(found)),)))
     return 0
 
 
-def _why_one(run: Run, resource: Resource, node: Node | None) -> None:
-    places = [place for place, _ in running_places(resource)] or active_nodes(resource)
-    attributes = {"running": truth(bool(places))}
+def _show_why_one(run: Invocation, resource: Resource, node: Node | None) -> None:
+    places = [place for place, _ in list_locations(resource)] or list_active_nodes(resource)
+    attributes = {"running": format_boolean(bool(places))}
     if node is not None:
         run.out(f"Resource {resource.id} is {'' if node in places else 'not '}running on host {node.name}")
         attributes = {"running_on": node.name} if node in places else {}
     else:
         run.out(f"Resource {resource.id} is {'' if places else 'not '}running")
-    run.parsed.content.append(Element("reason", attributes, (_reasons(run, resource),)))
+    run.parsed.content.append(Element("reason", attributes, (_print_reasons(run, resource),)))
 
 
-def _reasons(run: Run, resource: Resource) -> Element:
+def _print_reasons(run: Invocation, resource: Resource) -> Element:
     """Print the settings that keep a resource stopped or unmanaged, under the name of its outermost resource."""
     name = resource.top.configured_id
     facts = {"id": name}

@@ -7,13 +7,13 @@ from collections.abc import Callable, Sequence
 from hasim.cib.duration import parse_duration
 from hasim.cib.edits.nvpairs import delete_pair, find_pairs, set_pair
 from hasim.pacemaker.scheduler import schedule
-from hasim.pacemaker.scheduler.model import Clone, Cluster, Group, Node, Primitive, Resource
+from hasim.pacemaker.scheduler.model import Clone, Group, Node, Primitive, Resource, WorkingSet
 from hasim.pacemaker.scheduler.operations import operation_options
-from hasim.pacemaker.simulate.transition import rehearse
-from hasim.tools.crm_resource.invocation import NO_OBJECT, Run, ToolError
-from hasim.tools.crm_resource.move import allow, forbid
-from hasim.tools.crm_resource.wait import time_limit, timed_out
-from hasim.tools.working_set import working_set
+from hasim.pacemaker.simulate.transition import simulate_transition
+from hasim.tools.crm_resource.invocation import NO_OBJECT, Invocation, ToolError
+from hasim.tools.crm_resource.move import ban_silently, clear_silently
+from hasim.tools.crm_resource.wait import make_timeout_error, parse_time_limit
+from hasim.tools.working_set import unpack_working_set
 
 __all__ = ["restart"]
 
@@ -22,41 +22,45 @@ _LOOK, _SLACK = 2, 5
 _STOP_TIMEOUT = 20_000
 
 
-def restart(run: Run) -> int:
+def restart(run: Invocation) -> int:
     """--restart: stop a resource by its target-role, wait until it has stopped, and start it again.
 
     The scheduler predicts which other resources stop and start with it. An instance of a clone on a single node
     (--node) is stopped by a ban, without output. Steps and timeouts follow the source of the real tool.
     """
-    resource, node = _running(run)
+    resource, node = _require_running(run)
     if not run.context.cluster.live:
         raise ToolError("crm_resource: Error performing operation: Not connected", 102)
-    before = _active(run.cluster.resources, node)
+    before = _list_active(run.cluster.resources, node)
     if node is not None and isinstance(resource.top, Clone):
         name, say = resource.top.configured_id, False
-        forbid(run, name, node)
-        undo: Callable[[], None] = lambda: allow(run, name, node)  # noqa: E731
+        ban_silently(run, name, node)
+        undo: Callable[[], None] = lambda: clear_silently(run, name, node)  # noqa: E731
     else:
         say, undo = True, _stop(run, resource)
-    planned = _planned(run, node)
+    planned = _predict_active(run, node)
     affected = [one for one in before if one not in planned]
     _announce(run, "stop", affected, say)
-    left = _until(run, affected, lambda cluster: [x for x in _active(cluster.resources, node) if x not in planned])
+    left = _poll_until_empty(
+        run, affected, lambda cluster: [x for x in _list_active(cluster.resources, node) if x not in planned]
+    )
     if left:
         _give_up(run, "shutdown", resource, left, undo)
     undo()
-    now = _active(_look(run).resources, node)
+    now = _list_active(_query_active(run).resources, node)
     missing = [one for one in before if one not in now]
     _announce(run, "start again", missing, say)
-    left = _until(run, missing, lambda cluster: [x for x in before if x not in _active(cluster.resources, None)])
+    left = _poll_until_empty(
+        run, missing, lambda cluster: [x for x in before if x not in _list_active(cluster.resources, None)]
+    )
     if left:
         _give_up(run, "restart", resource, left, lambda: None)
     return 0
 
 
-def _running(run: Run) -> tuple[Resource, Node | None]:
+def _require_running(run: Invocation) -> tuple[Resource, Node | None]:
     """The named resource and node. Raises ToolError if the resource does not run (on that node)."""
-    resource, node = run.resource(), run.node()
+    resource, node = run.require_resource(), run.get_node()
     if node is not None and isinstance(resource.top, Clone) and node not in resource.active_on:
         same = [leaf for leaf in resource.top.leaves() if leaf.configured_id == resource.configured_id]
         resource = next((leaf for leaf in same if node in leaf.active_on), resource)
@@ -68,77 +72,79 @@ def _running(run: Run) -> tuple[Resource, Node | None]:
     return resource, node
 
 
-def _active(resources: Sequence[Resource], node: Node | None) -> list[str]:
+def _list_active(resources: Sequence[Resource], node: Node | None) -> list[str]:
     """The ids of active resources (on one node) in the order of the CIB: members of groups, clones as a whole."""
     found: list[str] = []
     for one in resources:
         if isinstance(one, Group):
-            found += _active(one.children, node)
+            found += _list_active(one.children, node)
         elif one.is_active() if node is None else node.name in [place.name for place in one.active_on]:
             found.append(one.id)
     return found
 
 
-def _look(run: Run) -> Cluster:
-    return working_set(run.context.cluster.query(), int(run.context.now), run.dialect)
+def _query_active(run: Invocation) -> WorkingSet:
+    return unpack_working_set(run.context.cluster.query(), int(run.context.now), run.dialect)
 
 
-def _planned(run: Run, node: Node | None) -> list[str]:
+def _predict_active(run: Invocation, node: Node | None) -> list[str]:
     """The ids of the resources that will be active after the next transition, which is simulated."""
     cib, now = run.context.cluster.query(), int(run.context.now)
     decision = schedule(cib, now)
     leaves = decision.cluster.leaves()
     known = {name for leaf in leaves for name in (leaf.id, leaf.history_name) if name is not None}
-    played = rehearse(cib, decision.graph, known=known, now=now, feature_set=cib.root.get("crm_feature_set") or "")
-    return _active(working_set(played.cib, now, run.dialect).resources, node)
+    played = simulate_transition(
+        cib, decision.graph, known=known, now=now, feature_set=cib.root.get("crm_feature_set") or ""
+    )
+    return _list_active(unpack_working_set(played.cib, now, run.dialect).resources, node)
 
 
-def _announce(run: Run, doing: str, names: list[str], say: bool) -> None:
+def _announce(run: Invocation, doing: str, names: list[str], say: bool) -> None:
     if say:
         run.out(f"Waiting for {len(names)} resources to {doing}:")
-        _list(run, names)
+        _print_list(run, names)
 
 
-def _list(run: Run, names: list[str]) -> None:
+def _print_list(run: Invocation, names: list[str]) -> None:
     for name in names:
         run.out(f" * {name}")
 
 
-def _until(run: Run, left: list[str], look: Callable[[Cluster], list[str]]) -> list[str]:
+def _poll_until_empty(run: Invocation, left: list[str], look: Callable[[WorkingSet], list[str]]) -> list[str]:
     """Repeat `look` until nothing is left; returns what is left if a whole timeout passed without progress."""
-    timeout = time_limit(run) if "timeout" in run.parsed else 0
+    timeout = parse_time_limit(run) if "timeout" in run.parsed else 0
     while left:
         number = len(left)
-        for _ in range(int(timeout or _estimate(run, left)) // _LOOK):
+        for _ in range(int(timeout or _estimate_timeout(run, left)) // _LOOK):
             if not left:
                 break
             run.context.wait(_LOOK)
-            left = look(_look(run))
+            left = look(_query_active(run))
         if len(left) == number:
             break
     return left
 
 
-def _estimate(run: Run, names: list[str]) -> float:
+def _estimate_timeout(run: Invocation, names: list[str]) -> float:
     """Seconds within which at least one of these resources should have stopped or started."""
-    cluster = _look(run)
+    cluster = _query_active(run)
     found = [cluster.resource(name) for name in names]
     leaves = [leaf for one in found if one is not None for leaf in one.leaves()]
-    return max((_stop_timeout(leaf) for leaf in leaves), default=0) // 1000 + _SLACK
+    return max((_get_stop_timeout(leaf) for leaf in leaves), default=0) // 1000 + _SLACK
 
 
-def _stop_timeout(resource: Primitive) -> int:
+def _get_stop_timeout(resource: Primitive) -> int:
     return parse_duration(operation_options(resource, "stop", 0).get("timeout")) or _STOP_TIMEOUT
 
 
-def _give_up(run: Run, doing: str, resource: Resource, left: list[str], undo: Callable[[], None]) -> None:
+def _give_up(run: Invocation, doing: str, resource: Resource, left: list[str], undo: Callable[[], None]) -> None:
     run.warn(f"Could not complete {doing} of {resource.id}, {len(left)} resources remaining")
-    _list(run, left)
+    _print_list(run, left)
     undo()
-    raise timed_out(run)
+    raise make_timeout_error(run)
 
 
-def _stop(run: Run, resource: Resource) -> Callable[[], None]:
+def _stop(run: Invocation, resource: Resource) -> Callable[[], None]:
     """Set target-role to stopped, for a clone's child on the clone; returns a function that undoes it."""
     owner = resource.in_clone or resource
     cib, name = run.context.cluster.query(), owner.configured_id
@@ -156,16 +162,16 @@ def _stop(run: Run, resource: Resource) -> Callable[[], None]:
         cib, pair_id = set_pair(cib, holder, "meta_attributes", "target-role", "stopped", set_id=set_id)
         text, before = f"id={pair_id} set={set_id}", ""
     run.store(cib)
-    _say_role(run, name, text, "stopped")
+    _print_role(run, name, text, "stopped")
     return lambda: _start(run, resource, name, before)
 
 
-def _say_role(run: Run, name: str, text: str, value: str) -> None:
+def _print_role(run: Invocation, name: str, text: str, value: str) -> None:
     value = f"={value}" if run.dialect.has_early_messages else f" value={value}"
     run.out(f"Set '{name}' option: {text} name=target-role{value}")
 
 
-def _start(run: Run, resource: Resource, name: str, before: str) -> None:
+def _start(run: Invocation, resource: Resource, name: str, before: str) -> None:
     """Restore the previous target-role, or delete it if there was none."""
     cib = run.context.cluster.query()
     holder = cib.by_id(name)
@@ -178,7 +184,7 @@ def _start(run: Run, resource: Resource, name: str, before: str) -> None:
         run.out(f"Performing {doing} of 'target-role' on '{name}', the parent of '{resource.id}'")
     if before:
         run.store(cib.edit(pair, pair.with_attributes({"value": before})))
-        _say_role(run, name, f"id={pair.id}", before)
+        _print_role(run, name, f"id={pair.id}", before)
     else:
         run.store(delete_pair(cib, present[0]))
         run.out(f"Deleted '{name}' option: id={pair.id} name=target-role")

@@ -11,20 +11,20 @@ from dataclasses import dataclass
 from hasim.cib import Element, Unsupported
 from hasim.cib.duration import parse_duration
 from hasim.linux.machine import Machine
-from hasim.pacemaker.agents import Call, Done, find
-from hasim.pacemaker.daemon_state import Request
+from hasim.pacemaker.agents import ActionResult, AgentCall, find_agent
+from hasim.pacemaker.daemon_state import OperationRequest
 from hasim.pacemaker.scheduler.history.parameter_changes import DEFAULT_TIMEOUT
 from hasim.pacemaker.scheduler.model import Bundle, Clone, Group, Primitive, Resource
 from hasim.pacemaker.scheduler.operations import operation_options
 from hasim.pacemaker.scheduler.parameters import parameters
 from hasim.pacemaker.unsupported import agent_file
-from hasim.tools.crm_resource.invocation import USAGE, Run, ToolError
-from hasim.tools.crm_resource.parameter_overrides import overrides
-from hasim.tools.crm_resource.query import running_places
-from hasim.tools.crmsh.agents import agent_names
-from hasim.tools.exit_codes import exit_text as status_words
+from hasim.tools.crm_resource.invocation import USAGE, Invocation, ToolError
+from hasim.tools.crm_resource.parameter_overrides import parse_overrides
+from hasim.tools.crm_resource.query import list_locations
+from hasim.tools.crmsh.agents import list_agent_names
+from hasim.tools.exit_codes import describe_exit_status as status_words
 from hasim.tools.live_access import NodeContext
-from hasim.tools.status_format.labels import exit_text, status_text
+from hasim.tools.status_format.labels import describe_agent_exit, describe_execution_status
 
 __all__ = ["CONFIGURATION", "execute"]
 
@@ -38,7 +38,7 @@ CONFIGURATION = ("class", "agent", "provider")
 
 
 @dataclass(frozen=True, slots=True)
-class _Agent:
+class _AgentCall:
     """The agent to run, with its parameters, its timeout in ms, and the id of its resource (empty for none)."""
 
     resource: str
@@ -54,43 +54,43 @@ class _Agent:
         return ":".join(part for part in (self.standard, self.provider, self.type) if part)
 
 
-def execute(run: Run, command: str) -> int:
+def execute(run: Invocation, command: str) -> int:
     """Run the agent's action for a command such as ``force-start``; returns the agent's exit status."""
-    _check_level(run, command)
+    _parse_check_level(run, command)
     if any(name in run.parsed for name in CONFIGURATION):
-        agent = _described(run)
+        agent = _make_call_from_options(run)
     else:
-        agent = _configured(run, run.resource(), command)
-    given = overrides(run)
+        agent = _make_call_from_resource(run, run.require_resource(), command)
+    given = parse_overrides(run)
     agent.parameters.update(given)
-    if run.parsed.value("output-as") != "xml":
+    if run.parsed.get("output-as") != "xml":
         about = f" for '{agent.resource}'" if agent.resource else ""
         for name, value in given.items():
             run.out(f"Overriding the cluster configuration{about} with '{name}' = '{value}'")
-    done = _outcome(run, agent, _ACTIONS.get(command, command.removeprefix("force-")))
-    _tell(run, agent, command, done, given)
+    done = _call_agent(run, agent, _ACTIONS.get(command, command.removeprefix("force-")))
+    _print_result(run, agent, command, done, given)
     if done.rc and not run.dialect.has_early_messages:
         raise ToolError(f"crm_resource: Error performing operation: {status_words(done.rc)}", done.rc)
     return done.rc
 
 
-def _check_level(run: Run, command: str) -> None:
-    level = run.parsed.value(command)
+def _parse_check_level(run: Invocation, command: str) -> None:
+    level = run.parsed.get(command)
     if level and not level.lstrip("+").isdecimal():
         raise ToolError(f"crm_resource: Invalid check level setting: {level}", USAGE)
 
 
-def _described(run: Run) -> _Agent:
+def _make_call_from_options(run: Invocation) -> _AgentCall:
     """The agent that --class, --provider and --agent name, with the parameters from --option."""
     if run.resource_id:
         raise ToolError("crm_resource: --resource cannot be used with --class, --agent, and --provider", USAGE)
-    standard, provider, type_ = (run.parsed.value(name) for name in ("class", "provider", "agent"))
+    standard, provider, type_ = (run.parsed.get(name) for name in ("class", "provider", "agent"))
     if standard == "stonith" and provider:
         raise ToolError("crm_resource: stonith does not support providers", USAGE)
     if standard not in (*_BY_CLUSTER_ONLY, "ocf", "lsb") or (standard == "ocf" and not (provider and type_)):
         known = False
     elif standard == "stonith":
-        known = f"stonith:{type_}" in agent_names()
+        known = f"stonith:{type_}" in list_agent_names()
     elif isinstance(run.context, NodeContext):
         known = standard in _BY_CLUSTER_ONLY or _is_installed(run.context.machine, standard, provider, type_)
     else:
@@ -98,16 +98,16 @@ def _described(run: Run) -> _Agent:
     if not known:
         what = f"{type_} is not a known stonith agent" if standard == "stonith" else ""
         raise ToolError(f"crm_resource: {what or f'{standard}:{provider}:{type_} is not a known resource'}", USAGE)
-    pairs = (word.partition("=") for word in run.parsed.all("option"))
-    return _Agent(
-        "", standard, provider, type_, {name: value for name, _, value in pairs}, _timeout(run) or DEFAULT_TIMEOUT
+    pairs = (word.partition("=") for word in run.parsed.get_all("option"))
+    return _AgentCall(
+        "", standard, provider, type_, {name: value for name, _, value in pairs}, _parse_timeout(run) or DEFAULT_TIMEOUT
     )
 
 
-def _configured(run: Run, resource: Resource, command: str) -> _Agent:
+def _make_call_from_resource(run: Invocation, resource: Resource, command: str) -> _AgentCall:
     """The agent of a configured resource; for a clone that of its first instance."""
     if isinstance(resource, Clone):
-        if command in ("force-start", "force-demote", "force-promote") and running_places(resource) and not run.force:
+        if command in ("force-start", "force-demote", "force-promote") and list_locations(resource) and not run.force:
             run.warn(f"It is not safe to {command} {resource.id} here: the cluster claims it is already active")
             run.warn("Try setting target-role=Stopped first or specifying the force option")
             raise ToolError("crm_resource: Error performing operation: Operation not safe", _UNSAFE)
@@ -120,95 +120,99 @@ def _configured(run: Run, resource: Resource, command: str) -> _Agent:
     anonymous = isinstance(resource.parent, Clone) and not resource.unique
     name = run.resource_id if anonymous else resource.id
     configured = operation_options(resource, _ACTIONS.get(command, command.removeprefix("force-")), 0).get("timeout")
-    timeout = _timeout(run) or parse_duration(configured)
+    timeout = _parse_timeout(run) or parse_duration(configured)
     standard, provider, type_ = resource.agent
     values = dict(parameters(resource))
-    return _Agent(name, standard, provider, type_, values, timeout if timeout > 0 else DEFAULT_TIMEOUT)
+    return _AgentCall(name, standard, provider, type_, values, timeout if timeout > 0 else DEFAULT_TIMEOUT)
 
 
-def _timeout(run: Run) -> int:
+def _parse_timeout(run: Invocation) -> int:
     """The value of --timeout in ms; 0 if it is missing or invalid."""
-    return max(parse_duration(run.parsed.value("timeout")), 0) if "timeout" in run.parsed else 0
+    return max(parse_duration(run.parsed.get("timeout")), 0) if "timeout" in run.parsed else 0
 
 
 def _is_installed(machine: Machine, standard: str, provider: str, type_: str) -> bool:
     path = agent_file(standard, provider, type_)
-    return path is not None and machine.file(path) is not None
+    return path is not None and machine.find_file(path) is not None
 
 
-def _outcome(run: Run, agent: _Agent, action: str) -> Done:
+def _call_agent(run: Invocation, agent: _AgentCall, action: str) -> ActionResult:
     """Run the agent while simulated time passes, or return the error that prevents it."""
     old = run.dialect.has_early_messages
     if agent.standard in _BY_CLUSTER_ONLY:
         if old:
             raise Unsupported(f"running {agent.name} by hand", "command", action)
-        return Done(_UNIMPLEMENTED, f"Manual execution of the {agent.standard} standard is unsupported", 0, _ERROR)
+        return ActionResult(
+            _UNIMPLEMENTED, f"Manual execution of the {agent.standard} standard is unsupported", 0, _ERROR
+        )
     if not isinstance(run.context, NodeContext):
         raise Unsupported(f"{agent.name} without a machine to run it on", "command", action)
     if not _is_installed(run.context.machine, agent.standard, agent.provider, agent.type):
         what = f"/etc/init.d/{agent.type}" if agent.standard == "lsb" else agent.type
-        return Done(_NOT_INSTALLED, f"{what}: No such file or directory", 0, _MISSING)
+        return ActionResult(_NOT_INSTALLED, f"{what}: No such file or directory", 0, _MISSING)
     return _run(run.context, agent, action)
 
 
-def _run(context: NodeContext, agent: _Agent, action: str) -> Done:
+def _run(context: NodeContext, agent: _AgentCall, action: str) -> ActionResult:
     stage, node = context.stage, context.node
-    kind = find(agent.standard, agent.provider, agent.type, stage.stand_ins)
+    kind = find_agent(agent.standard, agent.provider, agent.type, stage.stand_ins)
     if kind is None or (action == "validate-all" and not hasattr(kind, "validate_all")):
         raise Unsupported(f"the action {action} of {agent.name}", "command", action)
     names = agent.resource or "test", agent.standard, agent.provider, agent.type
-    request = Request(*names, action, 0, agent.timeout, "", 0, parameters=agent.parameters)
+    request = OperationRequest(*names, action, 0, agent.timeout, "", 0, parameters=agent.parameters)
     begun, phase = stage.time, ""
     while True:
-        outcome = kind.act(Call(stage, node, request, phase, begun, by_hand=True))
+        outcome = kind.execute(AgentCall(stage, node, request, phase, begun, by_hand=True))
         left = begun + agent.timeout - stage.time
-        context.let_pass(lambda: False, min(outcome.after, left) / 1000)
+        context.wait_until(lambda: False, min(outcome.after, left) / 1000)
         if outcome.after > left:
-            return Done(1, "Resource agent did not exit within specified timeout", 0, _TIMED_OUT)
-        if isinstance(outcome, Done):
+            return ActionResult(1, "Resource agent did not exit within specified timeout", 0, _TIMED_OUT)
+        if isinstance(outcome, ActionResult):
             return outcome
         phase = outcome.phase
 
 
-def _tell(run: Run, agent: _Agent, command: str, done: Done, given: dict[str, str]) -> None:
+def _print_result(run: Invocation, agent: _AgentCall, command: str, done: ActionResult, given: dict[str, str]) -> None:
     said = f"ocf-exit-reason:{done.reason}\n" if done.reason and not done.status else ""
     if run.dialect.has_early_messages:
-        _tell_old(run, agent, _ACTIONS.get(command, command.removeprefix("force-")), done, said)
+        _print_legacy_result(run, agent, _ACTIONS.get(command, command.removeprefix("force-")), done, said)
         return
-    run.parsed.content.append(_element(run, agent, command, done, given, said))
-    if run.parsed.value("output-as") == "xml":
+    run.parsed.content.append(_build_result_element(run, agent, command, done, given, said))
+    if run.parsed.get("output-as") == "xml":
         return
     about = f" for {agent.resource}" if agent.resource else ""
     head = f"Operation {command}{about} ({agent.name})"
     reason = f": {done.reason}" if done.reason else ""
     if done.status:
-        run.warn(f"{head} could not be executed ({status_text(done.status, run.dialect)}{reason})")
+        run.warn(f"{head} could not be executed ({describe_execution_status(done.status, run.dialect)}{reason})")
     else:
-        run.out(f"{head} returned {done.rc} ({exit_text(done.rc, run.dialect)}{reason})")
+        run.out(f"{head} returned {done.rc} ({describe_agent_exit(done.rc, run.dialect)}{reason})")
     if said:
         run.out(said)
 
 
-def _tell_old(run: Run, agent: _Agent, action: str, done: Done, said: str) -> None:
+def _print_legacy_result(run: Invocation, agent: _AgentCall, action: str, done: ActionResult, said: str) -> None:
     head = f"Operation {action} for {agent.resource or 'test'} ({agent.standard}:{agent.provider}:{agent.type})"
     if done.status:
-        run.out(f"{head} failed: '{status_text(done.status, run.dialect)}' ({done.status})")
+        run.out(f"{head} failed: '{describe_execution_status(done.status, run.dialect)}' ({done.status})")
     else:
-        run.out(f"{head} returned: '{exit_text(done.rc, run.dialect)}' ({done.rc})")
+        run.out(f"{head} returned: '{describe_agent_exit(done.rc, run.dialect)}' ({done.rc})")
     if said and (action != "validate-all" or "verbose" in run.parsed):
         run.out(f" >  stderr: {said}".rstrip("\n"))
 
 
-def _element(run: Run, agent: _Agent, command: str, done: Done, given: dict[str, str], said: str) -> Element:
+def _build_result_element(
+    run: Invocation, agent: _AgentCall, command: str, done: ActionResult, given: dict[str, str], said: str
+) -> Element:
     about = {"rsc": agent.resource} if agent.resource else {}
     attributes = {"action": command, "class": agent.standard, "type": agent.type, **about}
     if agent.provider:
         attributes["provider"] = agent.provider
     status = {
         "code": str(done.rc),
-        "message": exit_text(done.rc, run.dialect),
+        "message": describe_agent_exit(done.rc, run.dialect),
         "execution_code": str(done.status),
-        "execution_message": status_text(done.status, run.dialect),
+        "execution_message": describe_execution_status(done.status, run.dialect),
         **({"reason": done.reason} if done.reason else {}),
     }
     changed = (Element("override", {"name": name, "value": value, **about}) for name, value in given.items())

@@ -6,57 +6,57 @@ from hasim.cib.duration import read_duration
 from hasim.pacemaker.daemons.election import BUILDS
 from hasim.pacemaker.scheduler import schedule
 from hasim.pacemaker.scheduler.actions.action import Action
-from hasim.tools.crm_resource.invocation import Run, ToolError
+from hasim.tools.crm_resource.invocation import Invocation, ToolError
 
-__all__ = ["settle", "time_limit", "timed_out"]
+__all__ = ["make_timeout_error", "parse_time_limit", "wait_until_stable"]
 
 _STEP = 0.5
 _TIMEOUT = 3600.0
 
 
-def settle(run: Run) -> int:
+def wait_until_stable(run: Invocation) -> int:
     """--wait: return when the scheduler has no actions left.
 
     On a CIB file no action is ever executed, so the error that the real tool prints after the timeout comes at once.
     """
-    limit, waited = time_limit(run), 0.0
+    limit, waited = parse_time_limit(run), 0.0
     if limit < 0:
-        raise _still_busy(run, [])
-    pending = _pending(run)
+        raise _report_pending(run, [])
+    pending = _list_pending_actions(run)
     if not run.cluster.options.values.get("dc-version", "").endswith(BUILDS[run.dialect]):
         run.info("warning: wait option may not work properly in mixed-version cluster")
     while pending:
         if waited >= limit or not run.context.cluster.live:
-            raise _still_busy(run, pending)
+            raise _report_pending(run, pending)
         run.context.wait(_STEP)
         waited += _STEP
-        pending = _pending(run)
+        pending = _list_pending_actions(run)
     return 0
 
 
-def _still_busy(run: Run, pending: list[Action]) -> ToolError:
+def _report_pending(run: Invocation, pending: list[Action]) -> ToolError:
     run.info("Pending actions:")
     for action in sorted(pending, key=lambda each: -each.id):
         run.info(f"\tAction {action.id}: {action.key}" + (f"\ton {action.node.name}" if action.node else ""))
-    return timed_out(run)
+    return make_timeout_error(run)
 
 
-def _pending(run: Run) -> list[Action]:
+def _list_pending_actions(run: Invocation) -> list[Action]:
     """The actions that the scheduler would have executed, even if they depend on one that cannot be executed."""
     actions = schedule(run.context.cluster.query(), int(run.context.now)).actions
     return [each for each in actions if each.required and each.runnable and not each.pseudo and each.task != "notify"]
 
 
-def timed_out(run: Run) -> ToolError:
+def make_timeout_error(run: Invocation) -> ToolError:
     """The error for an expired timeout."""
     if run.dialect.has_early_messages:
         return ToolError("Error performing operation: Timer expired", 62)
     return ToolError("crm_resource: Error performing operation: Timeout occurred", 124)
 
 
-def time_limit(run: Run) -> float:
+def parse_time_limit(run: Invocation) -> float:
     """The number of seconds to wait, from --timeout; negative for an invalid value."""
     if "timeout" not in run.parsed:
         return _TIMEOUT
-    given = read_duration(run.parsed.value("timeout"))
+    given = read_duration(run.parsed.get("timeout"))
     return -1.0 if given is None else given / 1000 or _TIMEOUT

@@ -8,10 +8,10 @@ from hasim.pacemaker.scheduler.actions.action import Action, notify_key, operati
 from hasim.pacemaker.scheduler.actions.flags import IF_ON_SAME_NODE_OR_TARGET, IN_GRAPH, NONE, OPTIONAL, PSEUDO
 from hasim.pacemaker.scheduler.decide import Decision
 
-__all__ = ["transition_dot"]
+__all__ = ["render_transition_dot"]
 
 
-def transition_dot(decision: Decision, *, all_actions: bool = False) -> str:
+def render_transition_dot(decision: Decision, *, all_actions: bool = False) -> str:
     """The graph with actions as nodes and orderings as edges; those that are executed are bold, others dashed.
 
     With `all_actions` it includes actions that are not necessary.
@@ -20,32 +20,32 @@ def transition_dot(decision: Decision, *, all_actions: bool = False) -> str:
     lines = [' digraph "g" {']
     shown: set[int] = set()
     for action in reversed(decision.actions):
-        style = _style(action, all_actions=all_actions)
+        style = _get_style(action, all_actions=all_actions)
         if style is not None:
             shown.add(action.id)
-            lines.append(f'"{_name(action)}" [ {style}]')
+            lines.append(f'"{_format_name(action)}" [ {style}]')
     for action in reversed(decision.actions):
-        lines += _edges(action, inputs.get(action.id, set()), shown, all_actions=all_actions)
+        lines += _format_edges(action, inputs.get(action.id, set()), shown, all_actions=all_actions)
     return "\n".join([*lines, "}"]) + "\n"
 
 
-def _style(action: Action, *, all_actions: bool) -> str | None:
+def _get_style(action: Action, *, all_actions: bool) -> str | None:
     """The DOT attributes of an action; None if it is left out."""
     font = "orange" if action.flags & PSEUDO else "black"
     if action.flags & IN_GRAPH:
-        return _attributes("bold", "green", font)
+        return _format_attributes("bold", "green", font)
     if action.resource is not None and not action.resource.managed:
-        return _attributes("dashed", "red", "purple") if all_actions else None
+        return _format_attributes("dashed", "red", "purple") if all_actions else None
     if action.flags & OPTIONAL:
-        return _attributes("dashed", "blue", font) if all_actions else None
-    return _attributes("dashed", "red", font)
+        return _format_attributes("dashed", "blue", font) if all_actions else None
+    return _format_attributes("dashed", "red", font)
 
 
-def _attributes(style: str, color: str, font: str) -> str:
+def _format_attributes(style: str, color: str, font: str) -> str:
     return f'style={style} color="{color}" fontcolor="{font}"'
 
 
-def _edges(action: Action, inputs: set[int], shown: set[int], *, all_actions: bool) -> Sequence[str]:
+def _format_edges(action: Action, inputs: set[int], shown: set[int], *, all_actions: bool) -> Sequence[str]:
     lines = []
     for edge in action.before:
         given = edge.action
@@ -57,18 +57,18 @@ def _edges(action: Action, inputs: set[int], shown: set[int], *, all_actions: bo
             style = "dashed"
         else:
             continue
-        lines.append(f'"{_name(given)}" -> "{_name(action)}" [ style = {style}]')
+        lines.append(f'"{_format_name(given)}" -> "{_format_name(action)}" [ style = {style}]')
     return lines
 
 
-def _name(action: Action) -> str:
-    base = _base(action)
+def _format_name(action: Action) -> str:
+    base = _format_base_name(action)
     if action.node is not None:
         return f"{base} {action.node.name}"
     return base if action.flags & PSEUDO else f"{base} <none>"
 
 
-def _base(action: Action) -> str:
+def _format_base_name(action: Action) -> str:
     resource = action.resource
     if action.task == "stonith":
         return f"stonith '{action.meta.get('stonith_action', '')}'"

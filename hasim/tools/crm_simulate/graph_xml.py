@@ -7,29 +7,29 @@ from collections.abc import Mapping
 from hasim.cib import Element, write_xml
 from hasim.pacemaker.scheduler.transition import GraphAction, Synapse, Transition
 
-__all__ = ["transition_xml"]
+__all__ = ["render_transition_xml"]
 
 
-def transition_xml(transition: Transition) -> str:
+def render_transition_xml(transition: Transition) -> str:
     """The XML text of the whole graph."""
     known = {**transition.actions, **{action.id: action for action in transition.absent}}
-    synapses = tuple(_synapse(synapse, known) for synapse in transition.synapses)
+    synapses = tuple(_build_synapse(synapse, known) for synapse in transition.synapses)
     return write_xml(Element("transition_graph", transition.attributes, synapses))
 
 
-def _synapse(synapse: Synapse, known: Mapping[int, GraphAction]) -> Element:
+def _build_synapse(synapse: Synapse, known: Mapping[int, GraphAction]) -> Element:
     attributes = {"id": str(synapse.id)}
     if synapse.priority > 0:
         attributes["priority"] = str(synapse.priority)
-    actions = Element("action_set", {}, tuple(_action(action) for action in synapse.actions))
+    actions = Element("action_set", {}, tuple(_build_action(action) for action in synapse.actions))
     triggers = tuple(
-        Element("trigger", {}, (Element(given.kind, _identity(given)),))
+        Element("trigger", {}, (Element(given.kind, _get_identity(given)),))
         for given in (known[number] for number in synapse.inputs)
     )
     return Element("synapse", attributes, (actions, Element("inputs", {}, triggers)))
 
 
-def _identity(action: GraphAction) -> dict[str, str]:
+def _get_identity(action: GraphAction) -> dict[str, str]:
     """The attributes that identify an action, both as itself and as the input of another one."""
     named = {
         "mode": action.mode,
@@ -45,8 +45,8 @@ def _identity(action: GraphAction) -> dict[str, str]:
     return {name: value for name, value in named.items() if value}
 
 
-def _action(action: GraphAction) -> Element:
-    children = [_primitive(action)] if action.primitive else []
+def _build_action(action: GraphAction) -> Element:
+    children = [_build_primitive(action)] if action.primitive else []
     plain = {name: value for name, value in action.attributes.items() if not name[:1].isdecimal()}
     numbered = [
         Element("param", {"name": name, "value": value})
@@ -59,10 +59,10 @@ def _action(action: GraphAction) -> Element:
     if action.maintenance:
         nodes = (Element("node", {"id": id, "node_in_maintenance": str(int(on))}) for id, on in action.maintenance)
         children.append(Element("maintenance", {}, tuple(nodes)))
-    return Element(action.kind, _identity(action), tuple(children))
+    return Element(action.kind, _get_identity(action), tuple(children))
 
 
-def _primitive(action: GraphAction) -> Element:
+def _build_primitive(action: GraphAction) -> Element:
     reference = action.primitive
     assert reference is not None
     named = {

@@ -5,15 +5,15 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 
 from hasim.pacemaker.simulate.injection import Injections
-from hasim.tools.options import Option, Parsed, Takes
-from hasim.tools.tool_spec import PLAIN_FORMAT, QUIET, VERBOSE, VERSION, Tool
+from hasim.tools.options import Option, OptionArity, ParsedArgs
+from hasim.tools.tool_spec import PLAIN_FORMAT, QUIET, VERBOSE, VERSION, ToolSpec
 
 __all__ = ["TOOL", "SimulateOptions"]
 
 
 _SOURCES = ("live-check", "xml-file", "xml-pipe")
 _TOPICS = ("output", "operations", "synthetic", "artifact", "source")
-TOOL = Tool(
+TOOL = ToolSpec(
     "crm_simulate",
     "Shows what the cluster would do in a situation.",
     (
@@ -27,38 +27,40 @@ TOOL = Tool(
         Option("live-check", "L", "live-check", help="use the cluster's configuration, or that of CIB_file"),
         Option("xml-pipe", "p", "xml-pipe", help="read standard input, as without any of -L -x -p", idle=True),
         Option("all-actions", "a", "all-actions", help="with -D: also actions that need not be done"),
-        Option("profile", "P", "profile", Takes.VALUE, help="decide on every XML file of a directory"),
+        Option("profile", "P", "profile", OptionArity.VALUE, help="decide on every XML file of a directory"),
         Option(
             "repeat",
             "N",
             "repeat",
-            Takes.VALUE,
+            OptionArity.VALUE,
             help="with -P: so many times, which takes longer",
             idle=True,
         ),
-        Option("node-up", "u", "node-up", Takes.VALUE, help="a node comes online"),
-        Option("node-down", "d", "node-down", Takes.VALUE, help="a node goes offline"),
-        Option("node-fail", "f", "node-fail", Takes.VALUE, help="a node fails"),
+        Option("node-up", "u", "node-up", OptionArity.VALUE, help="a node comes online"),
+        Option("node-down", "d", "node-down", OptionArity.VALUE, help="a node goes offline"),
+        Option("node-fail", "f", "node-fail", OptionArity.VALUE, help="a node fails"),
         Option(
             "op-inject",
             "i",
             "op-inject",
-            Takes.VALUE,
+            OptionArity.VALUE,
             help="an operation had this result: RESOURCE_TASK_INTERVAL@NODE=RC",
         ),
-        Option("op-fail", "F", "op-fail", Takes.VALUE, help="an operation of the transition will have this result"),
-        Option("set-datetime", "t", "set-datetime", Takes.VALUE, help="decide as of this time"),
-        Option("quorum", "q", "quorum", Takes.VALUE, help="whether there is quorum"),
-        Option("watchdog", "w", "watchdog", Takes.VALUE, help="whether there is a watchdog"),
-        Option("ticket-grant", "g", "ticket-grant", Takes.VALUE, help="a ticket is granted"),
-        Option("ticket-revoke", "r", "ticket-revoke", Takes.VALUE, help="a ticket is revoked"),
-        Option("ticket-standby", "b", "ticket-standby", Takes.VALUE, help="a ticket is put into standby"),
-        Option("ticket-activate", "e", "ticket-activate", Takes.VALUE, help="a ticket's standby ends"),
-        Option("save-input", "I", "save-input", Takes.VALUE, help="write the input, with the events, to a file"),
-        Option("save-output", "O", "save-output", Takes.VALUE, help="write the result to a file"),
-        Option("save-graph", "G", "save-graph", Takes.VALUE, help="write the transition to a file"),
-        Option("save-dotfile", "D", "save-dotfile", Takes.VALUE, help="write the transition to a file, for dot"),
-        Option("xml-file", "x", "xml-file", Takes.VALUE, help="read the configuration from a file"),
+        Option(
+            "op-fail", "F", "op-fail", OptionArity.VALUE, help="an operation of the transition will have this result"
+        ),
+        Option("set-datetime", "t", "set-datetime", OptionArity.VALUE, help="decide as of this time"),
+        Option("quorum", "q", "quorum", OptionArity.VALUE, help="whether there is quorum"),
+        Option("watchdog", "w", "watchdog", OptionArity.VALUE, help="whether there is a watchdog"),
+        Option("ticket-grant", "g", "ticket-grant", OptionArity.VALUE, help="a ticket is granted"),
+        Option("ticket-revoke", "r", "ticket-revoke", OptionArity.VALUE, help="a ticket is revoked"),
+        Option("ticket-standby", "b", "ticket-standby", OptionArity.VALUE, help="a ticket is put into standby"),
+        Option("ticket-activate", "e", "ticket-activate", OptionArity.VALUE, help="a ticket's standby ends"),
+        Option("save-input", "I", "save-input", OptionArity.VALUE, help="write the input, with the events, to a file"),
+        Option("save-output", "O", "save-output", OptionArity.VALUE, help="write the result to a file"),
+        Option("save-graph", "G", "save-graph", OptionArity.VALUE, help="write the transition to a file"),
+        Option("save-dotfile", "D", "save-dotfile", OptionArity.VALUE, help="write the transition to a file, for dot"),
+        Option("xml-file", "x", "xml-file", OptionArity.VALUE, help="read the configuration from a file"),
         *(replace(QUIET, short="Q"), VERBOSE, VERSION),
         Option("help", "h", "help", help="show this text", more=("help-all", *(f"help-{topic}" for topic in _TOPICS))),
         *PLAIN_FORMAT,
@@ -77,7 +79,7 @@ class SimulateOptions:
     """The last given option that names the source of the CIB (such as ``xml-file``)."""
 
     @classmethod
-    def of(cls, parsed: Parsed) -> SimulateOptions:
+    def from_parsed(cls, parsed: ParsedArgs) -> SimulateOptions:
         """The options of a parsed command line."""
         options = cls()
         for name, value in parsed.given:
@@ -89,7 +91,7 @@ class SimulateOptions:
                 options.values.setdefault(name, []).append(value)
         return options
 
-    def last(self, name: str) -> str | None:
+    def get_last(self, name: str) -> str | None:
         """The last value of an option; None if it was not given."""
         given = self.values.get(name)
         return given[-1] if given else None
@@ -103,8 +105,8 @@ class SimulateOptions:
         """The changes to make in the status before scheduling, such as a node that fails."""
         values = self.values
         return Injections(
-            quorum=self.last("quorum") or "",
-            watchdog=self.last("watchdog") or "",
+            quorum=self.get_last("quorum") or "",
+            watchdog=self.get_last("watchdog") or "",
             node_up=values.get("node-up", ()),
             node_down=values.get("node-down", ()),
             node_fail=values.get("node-fail", ()),
@@ -126,5 +128,5 @@ class SimulateOptions:
         return (
             self.simulates
             or self.has("run", "show-scores", "show-utilization")
-            or bool(self.last("save-graph") or self.last("save-dotfile"))
+            or bool(self.get_last("save-graph") or self.get_last("save-dotfile"))
         )

@@ -10,70 +10,75 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 
 from hasim.cib import Cib, CibError, Element, Unsupported
-from hasim.cib.connection import NotConnected
+from hasim.cib.connection import NotConnectedError
 from hasim.cib.dates import parse_date
 from hasim.cib.values import parse_integer
-from hasim.linux.programs.context import Context
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.linux.programs.context import ProgramContext
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.decide import Decision, decide
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from hasim.pacemaker.scheduler.version_policy import ReadingPolicy
-from hasim.pacemaker.simulate.injection import UnknownNode, inject
-from hasim.pacemaker.simulate.transition import OperationSpec, rehearse
-from hasim.tools.crm_simulate.graph_dot import transition_dot
-from hasim.tools.crm_simulate.graph_xml import transition_xml
+from hasim.pacemaker.scheduler.version_policy import VersionPolicy
+from hasim.pacemaker.simulate.injection import UnknownNodeError, inject
+from hasim.pacemaker.simulate.transition import OperationSpec, simulate_transition
+from hasim.tools.crm_simulate.graph_dot import render_transition_dot
+from hasim.tools.crm_simulate.graph_xml import render_transition_xml
 from hasim.tools.crm_simulate.options import TOOL, SimulateOptions
-from hasim.tools.crm_simulate.scores import score_element, score_rows, score_text_of
-from hasim.tools.crm_simulate.status_text import StatusText, status_lines
-from hasim.tools.crm_simulate.transition_text import step_lines, summary_lines
-from hasim.tools.crm_simulate.xml_output import actions_element, modifications_element, status_element, steps_element
-from hasim.tools.options import Parsed
+from hasim.tools.crm_simulate.scores import build_score_element, collect_score_rows, format_score_row
+from hasim.tools.crm_simulate.status_text import StatusSections, format_status
+from hasim.tools.crm_simulate.transition_text import format_steps, summary_lines
+from hasim.tools.crm_simulate.xml_output import (
+    build_actions_element,
+    build_modifications_element,
+    build_status_element,
+    build_steps_element,
+)
+from hasim.tools.options import ParsedArgs
 from hasim.tools.tool_spec import tool_program
-from hasim.tools.working_set import old_failures
+from hasim.tools.working_set import has_legacy_failures
 
 _ERROR, _UNIMPLEMENTED, _USAGE, _NO_INPUT, _UNREADABLE, _NO_SUCH = 1, 3, 64, 66, 78, 105
 _FIRST_SECOND, _LAST_SECOND = -62_135_596_800, 253_402_300_799  # of the years 1 and 9999
 
 
 @tool_program(TOOL)
-def crm_simulate(context: Context, parsed: Parsed) -> int:
+def crm_simulate(context: ProgramContext, parsed: ParsedArgs) -> int:
     """run it; 1 for an incomplete transition, 66 for a missing input, 78 for a bad one, 105 for a wrong node."""
-    return _run(context, SimulateOptions.of(parsed), parsed.content)
+    return _run(context, SimulateOptions.from_parsed(parsed), parsed.content)
 
 
-def _run(context: Context, options: SimulateOptions, content: list[Element]) -> int:
-    profile = options.last("profile")
+def _run(context: ProgramContext, options: SimulateOptions, content: list[Element]) -> int:
+    profile = options.get_last("profile")
     if profile is not None:
         return _profile(context, options, profile, content)
     try:
         cib = _read(context, options)
     except FileNotFoundError as error:
         return context.fail(f"crm_simulate: Could not read input: {error}", _NO_INPUT)
-    except NotConnected as error:
+    except NotConnectedError as error:
         return context.fail(f"crm_simulate: CIB query failed: {error.reason}", _NO_INPUT)
     except CibError as error:
         return context.fail(f"crm_simulate: {error}", _UNREADABLE)
     return _Simulation(context, options, cib, content).run()
 
 
-def _read(context: Context, options: SimulateOptions) -> Cib:
-    path = options.last("xml-file")
+def _read(context: ProgramContext, options: SimulateOptions) -> Cib:
+    path = options.get_last("xml-file")
     if options.source == "xml-file" and path is not None:
         try:
-            return Cib.parse(context.files.read(context.path(path)))
+            return Cib.parse(context.files.read(context.resolve_path(path)))
         except FileNotFoundError:
             raise FileNotFoundError(path) from None
     return context.cluster.query() if options.source == "live-check" else Cib.parse(context.stdin)
 
 
-def _profile(context: Context, options: SimulateOptions, folder: str, content: list[Element]) -> int:
+def _profile(context: ProgramContext, options: SimulateOptions, folder: str, content: list[Element]) -> int:
     """Schedule every XML file of a folder, `--repeat` times, and print how long each took by the context's clock."""
-    path = context.path(folder)
+    path = context.resolve_path(folder)
     if not context.files.is_dir(path):
         return context.fail(f"crm_simulate: Could not read {folder}", _NO_INPUT)
-    repeats = max(1, parse_integer(options.last("repeat")) or 1)
+    repeats = max(1, parse_integer(options.get_last("repeat")) or 1)
     status, timings = 0, []
     context.out("Timings:\n")
     for name in context.files.listdir(path):
@@ -100,7 +105,7 @@ def _profile(context: Context, options: SimulateOptions, folder: str, content: l
 class _Simulation:
     """One simulation with one CIB."""
 
-    context: Context
+    context: ProgramContext
     options: SimulateOptions
     cib: Cib
     content: list[Element]
@@ -113,34 +118,34 @@ class _Simulation:
 
     def run(self) -> int:
         """Print the status, apply the requested changes, schedule, and execute the transition, as far as requested."""
-        self._say_date()
+        self._print_date()
         cluster = self.unpack(self.cib)
-        self._say_state(cluster)
+        self._print_state(cluster)
         injections = self.options.injections
         if injections:
             try:
                 injected = inject(cluster, injections)
-            except UnknownNode as error:
+            except UnknownNodeError as error:
                 return self.context.fail(f"crm_simulate: Unknown node: {error}", _NO_SUCH)
-            self._say_list("Performing Requested Modifications", injected.items)
-            self.content.append(modifications_element(injected.deeds))
+            self._print_list("Performing Requested Modifications", injected.items)
+            self.content.append(build_modifications_element(injected.deeds))
             for problem in injected.problems:
                 self.context.err(problem + "\n")
             self.cib = injected.cib
-            self._say_date()
+            self._print_date()
             cluster = self.unpack(self.cib)
         self._save("save-input", self.cib.text())
         if not self.options.schedules:
             self._save_cib(self.cib)
             return 0
-        return self._decide(cluster)
+        return self._schedule(cluster)
 
     # time
 
     @property
     def now(self) -> int:
         """The time for the scheduler: from --set-datetime, from the CIB's execution-date, or the current time."""
-        given = self.options.last("set-datetime")
+        given = self.options.get_last("set-datetime")
         if given is not None:
             moment = parse_date(given, self.context.timezone)
             return int(moment.timestamp()) if moment is not None else 0
@@ -153,8 +158,8 @@ class _Simulation:
         recorded = parse_integer(self.cib.root.get("execution-date"))
         return None if recorded is None else max(_FIRST_SECOND, min(recorded, _LAST_SECOND))
 
-    def _say_date(self) -> None:
-        given = self.options.last("set-datetime")
+    def _print_date(self) -> None:
+        given = self.options.get_last("set-datetime")
         recorded = self._recorded_date
         if self.quiet:
             return
@@ -167,89 +172,89 @@ class _Simulation:
 
     # output
 
-    def _say(self, lines: Iterable[str]) -> None:
+    def _print(self, lines: Iterable[str]) -> None:
         if not self.quiet:
             self.context.out("".join(f"{line}\n" for line in lines))
 
-    def _say_list(self, title: str, items: Iterable[str]) -> None:
-        self._say(["", f"{title}:", *(f"  * {item}" for item in items)])
+    def _print_list(self, title: str, items: Iterable[str]) -> None:
+        self._print(["", f"{title}:", *(f"  * {item}" for item in items)])
 
-    def _say_state(self, cluster: Cluster) -> None:
+    def _print_state(self, cluster: WorkingSet) -> None:
         spaced = False
         if cluster.options.maintenance_mode:
-            self._say(["", " " * 14 + "*** Resource management is DISABLED ***"])
-            self._say(["  The cluster will not attempt to start, stop or recover services"])
+            self._print(["", " " * 14 + "*** Resource management is DISABLED ***"])
+            self._print(["  The cluster will not attempt to start, stop or recover services"])
             spaced = True
-        total, disabled, blocked = _instances(cluster)
+        total, disabled, blocked = _count_instances(cluster)
         if disabled or blocked:
             count = f"{disabled} of {total} resource instances DISABLED and {blocked} BLOCKED"
-            self._say([*([""] if spaced else []), f"{count} from further action due to failure"])
+            self._print([*([""] if spaced else []), f"{count} from further action due to failure"])
             spaced = True
-        self._say_status("Current cluster status", cluster, pending=True, spaced=spaced)
+        self._print_status("Current cluster status", cluster, pending=True, spaced=spaced)
 
-    def _say_status(self, title: str, cluster: Cluster, *, pending: bool, spaced: bool) -> None:
-        shown = StatusText(
+    def _print_status(self, title: str, cluster: WorkingSet, *, pending: bool, spaced: bool) -> None:
+        shown = StatusSections(
             pending=pending,
             attributes=self.options.has("show-attrs"),
             failures=self.options.has("show-failcounts"),
         )
-        lines = status_lines(cluster, shown, self.context.calendar_time)
-        self._say([*([""] if spaced else []), f"{title}:", *lines])
+        lines = format_status(cluster, shown, self.context.format_ctime)
+        self._print([*([""] if spaced else []), f"{title}:", *lines])
         name = "cluster_status" if pending else "revised_cluster_status"
-        self.content.append(status_element(name, cluster, shown, self.context))
+        self.content.append(build_status_element(name, cluster, shown, self.context))
 
     # files
 
     def _save(self, option: str, text: str) -> None:
-        path = self.options.last(option)
+        path = self.options.get_last(option)
         if path is not None:
-            self.context.files.write(self.context.path(path), text)
+            self.context.files.write(self.context.resolve_path(path), text)
 
     def _save_cib(self, cib: Cib) -> None:
-        path = self.options.last("xml-file")
+        path = self.options.get_last("xml-file")
         if self.options.has("in-place") and path is not None:
-            self.context.files.write(self.context.path(path), cib.text())
+            self.context.files.write(self.context.resolve_path(path), cib.text())
         self._save("save-output", cib.text())
 
     # the decision
 
-    def unpack(self, cib: Cib) -> Cluster:
+    def unpack(self, cib: Cib) -> WorkingSet:
         """The working set at the time `now`. Fail counts with old names are read, except in the dialect 3.0."""
-        old_names = self.context.dialect.reads_early_histories and old_failures(cib)
-        policy = ReadingPolicy(failures_name_operation=not old_names)
+        old_names = self.context.dialect.reads_early_histories and has_legacy_failures(cib)
+        policy = VersionPolicy(failures_name_operation=not old_names)
         return unpack_cluster(cib, self.now, policy=policy, zone=self.context.timezone)
 
-    def _decide(self, cluster: Cluster) -> int:
+    def _schedule(self, cluster: WorkingSet) -> int:
         decision = decide(cluster, sanitized=True)
-        self._say_scores(decision)
-        self._save("save-graph", transition_xml(decision.graph))
-        self._save("save-dotfile", transition_dot(decision, all_actions=self.options.has("all-actions")))
-        self._say_list("Transition Summary", summary_lines(decision.summary))
-        self.content.append(actions_element(decision.summary, self.context))
+        self._print_scores(decision)
+        self._save("save-graph", render_transition_xml(decision.graph))
+        self._save("save-dotfile", render_transition_dot(decision, all_actions=self.options.has("all-actions")))
+        self._print_list("Transition Summary", summary_lines(decision.summary))
+        self.content.append(build_actions_element(decision.summary, self.context))
         if self.options.simulates:
             return self._execute(decision)
         self._save_cib(self.cib)
         return 0
 
-    def _say_scores(self, decision: Decision) -> None:
+    def _print_scores(self, decision: Decision) -> None:
         scores, utilization = self.options.has("show-scores"), self.options.has("show-utilization")
         if not scores and not utilization:
             return
-        rows = list(score_rows(decision, scores=scores, utilization=utilization))
-        lines = [score_text_of(row) for row in rows]
+        rows = list(collect_score_rows(decision, scores=scores, utilization=utilization))
+        lines = [format_score_row(row) for row in rows]
         name = "utilizations" if not scores else "allocations_utilizations" if utilization else "allocations"
-        self.content.append(Element(name, {}, tuple(score_element(row) for row in rows)))
+        self.content.append(Element(name, {}, tuple(build_score_element(row) for row in rows)))
         if self.quiet:
             self.context.out("".join(f"{line}\n" for line in ["", *lines]))
             return
         title = "Assignment Scores" if scores else "Utilization Information"
-        self._say_list(f"{title} and Utilization Information" if scores and utilization else title, lines)
+        self._print_list(f"{title} and Utilization Information" if scores and utilization else title, lines)
 
     def _execute(self, decision: Decision) -> int:
         cluster = decision.cluster
         specs = (OperationSpec.parse(text) for text in self.options.values.get("op-fail", ()))
         known = {name for leaf in cluster.leaves() for name in (leaf.id, leaf.history_name) if name is not None}
-        played = rehearse(
+        played = simulate_transition(
             self.cib,
             decision.graph,
             known=known,
@@ -258,21 +263,21 @@ class _Simulation:
             fatal_starts=cluster.options.start_failure_is_fatal,
             feature_set=self.cib.root.get("crm_feature_set") or "",
         )
-        self._say(["", "Executing Cluster Transition:"])
-        for line, is_item in step_lines(played.steps):
-            self._say([f"  * {line}" if is_item else line])
-        self.content.append(steps_element(played.steps))
+        self._print(["", "Executing Cluster Transition:"])
+        for line, is_item in format_steps(played.steps):
+            self._print([f"  * {line}" if is_item else line])
+        self.content.append(build_steps_element(played.steps))
         if not played.complete:
             self.context.err("Transition failed: terminated\n")
             self.context.err("An invalid transition was produced\n")
         self._save_cib(played.cib)
-        self._say_date()
+        self._print_date()
         after = self.unpack(played.cib)
-        self._say_status("Revised Cluster Status", after, pending=False, spaced=True)
+        self._print_status("Revised Cluster Status", after, pending=False, spaced=True)
         return 0 if played.complete else _ERROR
 
 
-def _instances(cluster: Cluster) -> tuple[int, int, int]:
+def _count_instances(cluster: WorkingSet) -> tuple[int, int, int]:
     """The numbers of all primitives, of disabled and of blocked ones."""
     total = disabled = blocked = 0
     for leaf in cluster.leaves():

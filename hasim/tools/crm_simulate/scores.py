@@ -6,20 +6,20 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from hasim.cib import Element
-from hasim.cib.score import score_text
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.cib.score import format_score
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.decide import Decision
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.scores import ScoreRecord
 
-__all__ = ["Capacity", "Placed", "Row", "score_element", "score_rows", "score_text_of"]
+__all__ = ["CapacityRow", "Row", "UtilizationRow", "build_score_element", "collect_score_rows", "format_score_row"]
 
 _PLACING = "pcmk__assign_resource"
 
 
 @dataclass(frozen=True, slots=True)
-class Capacity:
+class CapacityRow:
     """The capacity of a node; `comment` is Original or Remaining."""
 
     comment: str
@@ -28,7 +28,7 @@ class Capacity:
 
 
 @dataclass(frozen=True, slots=True)
-class Placed:
+class UtilizationRow:
     """The utilization of a resource on the node that it was assigned to."""
 
     resource: str
@@ -36,52 +36,52 @@ class Placed:
     amounts: Mapping[str, int]
 
 
-Row = ScoreRecord | Capacity | Placed
+Row = ScoreRecord | CapacityRow | UtilizationRow
 
 
-def score_rows(decision: Decision, *, scores: bool, utilization: bool) -> Iterator[Row]:
+def collect_score_rows(decision: Decision, *, scores: bool, utilization: bool) -> Iterator[Row]:
     """The requested rows in the order in which the scheduler made them."""
     if not utilization:
         yield from decision.scores
         return
     cluster = decision.cluster
     last = {record.resource: number for number, record in enumerate(decision.scores) if record.function}
-    yield from (Capacity("Original", node.name, _original_capacity(cluster, node)) for node in cluster.nodes)
+    yield from (CapacityRow("Original", node.name, _get_original_capacity(cluster, node)) for node in cluster.nodes)
     for number, record in enumerate(decision.scores):
         if scores:
             yield record
         leaf = cluster.by_id.get(record.resource)
         if isinstance(leaf, Primitive) and leaf.assigned is not None and last.get(record.resource) == number:
-            yield Placed(leaf.id, leaf.assigned.name, leaf.utilization)
-    yield from (Capacity("Remaining", node.name, node.capacity) for node in cluster.nodes)
+            yield UtilizationRow(leaf.id, leaf.assigned.name, leaf.utilization)
+    yield from (CapacityRow("Remaining", node.name, node.capacity) for node in cluster.nodes)
 
 
-def _original_capacity(cluster: Cluster, node: Node) -> dict[str, int]:
+def _get_original_capacity(cluster: WorkingSet, node: Node) -> dict[str, int]:
     """The capacity of a node before any resource was assigned."""
     placed = [leaf.utilization for leaf in cluster.leaves() if leaf.assigned is node]
     return {name: left + sum(used.get(name, 0) for used in placed) for name, left in node.capacity.items()}
 
 
-def score_text_of(row: Row) -> str:
+def format_score_row(row: Row) -> str:
     """The text of a row."""
     if isinstance(row, ScoreRecord):
         return row.text()
     amounts = "".join(f" {name}={value}" for name, value in row.amounts.items())
-    if isinstance(row, Capacity):
+    if isinstance(row, CapacityRow):
         return f"{row.comment}: {row.node} capacity:{amounts}"
     return f"{_PLACING}: {row.resource} utilization on {row.node}:{amounts}"
 
 
-def score_element(row: Row) -> Element:
+def build_score_element(row: Row) -> Element:
     """The XML element of a row."""
     if isinstance(row, ScoreRecord):
-        score = score_text(row.score)
+        score = format_score(row.score)
         if row.function:
             weight = {"function": row.function, "node": row.node, "score": score, "id": row.resource}
             return Element("node_weight", weight)
         node = {"node": row.node} if row.node else {}
         return Element("promotion_score", {"id": row.resource, "score": score, **node})
     below = tuple(Element(name, {}, (), str(value)) for name, value in row.amounts.items())
-    if isinstance(row, Capacity):
+    if isinstance(row, CapacityRow):
         return Element("capacity", {"node": row.node, "comment": row.comment}, below)
     return Element("utilization", {"resource": row.resource, "node": row.node, "function": _PLACING}, below)

@@ -6,17 +6,23 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 from hasim.cib import Dialect
-from hasim.pacemaker.scheduler.cluster import Cluster
-from hasim.tools.status_format import Entry, Style, node_entries, render, resource_entries
-from hasim.tools.status_format.failures import failure_lines, listed_failures
-from hasim.tools.status_format.node_attributes import attribute_lines, attribute_nodes
-from hasim.tools.status_format.operation_history import failure_summary
+from hasim.pacemaker.scheduler.cluster import WorkingSet
+from hasim.tools.status_format import (
+    DisplayOptions,
+    ListEntry,
+    build_node_entries,
+    build_resource_entries,
+    render_entries,
+)
+from hasim.tools.status_format.failures import format_failure, list_failures
+from hasim.tools.status_format.node_attributes import format_attributes, list_attribute_nodes
+from hasim.tools.status_format.operation_history import build_migration_summary
 
-__all__ = ["StatusText", "status_lines"]
+__all__ = ["StatusSections", "format_status"]
 
 
 @dataclass(frozen=True, slots=True)
-class StatusText:
+class StatusSections:
     """The optional parts of the status."""
 
     pending: bool = True
@@ -26,30 +32,34 @@ class StatusText:
     """Fail counts and failed operations."""
 
 
-def status_lines(cluster: Cluster, shown: StatusText, calendar: Callable[[float], str]) -> Sequence[str]:
+def format_status(cluster: WorkingSet, shown: StatusSections, calendar: Callable[[float], str]) -> Sequence[str]:
     """The lines below the title; `calendar` turns epoch seconds into text."""
-    style = Style(Dialect.V3_0, inactive=True, pending=shown.pending)
+    style = DisplayOptions(Dialect.V3_0, inactive=True, pending=shown.pending)
     lines: list[str] = []
     if cluster.nodes:
-        lines += _section("Node List", node_entries(cluster, style))
+        lines += _format_section("Node List", build_node_entries(cluster, style))
         lines.append("")
-    lines += _section("Full List of Resources", resource_entries(cluster, style) or [Entry("No resources")])
+    lines += _format_section(
+        "Full List of Resources", build_resource_entries(cluster, style) or [ListEntry("No resources")]
+    )
     if shown.attributes:
-        nodes = attribute_nodes(cluster, style)
+        nodes = list_attribute_nodes(cluster, style)
         found = [
-            Entry(f"Node: {node.name}", tuple(Entry(line) for line in attribute_lines(node, style)), heading=True)
+            ListEntry(
+                f"Node: {node.name}", tuple(ListEntry(line) for line in format_attributes(node, style)), heading=True
+            )
             for node in nodes
         ]
-        lines += ["", *_section("Node Attributes", found)] if found else []
+        lines += ["", *_format_section("Node Attributes", found)] if found else []
     if shown.failures:
-        counts = failure_summary(cluster, style, calendar)
-        lines += ["", *_section("Migration Summary", counts)] if counts else []
-        detailed = Style(Dialect.V3_0, inactive=True, detail=True)
-        listed = listed_failures(cluster, style)
-        failed = [Entry(line) for each in listed for line in failure_lines(each, detailed, calendar)]
-        lines += ["", *_section("Failed Resource Actions", failed)] if failed else []
+        counts = build_migration_summary(cluster, style, calendar)
+        lines += ["", *_format_section("Migration Summary", counts)] if counts else []
+        detailed = DisplayOptions(Dialect.V3_0, inactive=True, detail=True)
+        listed = list_failures(cluster, style)
+        failed = [ListEntry(line) for each in listed for line in format_failure(each, detailed, calendar)]
+        lines += ["", *_format_section("Failed Resource Actions", failed)] if failed else []
     return lines
 
 
-def _section(title: str, entries: Sequence[Entry]) -> list[str]:
-    return [f"  * {title}:", *render(entries, Dialect.V3_0, depth=1)]
+def _format_section(title: str, entries: Sequence[ListEntry]) -> list[str]:
+    return [f"  * {title}:", *render_entries(entries, Dialect.V3_0, depth=1)]

@@ -5,22 +5,22 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from hasim.pacemaker.scheduler.summary_text import summary_lines
-from hasim.pacemaker.simulate.transition import Step
+from hasim.pacemaker.simulate.transition import SimulatedAction
 
-__all__ = ["step_lines", "summary_lines"]
+__all__ = ["format_steps", "summary_lines"]
 
 
-def step_lines(steps: Iterable[Step]) -> Iterator[tuple[str, bool]]:
+def format_steps(steps: Iterable[SimulatedAction]) -> Iterator[tuple[str, bool]]:
     """The lines about the executed steps: (text, whether it is a list item)."""
     for step in steps:
-        yield _step(step), True
+        yield _format_step(step), True
         if step.failed is not None:
             yield f"Pretending action {step.action.id} failed with rc={step.failed.rc}", False
             for attribute, value, id in step.notes:
                 yield f"Injecting attribute {attribute}={value} into /node_state '{id}'", True
 
 
-def _step(step: Step) -> str:
+def _format_step(step: SimulatedAction) -> str:
     action = step.action
     if action.kind == "pseudo_event":
         where = f" on {action.node}" if action.node else ""

@@ -8,38 +8,38 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from hasim.cib import Element
-from hasim.linux.programs.context import Context
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.linux.programs.context import ProgramContext
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.summary import ResourceRow, Summary
-from hasim.pacemaker.simulate.injection import Deed
-from hasim.pacemaker.simulate.transition import Step
-from hasim.tools.crm_mon.options import Screen, Section
-from hasim.tools.crm_mon.status_report import Page
-from hasim.tools.crm_mon.xml_output import screen_elements
-from hasim.tools.crm_simulate.status_text import StatusText
-from hasim.tools.options import Parsed
-from hasim.tools.status_format import Style
-from hasim.tools.status_format.labels import role_text
+from hasim.pacemaker.scheduler.summary import ResourceRow, TransitionSummary
+from hasim.pacemaker.simulate.injection import InjectedChange
+from hasim.pacemaker.simulate.transition import SimulatedAction
+from hasim.tools.crm_mon.options import MonitorOptions, Section
+from hasim.tools.crm_mon.status_report import StatusReport
+from hasim.tools.crm_mon.xml_output import build_sections
+from hasim.tools.crm_simulate.status_text import StatusSections
+from hasim.tools.options import ParsedArgs
+from hasim.tools.status_format import DisplayOptions
+from hasim.tools.status_format.labels import format_role
 
-__all__ = ["actions_element", "modifications_element", "status_element", "steps_element"]
+__all__ = ["build_actions_element", "build_modifications_element", "build_status_element", "build_steps_element"]
 
 
-def status_element(name: str, cluster: Cluster, shown: StatusText, context: Context) -> Element:
+def build_status_element(name: str, cluster: WorkingSet, shown: StatusSections, context: ProgramContext) -> Element:
     """The status of a cluster, in the form of this dialect's crm_mon."""
     sections: set[Section] = {"nodes", "resources"}
     if shown.attributes:
         sections.add("attributes")
     if shown.failures:
         sections |= {"failcounts", "failures"}
-    style = Style(context.dialect, inactive=True, pending=shown.pending)
-    screen = Screen(Parsed(), frozenset(sections), form="xml")
-    page = Page(cluster, screen, style, context.calendar_time, context.date_text, context.now)
+    style = DisplayOptions(context.dialect, inactive=True, pending=shown.pending)
+    screen = MonitorOptions(ParsedArgs(), frozenset(sections), form="xml")
+    page = StatusReport(cluster, screen, style, context.format_ctime, context.format_iso_date, context.now)
     wanted = ("nodes", "resources", "node_attributes", "node_history", "failures")
-    return Element(name, {}, tuple(each for each in screen_elements(page) if each.tag in wanted))
+    return Element(name, {}, tuple(each for each in build_sections(page) if each.tag in wanted))
 
 
-def modifications_element(deeds: Iterable[Deed]) -> Element:
+def build_modifications_element(deeds: Iterable[InjectedChange]) -> Element:
     """The changes that were made in the CIB before scheduling."""
     attributes, found = {}, []
     for deed in deeds:
@@ -48,17 +48,17 @@ def modifications_element(deeds: Iterable[Deed]) -> Element:
         elif deed.kind == "operation":
             found.append(Element("inject_spec", {"spec": deed.name}))
         elif deed.kind == "attribute":
-            found.append(_attribute(deed.name, deed.value, deed.node))
+            found.append(_build_attribute(deed.name, deed.value, deed.node))
         else:
             found.append(Element(f"modify_{deed.kind}", {"action": deed.word, deed.kind: deed.name}))
     return Element("modifications", attributes, tuple(found))
 
 
-def _attribute(name: str, value: str, node: str) -> Element:
+def _build_attribute(name: str, value: str, node: str) -> Element:
     return Element("inject_attr", {"name": name, "value": value, "node_path": "/node_state", "cib_node": node})
 
 
-def actions_element(summary: Summary, context: Context) -> Element:
+def build_actions_element(summary: TransitionSummary, context: ProgramContext) -> Element:
     """The planned actions of the transition."""
     found = []
     for fence in summary.fencing:
@@ -66,7 +66,7 @@ def actions_element(summary: Summary, context: Context) -> Element:
         attributes = {"task": f"Fence ({fence.operation})", "node": node, "reason": str(fence.reason)}
         found.append(Element("node_action", attributes))
     for row in summary.resources:
-        attributes = {"action": row.verb.lower(), "resource": row.resource, **_places(row, context)}
+        attributes = {"action": row.verb.lower(), "resource": row.resource, **_get_node_attributes(row, context)}
         if row.reason:
             attributes["reason"] = str(row.reason)
         if not row.runnable:
@@ -75,9 +75,9 @@ def actions_element(summary: Summary, context: Context) -> Element:
     return Element("actions", {}, tuple(found))
 
 
-def _places(row: ResourceRow, context: Context) -> dict[str, str]:
+def _get_node_attributes(row: ResourceRow, context: ProgramContext) -> dict[str, str]:
     """The attributes for the nodes and roles before and after an action."""
-    role, then = ({name: role_text(each, context.dialect)} for name, each in _roles(row))
+    role, then = ({name: format_role(each, context.dialect)} for name, each in _get_role_attributes(row))
     with_roles = row.role > Role.STARTED or row.next_role > Role.UNPROMOTED
     same_role, same_host = row.role is row.next_role, row.origin == row.destination
     source, dest = {"source": row.origin}, {"dest": row.destination}
@@ -95,16 +95,16 @@ def _places(row: ResourceRow, context: Context) -> dict[str, str]:
     return role | source | then | dest
 
 
-def _roles(row: ResourceRow) -> tuple[tuple[str, Role], tuple[str, Role]]:
+def _get_role_attributes(row: ResourceRow) -> tuple[tuple[str, Role], tuple[str, Role]]:
     return ("role", row.role), ("next-role", row.next_role)
 
 
-def steps_element(steps: Iterable[Step]) -> Element:
+def build_steps_element(steps: Iterable[SimulatedAction]) -> Element:
     """The executed steps of the transition."""
-    return Element("transition", {}, tuple(each for step in steps for each in _step(step)))
+    return Element("transition", {}, tuple(each for step in steps for each in _build_step(step)))
 
 
-def _step(step: Step) -> Iterator[Element]:
+def _build_step(step: SimulatedAction) -> Iterator[Element]:
     action = step.action
     if action.kind == "pseudo_event":
         yield Element("pseudo_action", {"task": action.operation_key, **({"node": action.node} if action.node else {})})
@@ -121,4 +121,4 @@ def _step(step: Step) -> Iterator[Element]:
             "rsc_action", {"resource": step.resource, "op": action.operation, "node": action.node, **interval}
         )
     for attribute, value, id in step.notes if step.failed is not None else ():
-        yield _attribute(attribute, value, id)
+        yield _build_attribute(attribute, value, id)

@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from functools import cache
 
 from hasim.cib import Element
-from hasim.pacemaker.agents import Agent as Simulated
-from hasim.pacemaker.agents.all import registered
+from hasim.pacemaker.agents import ResourceAgent as Simulated
+from hasim.pacemaker.agents.all import list_agents
 from hasim.tools.crmsh.agent_data import AGENTS
 
 FENCING_PARAMETERS = (
@@ -31,7 +31,7 @@ FENCING_PARAMETERS = (
 
 
 @dataclass(frozen=True, slots=True)
-class Parameter:
+class AgentParameter:
     """A parameter of an agent; `unique` says that no two resources may have the same value."""
 
     name: str
@@ -40,7 +40,7 @@ class Parameter:
 
 
 @dataclass(frozen=True, slots=True)
-class Action:
+class AgentAction:
     """An action of an agent, and the values that the agent advises for it: timeout, interval, role, depth."""
 
     name: str
@@ -48,19 +48,19 @@ class Action:
 
 
 @dataclass(frozen=True, slots=True)
-class Agent:
+class AgentMetadata:
     """The meta-data of a resource agent; its name is ``class:[provider:]type``."""
 
     name: str
-    parameters: Mapping[str, Parameter]
-    actions: tuple[Action, ...]
+    parameters: Mapping[str, AgentParameter]
+    actions: tuple[AgentAction, ...]
 
     @property
     def class_(self) -> str:
         """The class of the agent: ocf, stonith, systemd, ..."""
         return self.name.split(":", 1)[0]
 
-    def advised(self, action: str, what: str, role: str | None = None, depth: str | None = None) -> str | None:
+    def get_advised(self, action: str, what: str, role: str | None = None, depth: str | None = None) -> str | None:
         """The advised value of an action, for a monitor the one for this role or depth; None if there is no advice."""
         named = [each for each in self.actions if each.name == action]
         if not named:
@@ -78,7 +78,7 @@ class Agent:
 
 
 @cache
-def _table() -> dict[str, tuple[list[str], list[str]]]:
+def _load_table() -> dict[str, tuple[list[str], list[str]]]:
     """The parsed table: full name -> (parameters, actions), both still with the marks of the table."""
     table: dict[str, tuple[list[str], list[str]]] = {}
     name = ""
@@ -97,7 +97,7 @@ _added: ContextVar[Callable[[str], bool]] = ContextVar("added", default=lambda n
 
 
 @contextmanager
-def added_agents(there: Callable[[str], bool]) -> Iterator[None]:
+def use_extra_agents(there: Callable[[str], bool]) -> Iterator[None]:
     """Let the tools know the agents of further packages, as far as ``there`` says that they are on the machine."""
     token = _added.set(there)
     try:
@@ -106,78 +106,84 @@ def added_agents(there: Callable[[str], bool]) -> Iterator[None]:
         _added.reset(token)
 
 
-def _simulated() -> dict[str, Simulated]:
+def _list_simulated_agents() -> dict[str, Simulated]:
     """Simulated OCF agents that are not in the table, such as those of a lesson; their classes describe them."""
-    found = {name: each for name, each in registered().items() if name.startswith("ocf:") and name not in _table()}
+    found = {
+        name: each for name, each in list_agents().items() if name.startswith("ocf:") and name not in _load_table()
+    }
     return {name: each for name, each in found.items() if each.has_metadata or _added.get()(name)}
 
 
-def providers(type_: str) -> list[str]:
+def find_providers(type_: str) -> list[str]:
     """The providers that have an OCF agent of this type, sorted."""
-    names = (name for name in (*_table(), *_simulated()) if name.startswith("ocf:") and name.endswith(f":{type_}"))
+    names = (
+        name
+        for name in (*_load_table(), *_list_simulated_agents())
+        if name.startswith("ocf:") and name.endswith(f":{type_}")
+    )
     return sorted(name.split(":")[1] for name in names)
 
 
-def agent_names() -> list[str]:
+def list_agent_names() -> list[str]:
     """The full names of all known agents, sorted."""
-    return sorted([*_table(), *_simulated()])
+    return sorted([*_load_table(), *_list_simulated_agents()])
 
 
-def agent(name: str) -> Agent | None:
+def get_agent(name: str) -> AgentMetadata | None:
     """The agent with this full name; None if it is not installed.
 
     Services of systemd (classes systemd and service) have no parameters and all the same advised values.
     """
-    found = _simulated().get(name)
-    return _listed(name) if found is None else _described(name, found)
+    found = _list_simulated_agents().get(name)
+    return _make_table_metadata(name) if found is None else _make_simulated_metadata(name, found)
 
 
-def _described(name: str, simulated: Simulated) -> Agent:
-    parameters = {each: Parameter(each, each in simulated.required) for each in simulated.parameters}
+def _make_simulated_metadata(name: str, simulated: Simulated) -> AgentMetadata:
+    parameters = {each: AgentParameter(each, each in simulated.required) for each in simulated.parameters}
     interval = {"monitor": {"interval": "10s"}}
     actions = simulated.actions().items()
-    listed = (Action(each, {"timeout": f"{timeout}s", **interval.get(each, {})}) for each, timeout in actions)
-    return Agent(name, parameters, tuple(listed))
+    listed = (AgentAction(each, {"timeout": f"{timeout}s", **interval.get(each, {})}) for each, timeout in actions)
+    return AgentMetadata(name, parameters, tuple(listed))
 
 
 @cache
-def _listed(name: str) -> Agent | None:
+def _make_table_metadata(name: str) -> AgentMetadata | None:
     class_ = name.split(":", 1)[0]
     if class_ in ("systemd", "service"):
-        return _service(name)
-    if name not in _table():
+        return _make_service_metadata(name)
+    if name not in _load_table():
         return None
-    parameters, actions = _table()[name]
-    listed = [_parameter(each) for each in parameters]
+    parameters, actions = _load_table()[name]
+    listed = [_parse_parameter(each) for each in parameters]
     if class_ == "stonith":
-        listed += [Parameter(each) for each in FENCING_PARAMETERS]
-    actions_listed = tuple(_action(each) for each in " ".join(actions).split("; ") if each)
-    return Agent(name, {each.name: each for each in listed}, actions_listed)
+        listed += [AgentParameter(each) for each in FENCING_PARAMETERS]
+    actions_listed = tuple(_parse_action(each) for each in " ".join(actions).split("; ") if each)
+    return AgentMetadata(name, {each.name: each for each in listed}, actions_listed)
 
 
-def _parameter(text: str) -> Parameter:
+def _parse_parameter(text: str) -> AgentParameter:
     name = text.rstrip("!~")
     marks = text[len(name) :]
-    return Parameter(name, "!" in marks, "~" in marks)
+    return AgentParameter(name, "!" in marks, "~" in marks)
 
 
-def _action(text: str) -> Action:
+def _parse_action(text: str) -> AgentAction:
     name, *advice = text.split()
-    return Action(name, dict(each.split("=", 1) for each in advice))
+    return AgentAction(name, dict(each.split("=", 1) for each in advice))
 
 
-def _service(name: str) -> Agent:
+def _make_service_metadata(name: str) -> AgentMetadata:
     advice = {"start": "100", "stop": "100", "status": "100"}
-    monitor = Action("monitor", {"timeout": "100", "interval": "60"})
-    return Agent(name, {}, (*(Action(each, {"timeout": advice[each]}) for each in advice), monitor))
+    monitor = AgentAction("monitor", {"timeout": "100", "interval": "60"})
+    return AgentMetadata(name, {}, (*(AgentAction(each, {"timeout": advice[each]}) for each in advice), monitor))
 
 
-def agent_of(element: Element) -> Agent | None:
+def get_resource_agent(element: Element) -> AgentMetadata | None:
     """The agent of a primitive or template; None if it is not installed."""
-    return agent(agent_name(element))
+    return get_agent(get_agent_name(element))
 
 
-def agent_name(element: Element) -> str:
+def get_agent_name(element: Element) -> str:
     """The full name of the agent of a primitive or template; the provider of an OCF agent defaults to heartbeat."""
     class_, type_ = element.get("class") or "", element.get("type") or ""
     return f"ocf:{element.get('provider') or 'heartbeat'}:{type_}" if class_ == "ocf" else f"{class_}:{type_}"

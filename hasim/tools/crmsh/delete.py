@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from hasim.tools.crmsh import references
-from hasim.tools.crmsh.draft_cib import Draft
-from hasim.tools.crmsh.formatter.configuration import shown_order
-from hasim.tools.crmsh.object_index import Item
+from hasim.tools.crmsh.draft_cib import DraftCib
+from hasim.tools.crmsh.formatter.configuration import sort_for_display
+from hasim.tools.crmsh.object_index import CibObject
 from hasim.tools.crmsh.object_kinds import CONSTRAINT_TAGS, CONTAINER_TAGS, RESOURCE_TAGS
 
 
-def delete(draft: Draft, ids: Sequence[str], *, force: bool = False, quiet: bool = False) -> bool:
+def delete(draft: DraftCib, ids: Sequence[str], *, force: bool = False, quiet: bool = False) -> bool:
     """Delete objects and those that depend on them. False if one does not exist (unless `force`) or is running."""
     whole = True
-    chosen: list[Item] = []
+    chosen: list[CibObject] = []
     for id_ in ids:
         item = draft.inventory.find(id_)
         if item is None:
@@ -22,7 +22,7 @@ def delete(draft: Draft, ids: Sequence[str], *, force: bool = False, quiet: bool
                 draft.messages.error(f"object {id_} does not exist")
                 whole = False
             continue
-        users = _users_of_template(draft, item, chosen, ids)
+        users = _find_template_users(draft, item, chosen, ids)
         running = next((each.id for each in [item, *users] if not draft.can_delete(each.id)), None)
         if running is not None:
             draft.messages.error(f"resource {running} is running, can't delete it")
@@ -31,24 +31,26 @@ def delete(draft: Draft, ids: Sequence[str], *, force: bool = False, quiet: bool
         for each in users:
             draft.messages.info(f"hanging {each} deleted")
         chosen += [*users, item]
-    for name, is_node in [(item.id, item.is_node) for item in reversed(shown_order(chosen))]:
-        found = draft.inventory.node(name) if is_node else draft.inventory.find(name)
+    for name, is_node in [(item.id, item.is_node) for item in reversed(sort_for_display(chosen))]:
+        found = draft.inventory.find_node(name) if is_node else draft.inventory.find(name)
         if found is not None:
             _delete_with_parent(draft, found, quiet)
     return whole
 
 
-def _users_of_template(draft: Draft, item: Item, chosen: list[Item], ids: Sequence[str]) -> list[Item]:
+def _find_template_users(
+    draft: DraftCib, item: CibObject, chosen: list[CibObject], ids: Sequence[str]
+) -> list[CibObject]:
     """The primitives that use a template and are deleted with it."""
     if item.kind.keyword != "rsc_template":
         return []
-    users = [each for each in draft.inventory.of("primitive") if each.element.get("template") == item.id]
+    users = [each for each in draft.inventory.select("primitive") if each.element.get("template") == item.id]
     return [each for each in users if each not in chosen and each.id not in ids]
 
 
-def _delete_with_parent(draft: Draft, item: Item, quiet: bool) -> None:
+def _delete_with_parent(draft: DraftCib, item: CibObject, quiet: bool) -> None:
     """Delete an object, and its container if it is the only member."""
-    if item.parent is not None and len(draft.members(item.parent)) == 1:
+    if item.parent is not None and len(draft.list_members(item.parent)) == 1:
         name = item.id
         _delete_with_parent(draft, item.parent, quiet)
         found = draft.inventory.find(name)
@@ -58,54 +60,54 @@ def _delete_with_parent(draft: Draft, item: Item, quiet: bool) -> None:
     remove(draft, item, quiet=quiet)
 
 
-def remove(draft: Draft, item: Item, *, quiet: bool = False) -> None:
+def remove(draft: DraftCib, item: CibObject, *, quiet: bool = False) -> None:
     """Remove one object. Its members are kept; it is removed from tags and constraints, and these if they become empty.
 
     A constraint on a container passes to its first member. With `quiet` there are no messages about removals.
     """
-    freed = draft.inventory.children(item)
-    draft.cut(item)
+    freed = draft.inventory.list_children(item)
+    draft.detach(item)
     draft.changed.pop((item.is_node, item.id), None)
     for child in freed:
         draft.append(child.kind, child.element)
     draft.removed = True
-    _leave_tags(draft, item, quiet)
+    _remove_from_tags(draft, item, quiet)
     if item.element.tag in RESOURCE_TAGS:
-        for name in [constraint.id for constraint in draft.constraints_on(item.id)]:
-            _leave_constraint(draft, name, item, freed, quiet)
+        for name in [constraint.id for constraint in draft.find_constraints(item.id)]:
+            _remove_from_constraint(draft, name, item, freed, quiet)
 
 
-def _leave_tags(draft: Draft, item: Item, quiet: bool) -> None:
-    tags = draft.inventory.of("tag")
+def _remove_from_tags(draft: DraftCib, item: CibObject, quiet: bool) -> None:
+    tags = draft.inventory.select("tag")
     for name in [tag.id for tag in tags if any(each.id == item.id for each in tag.element.children)]:
-        tag = draft.inventory.resource(name)
+        tag = draft.inventory.find_resource(name)
         if tag is None:
             continue
         left = [each for each in tag.element.children if each.id != item.id]
         draft.replace(tag, tag.element.with_children(left))
         if not any(each.tag == "obj_ref" for each in left):
-            found = draft.inventory.resource(name)
+            found = draft.inventory.find_resource(name)
             assert found is not None
             remove(draft, found, quiet=quiet)
             if not quiet:
                 draft.messages.info(f"hanging {tag} deleted")
 
 
-def _leave_constraint(draft: Draft, name: str, item: Item, freed: list[Item], quiet: bool) -> None:
-    constraint = draft.inventory.resource(name)
+def _remove_from_constraint(draft: DraftCib, name: str, item: CibObject, freed: list[CibObject], quiet: bool) -> None:
+    constraint = draft.inventory.find_resource(name)
     if constraint is None:
         return
     if references.is_simple(constraint.element) and freed:
         draft.redirect(constraint, item.id, freed[0].id)
-        constraint = draft.inventory.resource(name)
+        constraint = draft.inventory.find_resource(name)
         assert constraint is not None
-    element = references.without(constraint.element, item.id)
+    element = references.remove_reference(constraint.element, item.id)
     lost = element is not constraint.element
     if lost:
         draft.replace(constraint, element)
-        constraint = draft.inventory.resource(name)
+        constraint = draft.inventory.find_resource(name)
         assert constraint is not None
-    if references.is_pointless(element, item.id):
+    if references.is_degenerate(element, item.id):
         remove(draft, constraint, quiet=quiet)
         if not quiet:
             draft.messages.info(f"hanging {constraint} deleted")
@@ -113,9 +115,9 @@ def _leave_constraint(draft: Draft, name: str, item: Item, freed: list[Item], qu
         draft.messages.info(f"constraint {constraint} updated")
 
 
-def rename(draft: Draft, old: str, new: str, *, live: bool = False) -> bool:
+def rename(draft: DraftCib, old: str, new: str, *, live: bool = False) -> bool:
     """Rename an object, also in the constraints that name it. False if that is not possible."""
-    if new in draft.inventory.ids():
+    if new in draft.inventory.copy_ids():
         draft.messages.error(f"{new}: id is already in use")
         return False
     item = draft.inventory.find(old)
@@ -131,18 +133,18 @@ def rename(draft: Draft, old: str, new: str, *, live: bool = False) -> bool:
         draft.messages.error("cannot rename nodes")
         return False
     if item.element.tag in RESOURCE_TAGS:
-        for name in [constraint.id for constraint in draft.constraints_on(old)]:
-            constraint = draft.inventory.resource(name)
+        for name in [constraint.id for constraint in draft.find_constraints(old)]:
+            constraint = draft.inventory.find_resource(name)
             if constraint is not None:
                 draft.redirect(constraint, old, new)
     found = draft.inventory.find(old)
     assert found is not None
     draft.cib = draft.cib.edit(found.element, found.element.with_attributes({"id": new}))
-    draft.mark(new, is_node=found.is_node)
+    draft.mark_changed(new, is_node=found.is_node)
     return True
 
 
-def erase(draft: Draft, *, force: bool = False) -> bool:
+def erase(draft: DraftCib, *, force: bool = False) -> bool:
     """Delete everything except the nodes. If a resource is running, nothing is deleted and the result is False.
 
     An object that was already removed with another one, such as a tag whose members are gone, is reported as missing
@@ -153,7 +155,7 @@ def erase(draft: Draft, *, force: bool = False) -> bool:
         for item in draft.inventory.items
         if not item.is_node
         and item.element.tag not in CONSTRAINT_TAGS
-        and not (item.element.tag in CONTAINER_TAGS and draft.members(item))
+        and not (item.element.tag in CONTAINER_TAGS and draft.list_members(item))
     ]
     running = [item.id for item in objects if not draft.can_delete(item.id)]
     for id_ in running:
@@ -166,9 +168,9 @@ def erase(draft: Draft, *, force: bool = False) -> bool:
     return True
 
 
-def erase_nodes(draft: Draft) -> None:
+def erase_nodes(draft: DraftCib) -> None:
     """Delete the nodes."""
-    for item in draft.inventory.of("node"):
-        found = draft.inventory.node(item.id)
+    for item in draft.inventory.select("node"):
+        found = draft.inventory.find_node(item.id)
         if found is not None:
             remove(draft, found)

@@ -10,48 +10,48 @@ from collections.abc import Callable, Iterable
 
 from hasim.cib import Cib, Dialect, Element
 from hasim.tools.crmsh import references
-from hasim.tools.crmsh.message import Messages
-from hasim.tools.crmsh.object_index import Inventory, Item
-from hasim.tools.crmsh.object_kinds import CONSTRAINT_TAGS, RESOURCE_TAGS, Kind, children_of
-from hasim.tools.crmsh.parser.cursor import Surroundings
-from hasim.tools.crmsh.schema import Schema
+from hasim.tools.crmsh.message import DiagnosticList
+from hasim.tools.crmsh.object_index import CibObject, ObjectIndex
+from hasim.tools.crmsh.object_kinds import CONSTRAINT_TAGS, RESOURCE_TAGS, ObjectKind, list_child_resources
+from hasim.tools.crmsh.parser.cursor import ParseContext
+from hasim.tools.crmsh.schema import CibSchema
 
 Key = tuple[bool, str]
 """The key of an object: whether it is a node, and its id."""
 
 
-def _nowhere(_: str) -> bool:
+def _is_never_running(_: str) -> bool:
     return False
 
 
-class Draft:
+class DraftCib:
     """A CIB that is being edited, with the objects that have changed and the messages about the edits."""
 
     def __init__(
-        self, cib: Cib, *, is_running: Callable[[str], bool] = _nowhere, dialect: Dialect = Dialect.V2_1
+        self, cib: Cib, *, is_running: Callable[[str], bool] = _is_never_running, dialect: Dialect = Dialect.V2_1
     ) -> None:
         self.base = cib
         self.dialect = dialect
         """The release whose crmsh edits it."""
         self.cib = cib
-        self.messages = Messages()
+        self.messages = DiagnosticList()
         self.changed: dict[Key, None] = {}
         """The objects that were added or changed, in that order."""
         self.removed = False
         """Whether an object was removed."""
         self.is_running = is_running
-        self._inventory: tuple[Cib, Inventory] | None = None
+        self._inventory: tuple[Cib, ObjectIndex] | None = None
 
     @property
-    def schema(self) -> Schema:
+    def schema(self) -> CibSchema:
         """The CIB's schema."""
-        return Schema(self.cib.root.get("validate-with") or "")
+        return CibSchema(self.cib.root.get("validate-with") or "")
 
     @property
-    def inventory(self) -> Inventory:
+    def inventory(self) -> ObjectIndex:
         """The current objects."""
         if self._inventory is None or self._inventory[0] is not self.cib:
-            self._inventory = (self.cib, Inventory(self.cib.configuration))
+            self._inventory = (self.cib, ObjectIndex(self.cib.configuration))
         return self._inventory[1]
 
     @property
@@ -59,51 +59,51 @@ class Draft:
         """Whether there is anything to commit."""
         return bool(self.changed) or self.removed
 
-    def surroundings(self, *, strict: bool = False) -> Surroundings:
+    def make_parse_context(self, *, strict: bool = False) -> ParseContext:
         """The context for parsing statements: the current objects and the schema."""
-        return Surroundings(
+        return ParseContext(
             schema=self.schema,
             messages=self.messages,
             node_names=self.inventory.node_names,
-            find=self.element,
-            tag_of=self._tag_of,
+            find=self.find_element,
+            tag_of=self._get_tag,
             exists=self.inventory.has_id,
             dialect=self.dialect,
             strict=strict,
         )
 
-    def element(self, id_: str) -> Element | None:
+    def find_element(self, id_: str) -> Element | None:
         """The element of the object with this id, nodes excepted."""
-        item = self.inventory.resource(id_)
+        item = self.inventory.find_resource(id_)
         return item.element if item is not None else None
 
-    def _tag_of(self, id_: str) -> str:
-        item = self.inventory.resource(id_)
+    def _get_tag(self, id_: str) -> str:
+        item = self.inventory.find_resource(id_)
         return item.kind.tag if item is not None else ""
 
-    def mark(self, item_id: str, *, is_node: bool = False) -> None:
+    def mark_changed(self, item_id: str, *, is_node: bool = False) -> None:
         """Record that an object was added or changed."""
         self.changed[is_node, item_id] = None
 
-    def replace(self, item: Item, element: Element) -> None:
+    def replace(self, item: CibObject, element: Element) -> None:
         """Replace the element of an object."""
         if element is not item.element:
             self.cib = self.cib.edit(item.element, element)
         self.touch(item)
 
-    def touch(self, item: Item) -> None:
+    def touch(self, item: CibObject) -> None:
         """Record that an object was changed, and the containers that it is in."""
-        self.mark(item.id, is_node=item.is_node)
+        self.mark_changed(item.id, is_node=item.is_node)
         if item.parent is not None:
             self.touch(item.parent)
 
-    def in_order(self, items: Iterable[Item]) -> list[Item]:
+    def list_objects(self, items: Iterable[CibObject]) -> list[CibObject]:
         """The objects in crm's order: those of the original CIB, then new ones in the order of their creation."""
-        before = {(item.is_node, item.id) for item in Inventory(self.base.configuration).items}
+        before = {(item.is_node, item.id) for item in ObjectIndex(self.base.configuration).items}
         born = {key: place for place, key in enumerate(self.changed) if key not in before}
         return sorted(items, key=lambda item: born.get((item.is_node, item.id), -1))
 
-    def append(self, kind: Kind, element: Element) -> None:
+    def append(self, kind: ObjectKind, element: Element) -> None:
         """Add an element at the end of the section of its kind, which is created if it is missing."""
         configuration = self.cib.configuration
         if kind.section == "configuration":
@@ -112,54 +112,58 @@ class Draft:
         section = configuration.first(kind.section) or Element(kind.section)
         self.cib = self.cib.with_section(section.with_child(element))
 
-    def cut(self, item: Item) -> None:
+    def detach(self, item: CibObject) -> None:
         """Remove an object's element with everything in it."""
         self.cib = self.cib.edit(item.element, None)
 
-    def constraints_on(self, resource: str) -> list[Item]:
+    def find_constraints(self, resource: str) -> list[CibObject]:
         """The constraints that name a resource."""
-        return [item for item in self.inventory.items if references.mentions(item.element, resource)]
+        return [item for item in self.inventory.items if references.refers_to(item.element, resource)]
 
     def can_delete(self, id_: str) -> bool:
         """Whether an object may be deleted: everything except running, managed resources other than groups."""
-        item = self.inventory.resource(id_)
+        item = self.inventory.find_resource(id_)
         if item is None or item.element.tag not in RESOURCE_TAGS:
             return True
         return not self.is_running(id_) or item.element.tag == "group" or not self._is_managed(item.element)
 
     def _is_managed(self, resource: Element) -> bool:
         config = self.cib.crm_config.first("cluster_property_set")
-        if _value(config, "maintenance-mode") in ("true", "1"):
+        if _get_value(config, "maintenance-mode") in ("true", "1"):
             return False
         defaults = self.cib.rsc_defaults.first("meta_attributes")
         for found in (
-            _value(resource.first("meta_attributes"), "is-managed"),
-            _value(defaults, "is-managed"),
-            _value(config, "is-managed-default"),
+            _get_value(resource.first("meta_attributes"), "is-managed"),
+            _get_value(defaults, "is-managed"),
+            _get_value(config, "is-managed-default"),
         ):
             if found:
                 return found in ("true", "1")
         return True
 
-    def redirect(self, constraint: Item, old: str, new: str) -> None:
+    def redirect(self, constraint: CibObject, old: str, new: str) -> None:
         """Replace the resource `old` by `new` in a constraint, with a message."""
-        element = references.renamed(constraint.element, old, new)
+        element = references.rename_reference(constraint.element, old, new)
         if element is not constraint.element:
             self.replace(constraint, element)
             self.messages.info(f"modified {constraint} from {old} to {new}")
 
-    def missing_references(self, item: Item) -> list[str]:
+    def find_missing_references(self, item: CibObject) -> list[str]:
         """The resources that a constraint names but that do not exist."""
         if item.element.tag not in CONSTRAINT_TAGS:
             return []
-        return [id_ for id_ in references.named_resources(item.element) if self.inventory.resource(id_) is None]
+        return [
+            id_
+            for id_ in references.list_referenced_resources(item.element)
+            if self.inventory.find_resource(id_) is None
+        ]
 
-    def members(self, item: Item) -> list[str]:
+    def list_members(self, item: CibObject) -> list[str]:
         """The ids of the resources directly in a container."""
-        return [child.id for child in children_of(item.element)]
+        return [child.id for child in list_child_resources(item.element)]
 
 
-def _value(attributes: Element | None, name: str) -> str | None:
+def _get_value(attributes: Element | None, name: str) -> str | None:
     pairs = attributes.all("nvpair") if attributes is not None else []
     value = next((pair.get("value") for pair in pairs if pair.get("name") == name), None)
     return value.lower() if value else None

@@ -20,7 +20,7 @@ _MICROSECONDS = {
 }
 
 
-def milliseconds(text: str | None) -> int:
+def parse_milliseconds(text: str | None) -> int:
     """A duration in milliseconds; a number without a unit means seconds. -1 for an invalid text."""
     match = _TIME.match(text or "")
     if match is None or (match[2] or "").lower() not in _MICROSECONDS:

@@ -53,7 +53,7 @@ _IDENTITY = {
 """The attributes that identify an element among its earlier siblings; for other elements the tag is enough."""
 
 
-def same(new: Element, old: Element, *, with_id: bool) -> bool:
+def is_same_element(new: Element, old: Element, *, with_id: bool) -> bool:
     """Whether `new` is a new version of the element `old`; ids are compared if `with_id` is set and `new` has one."""
     names = _IDENTITY.get(new.tag, ())
     if with_id and new.id:
@@ -61,7 +61,7 @@ def same(new: Element, old: Element, *, with_id: bool) -> bool:
     return new.tag == old.tag and all(new.get(name) == old.get(name) for name in names)
 
 
-def new_id(element: Element, prefix: str, used: set[str]) -> str:
+def make_id(element: Element, prefix: str, used: set[str]) -> str:
     """An unused id for an element whose parent has the id `prefix`; it is added to `used`."""
     if prefix.isdecimal() and element.tag != "node":
         prefix = f"num-{prefix}"
@@ -83,10 +83,10 @@ def new_id(element: Element, prefix: str, used: set[str]) -> str:
 
 def assign_ids(element: Element, old: Element | None, used: set[str]) -> Element:
     """`element` with all ids that it needs, taken from `old` where possible; new ones are added to `used`."""
-    return _Assignment(used).apply(element, old, _FIRST_PREFIX.get(element.tag, ""))
+    return _IdAssigner(used).apply(element, old, _FIRST_PREFIX.get(element.tag, ""))
 
 
-class _Assignment:
+class _IdAssigner:
     def __init__(self, used: set[str]) -> None:
         self.used = used
         self.kept: set[int] = set()  # earlier elements whose ids are already taken over
@@ -94,7 +94,7 @@ class _Assignment:
     def apply(self, element: Element, old: Element | None, prefix: str) -> Element:
         before = self.find(element, old)
         if element.tag not in _WITHOUT_ID and element.get("id-ref") is None:
-            element = self.named(element, before, prefix)
+            element = self.assign_id(element, before, prefix)
         if element.tag == "node" and element.get("uname") is not None:
             prefix = element.get("uname") or ""
         elif element.get("id") is not None:
@@ -104,17 +104,17 @@ class _Assignment:
 
     def find(self, element: Element, old: Element | None) -> Element | None:
         for child in old.children if old is not None else ():
-            if id(child) not in self.kept and same(element, child, with_id=True):
+            if id(child) not in self.kept and is_same_element(element, child, with_id=True):
                 return child
         return None
 
-    def named(self, element: Element, before: Element | None, prefix: str) -> Element:
+    def assign_id(self, element: Element, before: Element | None, prefix: str) -> Element:
         earlier = before.id if before is not None else ""
         chosen = element.id or earlier or element.get("uname")
         if chosen:
             self.used.add(chosen)
         else:
-            chosen = new_id(element, prefix, self.used)
+            chosen = make_id(element, prefix, self.used)
         if before is not None and earlier == chosen:
             self.kept.add(id(before))
         return element.with_attributes({"id": chosen})

@@ -5,11 +5,19 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from hasim.cib import CibError, Element, parse_xml
-from hasim.tools.crmsh.create import add, create_element, finish, identity, merged_pairs, update, with_id
+from hasim.tools.crmsh.create import (
+    add,
+    complete_element,
+    create_element,
+    ensure_id,
+    get_object_id,
+    merge_pairs,
+    update,
+)
 from hasim.tools.crmsh.delete import delete, erase
-from hasim.tools.crmsh.draft_cib import Draft
-from hasim.tools.crmsh.normalize import alike, as_crm_stores, tidy
-from hasim.tools.crmsh.object_index import Item
+from hasim.tools.crmsh.draft_cib import DraftCib
+from hasim.tools.crmsh.normalize import is_equivalent, normalize_element, normalize_for_storage
+from hasim.tools.crmsh.object_index import CibObject
 from hasim.tools.crmsh.object_kinds import (
     BY_TAG,
     CHILD_TAGS,
@@ -18,16 +26,16 @@ from hasim.tools.crmsh.object_kinds import (
     CONTAINER_TAGS,
     DEFAULTS_TAGS,
     SET_KEYWORDS,
-    children_of,
+    list_child_resources,
 )
-from hasim.tools.crmsh.parser.cursor import SyntaxFault
+from hasim.tools.crmsh.parser.cursor import StatementSyntaxError
 from hasim.tools.crmsh.parser.statement import parse_line
-from hasim.tools.crmsh.parser.tokenizer import QuoteError, logical_lines
+from hasim.tools.crmsh.parser.tokenizer import QuoteError, split_logical_lines
 
 METHODS = ("update", "replace", "push")
 
 
-def load(draft: Draft, text: str, method: str = "update", *, xml: bool = False) -> bool:
+def load(draft: DraftCib, text: str, method: str = "update", *, xml: bool = False) -> bool:
     """Apply a text to the draft.
 
     The method ``update`` adds and changes objects, ``replace`` deletes all others first, ``push`` deletes those that
@@ -43,50 +51,50 @@ def load(draft: Draft, text: str, method: str = "update", *, xml: bool = False) 
     return apply(draft, elements, replaced, merge=method != "replace", xml=xml)
 
 
-def load_statements(draft: Draft, text: str) -> bool:
+def load_statements(draft: DraftCib, text: str) -> bool:
     """Apply a text like `load`, but merge repeated property and defaults statements as the crm prompt does."""
     elements = _read(draft, text, repeat_sets=True)
     if elements is None:
         return False
     batches: list[list[Element]] = [[]]
     for element in elements:
-        if _repeats_set(element, batches[0]):
+        if _is_repeated_set(element, batches[0]):
             batches.append([element])
         else:
             batches[0].append(element)
     return all(apply(draft, batch, None, merge=True) for batch in batches)
 
 
-def _repeats_set(element: Element, earlier: list[Element]) -> bool:
+def _is_repeated_set(element: Element, earlier: list[Element]) -> bool:
     is_set = BY_TAG[element.tag].keyword in SET_KEYWORDS
-    return is_set and any(each.tag == element.tag and identity(each) == identity(element) for each in earlier)
+    return is_set and any(each.tag == element.tag and get_object_id(each) == get_object_id(element) for each in earlier)
 
 
-def change(draft: Draft, items: list[Item], text: str) -> bool:
+def replace_objects(draft: DraftCib, items: list[CibObject], text: str) -> bool:
     """Replace the objects `items` by those of a text; those that the text does not contain are deleted."""
     elements = _read(draft, text)
     return elements is not None and apply(draft, elements, items, merge=False, only=True)
 
 
-def _read(draft: Draft, text: str, *, repeat_sets: bool = False) -> list[Element] | None:
+def _read(draft: DraftCib, text: str, *, repeat_sets: bool = False) -> list[Element] | None:
     """The parsed objects of a text; None if a line is wrong. Comments are added to the object that follows them."""
     elements: list[Element] = []
     comments: list[Element] = []
     whole = True
-    around = draft.surroundings()
+    around = draft.make_parse_context()
     try:
-        for number, line in enumerate(logical_lines(text), 1):
+        for number, line in enumerate(split_logical_lines(text), 1):
             draft.messages.line = number
             if line.startswith("#"):
                 comments.append(Element(COMMENT_TAG, {}, (), line))
                 continue
             try:
                 element = parse_line(line, around)
-            except (SyntaxFault, QuoteError) as fault:
+            except (StatementSyntaxError, QuoteError) as fault:
                 draft.messages.error(str(fault))
                 whole = False
                 continue
-            elements.append(_with_comments(element, comments))
+            elements.append(_attach_comments(element, comments))
             comments = []
             whole = whole and _is_new(draft, elements, repeat_sets)
     finally:
@@ -94,7 +102,7 @@ def _read(draft: Draft, text: str, *, repeat_sets: bool = False) -> list[Element
     return elements if whole else None
 
 
-def _with_comments(element: Element, comments: list[Element]) -> Element:
+def _attach_comments(element: Element, comments: list[Element]) -> Element:
     if not comments:
         return element
     if element.tag in DEFAULTS_TAGS:
@@ -103,22 +111,22 @@ def _with_comments(element: Element, comments: list[Element]) -> Element:
     return element.with_children([*comments, *element.children])
 
 
-def _is_new(draft: Draft, elements: list[Element], repeat_sets: bool) -> bool:
+def _is_new(draft: DraftCib, elements: list[Element], repeat_sets: bool) -> bool:
     """Whether the id of the last object is valid and not used by an earlier one; adds the default id if it has none."""
-    named = with_id(draft, elements[-1])
+    named = ensure_id(draft, elements[-1])
     if named is None:
         return False
     elements[-1] = named
-    if repeat_sets and _repeats_set(named, elements[:-1]):
+    if repeat_sets and _is_repeated_set(named, elements[:-1]):
         return True
     is_node = named.tag == "node"
-    if any(identity(each) == identity(named) and (each.tag == "node") == is_node for each in elements[:-1]):
-        draft.messages.error(f"Duplicate {'node' if is_node else 'resource'}: {identity(named)}")
+    if any(get_object_id(each) == get_object_id(named) and (each.tag == "node") == is_node for each in elements[:-1]):
+        draft.messages.error(f"Duplicate {'node' if is_node else 'resource'}: {get_object_id(named)}")
         return False
     return True
 
 
-def _read_xml(draft: Draft, text: str) -> list[Element] | None:
+def _read_xml(draft: DraftCib, text: str) -> list[Element] | None:
     try:
         root = parse_xml(text)
     except CibError as error:
@@ -126,15 +134,15 @@ def _read_xml(draft: Draft, text: str) -> list[Element] | None:
         draft.messages.info(f"offending string: {text}")
         return None
     elements: list[Element] = []
-    for each in _top_objects(as_crm_stores(root)):
-        named = with_id(draft, each)
+    for each in _list_top_objects(normalize_for_storage(root)):
+        named = ensure_id(draft, each)
         if named is None:
             return None
         elements.append(named)
     return elements
 
 
-def _top_objects(element: Element) -> Iterable[Element]:
+def _list_top_objects(element: Element) -> Iterable[Element]:
     for child in element.children:
         if child.tag in DEFAULTS_TAGS:
             for each in child.all("meta_attributes"):
@@ -142,13 +150,13 @@ def _top_objects(element: Element) -> Iterable[Element]:
         elif child.tag in BY_TAG:
             yield child
         elif child.tag != "status":
-            yield from _top_objects(child)
+            yield from _list_top_objects(child)
 
 
 def apply(
-    draft: Draft,
+    draft: DraftCib,
     elements: list[Element],
-    replaced: list[Item] | None,
+    replaced: list[CibObject] | None,
     *,
     merge: bool,
     only: bool = False,
@@ -170,9 +178,9 @@ def apply(
 
 
 def _apply_kind(
-    draft: Draft, elements: list[Element], own: list[Item], *, is_node: bool, merge: bool, only: bool, xml: bool
+    draft: DraftCib, elements: list[Element], own: list[CibObject], *, is_node: bool, merge: bool, only: bool, xml: bool
 ) -> bool:
-    names = [identity(each) for each in elements]
+    names = [get_object_id(each) for each in elements]
     inner = {each.id for element in elements for each in element.walk() if each.tag in CHILD_TAGS} if xml else set()
     doomed = [item for item in own if item.id not in names and item.id not in inner]
     if only:
@@ -190,62 +198,62 @@ def _apply_kind(
     if not (delete(draft, first) and delete(draft, containers)):
         return False
     present = {item.id for item in draft.inventory.items if item.is_node == is_node}
-    fresh = [each for each in elements if identity(each) not in present]
+    fresh = [each for each in elements if get_object_id(each) not in present]
     for each in sorted(fresh, key=lambda element: BY_TAG[element.tag].rank):
         if not (_create_xml(draft, each) if xml else create_element(draft, each)):
             return False
     for each in elements:
-        if identity(each) in present and not _update(draft, each, is_node=is_node, merge=merge, xml=xml):
+        if get_object_id(each) in present and not _update(draft, each, is_node=is_node, merge=merge, xml=xml):
             return False
     rest = [item.id for item in doomed if item.id not in (*first, *containers)]
     if not delete(draft, list(reversed(rest))):
         return False
-    results = [_is_sound(draft, name, is_node=is_node) for name in names]
+    results = [_validate_new(draft, name, is_node=is_node) for name in names]
     return all(results)
 
 
-def _create_xml(draft: Draft, element: Element) -> bool:
+def _create_xml(draft: DraftCib, element: Element) -> bool:
     """Add an object that was given as XML; missing members of a container are created first."""
     kind = BY_TAG[element.tag]
     if element.tag in DEFAULTS_TAGS:
         element = element.children[0]
     if element.tag in CONTAINER_TAGS:
         for child in element.all(*CHILD_TAGS):
-            if draft.inventory.resource(child.id) is None and not _create_xml(draft, child):
+            if draft.inventory.find_resource(child.id) is None and not _create_xml(draft, child):
                 return False
-    return add(draft, kind, identity(element), element)
+    return add(draft, kind, get_object_id(element), element)
 
 
-def _update(draft: Draft, element: Element, *, is_node: bool, merge: bool, xml: bool) -> bool:
-    name = identity(element)
-    item = draft.inventory.node(name) if is_node else draft.inventory.resource(name)
+def _update(draft: DraftCib, element: Element, *, is_node: bool, merge: bool, xml: bool) -> bool:
+    name = get_object_id(element)
+    item = draft.inventory.find_node(name) if is_node else draft.inventory.find_resource(name)
     if item is None:
         return False
     kind = BY_TAG[element.tag]
     if element.tag in DEFAULTS_TAGS:
         element = element.children[0]
-    finished = element if xml else finish(draft, element, item.element)
+    finished = element if xml else complete_element(draft, element, item.element)
     if merge and kind.keyword in SET_KEYWORDS and not xml:
-        changed = merged_pairs(item.element, finished, "nvpair")
+        changed = merge_pairs(item.element, finished, "nvpair")
         if changed != item.element:
             draft.replace(item, changed)
         return True
-    if alike(tidy(item.element), tidy(finished)):
+    if is_equivalent(normalize_element(item.element), normalize_element(finished)):
         return True
     return update(draft, item, finished)
 
 
-def _is_sound(draft: Draft, name: str, *, is_node: bool) -> bool:
+def _validate_new(draft: DraftCib, name: str, *, is_node: bool) -> bool:
     """Check a new object: whether a constraint's resources exist, and whether a group has only primitives."""
-    item = draft.inventory.node(name) if is_node else draft.inventory.resource(name)
+    item = draft.inventory.find_node(name) if is_node else draft.inventory.find_resource(name)
     if item is None or is_node:
         return True
     sound = True
-    for id_ in draft.missing_references(item):
+    for id_ in draft.find_missing_references(item):
         draft.messages.error(f"constraint {item.id} references a resource {id_} which doesn't exist")
         sound = False
     if item.kind.keyword == "group":
-        for child in children_of(item.element):
+        for child in list_child_resources(item.element):
             if child.tag != "primitive":
                 draft.messages.error(f"a group may contain only primitives; {child.id} is {BY_TAG[child.tag].keyword}")
                 sound = False

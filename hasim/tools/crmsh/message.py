@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 
-class Level(StrEnum):
+class Severity(StrEnum):
     """The severity of a message."""
 
     ERROR = "ERROR"
@@ -15,15 +15,15 @@ class Level(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Message:
+class Diagnostic:
     """One message; `line` is the number of the input line that it is about, from 1, or 0 for none."""
 
-    level: Level
+    level: Severity
     text: str
     line: int = 0
 
 
-class Messages(list[Message]):
+class DiagnosticList(list[Diagnostic]):
     """A list of messages in the order in which they were added."""
 
     line = 0
@@ -31,12 +31,12 @@ class Messages(list[Message]):
 
     def error(self, text: str) -> None:
         """Add an error."""
-        self.append(Message(Level.ERROR, text, self.line))
+        self.append(Diagnostic(Severity.ERROR, text, self.line))
 
     def warning(self, text: str) -> None:
         """Add a warning."""
-        self.append(Message(Level.WARNING, text, self.line))
+        self.append(Diagnostic(Severity.WARNING, text, self.line))
 
     def info(self, text: str) -> None:
         """Add an information message."""
-        self.append(Message(Level.INFO, text, self.line))
+        self.append(Diagnostic(Severity.INFO, text, self.line))

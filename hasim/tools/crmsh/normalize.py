@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim.cib import Element, write_xml
-from hasim.cib.xml import told_value
+from hasim.cib.xml import round_trip_value
 from hasim.tools.crmsh.object_kinds import BY_TAG, CHILD_TAGS, COMMENT_TAG, CONTAINER_TAGS, DEFAULTS_TAGS
 
 _DEFAULTS = {
@@ -14,9 +14,9 @@ _DEFAULTS = {
 }
 
 
-def tidy(element: Element) -> Element:
+def normalize_element(element: Element) -> Element:
     """The element without attributes that have the default value, and with the members of a container last."""
-    children = [tidy(child) for child in element.children]
+    children = [normalize_element(child) for child in element.children]
     if element.tag in CONTAINER_TAGS:
         children.sort(key=lambda child: child.tag in CHILD_TAGS)
     defaults = _DEFAULTS.get(element.tag, {})
@@ -25,13 +25,13 @@ def tidy(element: Element) -> Element:
     return Element(element.tag, kept, tuple(children), text)
 
 
-def as_crm_stores(element: Element) -> Element:
+def normalize_for_storage(element: Element) -> Element:
     """The element with the changes that crm makes to the whole configuration whenever it stores anything.
 
     crm puts the members of every container behind its sets of attributes, and removes the default type from expressions
     of rules. An element that needs no change is returned as the same object.
     """
-    children = [as_crm_stores(child) for child in element.children]
+    children = [normalize_for_storage(child) for child in element.children]
     if element.tag in CONTAINER_TAGS:
         children.sort(key=lambda child: child.tag in CHILD_TAGS)
     if element.tag == "expression" and element.get("type") == "string":
@@ -41,34 +41,34 @@ def as_crm_stores(element: Element) -> Element:
     return element.with_children(children)
 
 
-def as_told(element: Element) -> Element:
+def normalize_cibadmin_output(element: Element) -> Element:
     """The element as crm reads it from the output of cibadmin, which does not preserve control characters in values."""
-    values = {name: told_value(value) for name, value in element.attributes.items() if not value.isprintable()}
+    values = {name: round_trip_value(value) for name, value in element.attributes.items() if not value.isprintable()}
     if values:
         element = element.with_attributes(values)
-    children = [as_told(child) for child in element.children]
+    children = [normalize_cibadmin_output(child) for child in element.children]
     if all(new is old for new, old in zip(children, element.children, strict=True)):
         return element
     return element.with_children(children)
 
 
-def with_marked_comments(element: Element) -> Element:
+def mark_comments(element: Element) -> Element:
     """The object with its comments as crmsh keeps them.
 
     Each comment begins with a number sign. As in crm, comments behind the first element that is not the very first
     child are moved in front of that element.
     """
-    return element.with_children([child for child, _ in _arranged(element, 0)])
+    return element.with_children([child for child, _ in _arrange_children(element, 0)])
 
 
-def _arranged(element: Element, depth: int) -> list[tuple[Element, str]]:
+def _arrange_children(element: Element, depth: int) -> list[tuple[Element, str]]:
     """The children of an object with marked and moved comments, each comment with the white space that follows it.
 
     That white space is the one before the next element, or before the end of the object, in the original document.
     """
     last = len(element.children) - 1
     rows = [
-        (Element(COMMENT_TAG, {}, (), _marked(child.text)), _break(depth + (index < last)))
+        (Element(COMMENT_TAG, {}, (), _mark_comment(child.text)), _make_line_break(depth + (index < last)))
         if child.tag == COMMENT_TAG
         else (child, "")
         for index, child in enumerate(element.children)
@@ -84,82 +84,84 @@ def _arranged(element: Element, depth: int) -> list[tuple[Element, str]]:
     return [*kept[:first], *moved, *kept[first:]]
 
 
-def _break(depth: int) -> str:
+def _make_line_break(depth: int) -> str:
     return "\n" + "  " * depth
 
 
-def xml_lines(element: Element, depth: int) -> list[str]:
+def format_xml_lines(element: Element, depth: int) -> list[str]:
     """An object as lines of XML. An element with a comment has no line breaks except after the comment.
 
     `depth` is the object's depth in its document, which determines the white space after comments.
     """
-    head, end, rest = _pretty(element, depth, "", element.tag).partition(">")
-    return (_in_ascii(head, "&#x{:X};") + end + _in_ascii(rest)).split("\n")
+    head, end, rest = _format_pretty(element, depth, "", element.tag).partition(">")
+    return (_escape_non_ascii(head, "&#x{:X};") + end + _escape_non_ascii(rest)).split("\n")
 
 
-def document_text(root: Element) -> str:
+def serialize_document(root: Element) -> str:
     """The XML text of a CIB as crm writes it, with a final newline."""
-    return _in_ascii(_pretty(root, 0, "", "")) + "\n"
+    return _escape_non_ascii(_format_pretty(root, 0, "", "")) + "\n"
 
 
-def _in_ascii(text: str, form: str = "&#{};") -> str:
+def _escape_non_ascii(text: str, form: str = "&#{};") -> str:
     """The text with characters outside ASCII as references, by default decimal ones."""
     return "".join(letter if letter.isascii() else form.format(ord(letter)) for letter in text)
 
 
-def _pretty(element: Element, depth: int, lead: str, object_tag: str) -> str:
+def _format_pretty(element: Element, depth: int, lead: str, object_tag: str) -> str:
     if not any(each.tag == COMMENT_TAG for each in element.walk()):
         return "\n".join(lead + line for line in write_xml(element).rstrip("\n").split("\n"))
-    opening, closing = _ends(element)
-    rows = _rows(element, depth, object_tag)
+    opening, closing = _format_tags(element)
+    rows = _format_rows(element, depth, object_tag)
     if any(child.tag == COMMENT_TAG for child, _ in rows):
-        return lead + _inline(element, depth, object_tag)
-    inner = "\n".join(_pretty(child, depth + 1, lead + "  ", _as_object(element, child)) for child, _ in rows)
+        return lead + _format_inline(element, depth, object_tag)
+    inner = "\n".join(
+        _format_pretty(child, depth + 1, lead + "  ", _get_object_tag(element, child)) for child, _ in rows
+    )
     return f"{lead}{opening}\n{inner}\n{lead}{closing}"
 
 
-def _inline(element: Element, depth: int, object_tag: str) -> str:
+def _format_inline(element: Element, depth: int, object_tag: str) -> str:
     """The element as XML without line breaks, except after comments."""
     if element.tag == COMMENT_TAG:
         return f"<!--{element.text}-->"
     if not element.children:
         return write_xml(element).rstrip("\n")
-    opening, closing = _ends(element)
+    opening, closing = _format_tags(element)
     inner = "".join(
-        _inline(child, depth + 1, _as_object(element, child)) + white
-        for child, white in _rows(element, depth, object_tag)
+        _format_inline(child, depth + 1, _get_object_tag(element, child)) + white
+        for child, white in _format_rows(element, depth, object_tag)
     )
     return opening + inner + closing
 
 
-def _ends(element: Element) -> tuple[str, str]:
+def _format_tags(element: Element) -> tuple[str, str]:
     opening, _, closing = write_xml(element.with_children([Element("x")])).rstrip("\n").split("\n")
     return opening, closing
 
 
-def _rows(element: Element, depth: int, object_tag: str) -> list[tuple[Element, str]]:
+def _format_rows(element: Element, depth: int, object_tag: str) -> list[tuple[Element, str]]:
     if object_tag:
-        return _arranged(element, depth)
+        return _arrange_children(element, depth)
     last = len(element.children) - 1
     return [
-        (child, _break(depth + (index < last)) if child.tag == COMMENT_TAG else "")
+        (child, _make_line_break(depth + (index < last)) if child.tag == COMMENT_TAG else "")
         for index, child in enumerate(element.children)
     ]
 
 
-def _as_object(parent: Element, child: Element) -> str:
+def _get_object_tag(parent: Element, child: Element) -> str:
     """The tag of a child that is an object of the configuration, else an empty text."""
     if parent.tag in DEFAULTS_TAGS or (child.tag in BY_TAG and child.tag not in DEFAULTS_TAGS):
         return child.tag
     return ""
 
 
-def _marked(text: str) -> str:
+def _mark_comment(text: str) -> str:
     stripped = text.strip()
     return stripped if stripped.startswith("#") else f"# {stripped}"
 
 
-def alike(one: Element, other: Element) -> bool:
+def is_equivalent(one: Element, other: Element) -> bool:
     """Whether two elements are equivalent. The order of children matters only for primitives and in resource sets."""
     if one.tag != other.tag or dict(one.attributes) != dict(other.attributes):
         return False
@@ -169,7 +171,7 @@ def alike(one: Element, other: Element) -> bool:
     if one.tag != "resource_set":
         ours.sort(key=_sort_key)
         theirs.sort(key=_sort_key)
-    return all(alike(mine, yours) for mine, yours in zip(ours, theirs, strict=True))
+    return all(is_equivalent(mine, yours) for mine, yours in zip(ours, theirs, strict=True))
 
 
 def _sort_key(element: Element) -> str:

@@ -8,7 +8,7 @@ from hasim.cib import Element
 
 
 @dataclass(frozen=True, slots=True)
-class Kind:
+class ObjectKind:
     """A kind of object: its keyword, its XML tag, its section of the CIB, its rank in listings, its default id."""
 
     keyword: str
@@ -19,27 +19,27 @@ class Kind:
 
 
 KINDS = (
-    Kind("node", "node", "nodes", 0),
-    Kind("rsc_template", "template", "resources", 1),
-    Kind("primitive", "primitive", "resources", 2),
-    Kind("bundle", "bundle", "resources", 3),
-    Kind("group", "group", "resources", 4),
-    Kind("ms", "master", "resources", 5),
-    Kind("clone", "clone", "resources", 6),
-    Kind("tag", "tag", "tags", 8),
-    Kind("location", "rsc_location", "constraints", 9),
-    Kind("colocation", "rsc_colocation", "constraints", 9),
-    Kind("order", "rsc_order", "constraints", 9),
-    Kind("rsc_ticket", "rsc_ticket", "constraints", 10),
-    Kind("fencing_topology", "fencing-topology", "configuration", 10),
-    Kind("property", "cluster_property_set", "crm_config", 11, "cib-bootstrap-options"),
-    Kind("rsc_defaults", "rsc_defaults", "rsc_defaults", 12, "rsc-options"),
-    Kind("op_defaults", "op_defaults", "op_defaults", 13, "op-options"),
-    Kind("role", "acl_role", "acls", 14),
-    Kind("acl_target", "acl_target", "acls", 15),
-    Kind("acl_group", "acl_group", "acls", 15),
-    Kind("user", "acl_user", "acls", 15),
-    Kind("alert", "alert", "alerts", 16),
+    ObjectKind("node", "node", "nodes", 0),
+    ObjectKind("rsc_template", "template", "resources", 1),
+    ObjectKind("primitive", "primitive", "resources", 2),
+    ObjectKind("bundle", "bundle", "resources", 3),
+    ObjectKind("group", "group", "resources", 4),
+    ObjectKind("ms", "master", "resources", 5),
+    ObjectKind("clone", "clone", "resources", 6),
+    ObjectKind("tag", "tag", "tags", 8),
+    ObjectKind("location", "rsc_location", "constraints", 9),
+    ObjectKind("colocation", "rsc_colocation", "constraints", 9),
+    ObjectKind("order", "rsc_order", "constraints", 9),
+    ObjectKind("rsc_ticket", "rsc_ticket", "constraints", 10),
+    ObjectKind("fencing_topology", "fencing-topology", "configuration", 10),
+    ObjectKind("property", "cluster_property_set", "crm_config", 11, "cib-bootstrap-options"),
+    ObjectKind("rsc_defaults", "rsc_defaults", "rsc_defaults", 12, "rsc-options"),
+    ObjectKind("op_defaults", "op_defaults", "op_defaults", 13, "op-options"),
+    ObjectKind("role", "acl_role", "acls", 14),
+    ObjectKind("acl_target", "acl_target", "acls", 15),
+    ObjectKind("acl_group", "acl_group", "acls", 15),
+    ObjectKind("user", "acl_user", "acls", 15),
+    ObjectKind("alert", "alert", "alerts", 16),
 )
 """All kinds of objects in the order in which they are shown; objects of equal rank are sorted by id."""
 
@@ -90,7 +90,7 @@ def is_container(element: Element) -> bool:
     return element.tag in CONTAINER_TAGS
 
 
-def children_of(element: Element) -> list[Element]:
+def list_child_resources(element: Element) -> list[Element]:
     """The resources directly in a container."""
     return element.all(*CHILD_TAGS)
 

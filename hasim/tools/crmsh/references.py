@@ -6,54 +6,56 @@ from collections.abc import Callable
 
 from hasim.cib import Element
 from hasim.tools.crmsh.object_kinds import CONSTRAINT_REFERENCES, CONSTRAINT_TAGS, REFERENCE_TAG
-from hasim.tools.crmsh.parser.cursor import Surroundings
+from hasim.tools.crmsh.parser.cursor import ParseContext
 
 _NOT = ("no", "false", "off", "0")
 
 
-def _members(constraint: Element) -> list[Element]:
+def _list_set_members(constraint: Element) -> list[Element]:
     return [member for each in constraint.all("resource_set") for member in each.all("resource_ref")]
 
 
 def is_simple(constraint: Element) -> bool:
     """Whether a constraint has no resource sets."""
-    return not _members(constraint)
+    return not _list_set_members(constraint)
 
 
-def named_resources(constraint: Element) -> list[str]:
+def list_referenced_resources(constraint: Element) -> list[str]:
     """The ids of the resources that a constraint names."""
     if constraint.tag not in CONSTRAINT_TAGS:
         return []
     if constraint.tag == "rsc_location" and constraint.get("rsc"):
         return [constraint.get("rsc") or ""]
-    if _members(constraint):
-        return [member.id for member in _members(constraint)]
+    if _list_set_members(constraint):
+        return [member.id for member in _list_set_members(constraint)]
     names = {"rsc_colocation": ("rsc", "with-rsc"), "rsc_order": ("first", "then"), "rsc_ticket": ("rsc",)}
     found = (constraint.get(name) for name in names.get(constraint.tag, ()))
     return [each for each in found if each is not None]
 
 
-def mentions(constraint: Element, resource: str) -> bool:
+def refers_to(constraint: Element, resource: str) -> bool:
     """Whether a constraint names a resource."""
     own = any(constraint.get(name) == resource for name in CONSTRAINT_REFERENCES)
-    return constraint.tag in CONSTRAINT_TAGS and (own or any(each.id == resource for each in _members(constraint)))
+    return constraint.tag in CONSTRAINT_TAGS and (
+        own or any(each.id == resource for each in _list_set_members(constraint))
+    )
 
 
-def renamed(constraint: Element, old: str, new: str) -> Element:
+def rename_reference(constraint: Element, old: str, new: str) -> Element:
     """The constraint with the resource `old` replaced by `new`; in sets duplicates are removed."""
     names = [name for name in CONSTRAINT_REFERENCES if constraint.get(name) == old]
     if names:
         return constraint.with_attributes(dict.fromkeys(names, new))
-    if not any(member.id == old for member in _members(constraint)):
+    if not any(member.id == old for member in _list_set_members(constraint)):
         return constraint
-    changed = _with_members(constraint, lambda each: [each.with_attributes({"id": new}) if each.id == old else each])
-    left = [member.id for member in _members(changed)]
+    changed = _map_set_members(constraint, lambda each: [each.with_attributes({"id": new}) if each.id == old else each])
+    left = [member.id for member in _list_set_members(changed)]
     if len(left) != len(set(left)):
-        changed = _without_repeats(changed)
-    return _plain(changed) if len(_members(changed)) == 2 else changed
+        changed = _remove_duplicates(changed)
+    return _flatten_sets(changed) if len(_list_set_members(changed)) == 2 else changed
 
 
-def _with_members(constraint: Element, change: Callable[[Element], list[Element]]) -> Element:
+def _map_set_members(constraint: Element, change: Callable[[Element], list[Element]]) -> Element:
     children: list[Element] = []
     for child in constraint.children:
         if child.tag == "resource_set":
@@ -64,37 +66,37 @@ def _with_members(constraint: Element, change: Callable[[Element], list[Element]
     return constraint.with_children(children)
 
 
-def _without_repeats(constraint: Element) -> Element:
+def _remove_duplicates(constraint: Element) -> Element:
     """The constraint with each resource only at its last position in the sets."""
     counts: dict[str, int] = {}
-    for member in _members(constraint):
+    for member in _list_set_members(constraint):
         counts[member.id] = counts.get(member.id, 0) + 1
 
     def once(member: Element) -> list[Element]:
         counts[member.id] -= 1
         return [] if counts[member.id] else [member]
 
-    return _with_members(constraint, once)
+    return _map_set_members(constraint, once)
 
 
-def without(constraint: Element, resource: str) -> Element:
+def remove_reference(constraint: Element, resource: str) -> Element:
     """The constraint without a resource. If two resources are left in ordered sets, they are written without sets."""
     names = [name for name in CONSTRAINT_REFERENCES if constraint.get(name) == resource]
     if names:
         return constraint.with_attributes(dict.fromkeys(names))
-    if not any(member.id == resource for member in _members(constraint)):
+    if not any(member.id == resource for member in _list_set_members(constraint)):
         return constraint
-    changed = _with_members(constraint, lambda member: [] if member.id == resource else [member])
+    changed = _map_set_members(constraint, lambda member: [] if member.id == resource else [member])
     kept = [child for child in changed.children if child.tag != "resource_set" or child.first("resource_ref")]
     changed = changed.with_children(kept)
     unordered = any(
         (each.get("sequential") or "").lower() in _NOT and len(each.all("resource_ref")) > 1
         for each in changed.all("resource_set")
     )
-    return _plain(changed) if len(_members(changed)) == 2 and not unordered else changed
+    return _flatten_sets(changed) if len(_list_set_members(changed)) == 2 and not unordered else changed
 
 
-def _plain(constraint: Element) -> Element:
+def _flatten_sets(constraint: Element) -> Element:
     """The constraint on the two resources of its sets, written without sets.
 
     In a colocation they are swapped if they are in a single set, because there the second resource depends on the
@@ -122,10 +124,10 @@ def _plain(constraint: Element) -> Element:
     return Element(constraint.tag, {**constraint.attributes, **attributes})
 
 
-def is_pointless(constraint: Element, resource: str) -> bool:
+def is_degenerate(constraint: Element, resource: str) -> bool:
     """Whether a constraint has no effect: too few resources are left, or `resource` is related to itself."""
     alone = constraint.tag in ("rsc_location", "rsc_ticket")
-    members = _members(constraint)
+    members = _list_set_members(constraint)
     if members:
         return not alone and len(members) <= 1
     named = [constraint.get(name) for name in CONSTRAINT_REFERENCES if constraint.get(name) is not None]
@@ -134,7 +136,7 @@ def is_pointless(constraint: Element, resource: str) -> bool:
     return named.count(resource) == 2 or len(named) < 2
 
 
-def with_members(container: Element, find: Callable[[str], Element | None]) -> tuple[Element, list[str]]:
+def resolve_members(container: Element, find: Callable[[str], Element | None]) -> tuple[Element, list[str]]:
     """The container with references replaced by its members, and the ids of members that do not exist."""
     children: list[Element] = []
     missing: list[str] = []
@@ -150,11 +152,11 @@ def with_members(container: Element, find: Callable[[str], Element | None]) -> t
     return container.with_children(children), missing
 
 
-def with_set_ids(element: Element, around: Surroundings) -> Element:
+def resolve_set_ids(element: Element, around: ParseContext) -> Element:
     """The element with every id-ref that names an object changed to the id of that object's set."""
     id_ref = element.get("id-ref")
     if id_ref is not None:
         element = element.with_attributes({"id-ref": around.resolve_set(element.tag, id_ref)})
     if not element.children:
         return element
-    return element.with_children([with_set_ids(child, around) for child in element.children])
+    return element.with_children([resolve_set_ids(child, around) for child in element.children])

@@ -41,7 +41,7 @@ _FIRST_VERSION = {
 
 
 @dataclass(frozen=True, slots=True)
-class Schema:
+class CibSchema:
     """The schema that a CIB names in ``validate-with``, such as ``pacemaker-3.9``.
 
     A CIB without a schema, or with one that is not a released version (such as ``none`` or ``pacemaker-next``), is read
@@ -93,7 +93,7 @@ class Schema:
         """Whether ACL roles contain ``acl_permission`` elements; before 2.0 they contain an element for each right."""
         return self.version >= (2, 0)
 
-    def values(self, attribute: str) -> tuple[str, ...]:
+    def get_allowed_values(self, attribute: str) -> tuple[str, ...]:
         """The possible values of an operation's attribute; empty if any value is allowed."""
         if attribute == "role":
             return self.roles
@@ -105,7 +105,7 @@ class Schema:
             return ("ignore", "block", *demote, "stop", "restart", "standby", "fence", *container)
         return ()
 
-    def knows(self, tag: str) -> bool:
+    def has_tag(self, tag: str) -> bool:
         """Whether this version has objects with this tag."""
         if tag == "acl_user" and self.version >= (2, 0):
             return False

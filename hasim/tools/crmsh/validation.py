@@ -11,12 +11,12 @@ from collections.abc import Callable, Collection, Mapping
 
 from hasim.cib import Element
 from hasim.tools.crmsh import references
-from hasim.tools.crmsh.agents import Agent, agent, agent_name
-from hasim.tools.crmsh.create import merged
-from hasim.tools.crmsh.draft_cib import Draft, Key
-from hasim.tools.crmsh.duration import milliseconds
-from hasim.tools.crmsh.message import Messages
-from hasim.tools.crmsh.object_index import Item
+from hasim.tools.crmsh.agents import AgentMetadata, get_agent, get_agent_name
+from hasim.tools.crmsh.create import merge_elements
+from hasim.tools.crmsh.draft_cib import DraftCib, Key
+from hasim.tools.crmsh.duration import parse_milliseconds
+from hasim.tools.crmsh.message import DiagnosticList
+from hasim.tools.crmsh.object_index import CibObject
 from hasim.tools.crmsh.object_kinds import CONTAINER_TAGS
 from hasim.tools.crmsh.properties import (
     CLONE_META,
@@ -31,56 +31,58 @@ NO_INTERVAL = ("start", "stop", "promote", "demote")
 _AUTOMATIC = ("action", "port")
 
 
-def check(draft: Draft, messages: Messages, chosen: Collection[Key], default_timeout: str | None = None) -> int:
-    """Check the objects `chosen` and return the worst result. For `default_timeout` see `Checker`."""
-    checker = Checker(draft, messages, default_timeout)
+def check_objects(
+    draft: DraftCib, messages: DiagnosticList, chosen: Collection[Key], default_timeout: str | None = None
+) -> int:
+    """Check the objects `chosen` and return the worst result. For `default_timeout` see `ObjectValidator`."""
+    checker = ObjectValidator(draft, messages, default_timeout)
     items = [item for item in draft.inventory.items if (item.is_node, item.id) in chosen]
-    worst = checker.clashes([item for item in items if item.kind.keyword == "primitive"])
+    worst = checker.check_unique_parameters([item for item in items if item.kind.keyword == "primitive"])
     for item in sorted(items, key=lambda each: each.id):
         worst = max(worst, checker.check(item))
     return worst
 
 
-def reduced(draft: Draft, primitive: Element) -> Element | None:
+def expand_template(draft: DraftCib, primitive: Element) -> Element | None:
     """A primitive merged with its template; None if that template does not exist."""
     name = primitive.get("template")
     if not name:
         return primitive
-    found = draft.element(name)
+    found = draft.find_element(name)
     if found is None:
         return None
-    whole = merged(merged(Element(primitive.tag), found), primitive)
+    whole = merge_elements(merge_elements(Element(primitive.tag), found), primitive)
     agent_attributes = {each: found.get(each) for each in ("class", "provider", "type") if found.get(each)}
     return whole.with_attributes({**primitive.attributes, **agent_attributes})
 
 
-class Checker:
+class ObjectValidator:
     """Checks the objects of a draft and adds messages about them.
 
     `default_timeout` is the timeout of operations without one, if no op_defaults are configured.
     """
 
-    def __init__(self, draft: Draft, messages: Messages, default_timeout: str | None = None) -> None:
+    def __init__(self, draft: DraftCib, messages: DiagnosticList, default_timeout: str | None = None) -> None:
         self.draft = draft
         self.messages = messages
         self.default_timeout = default_timeout
-        self.checks: Mapping[str, Callable[[Item], int]] = {
-            "primitive": self._primitive,
-            "rsc_template": self._primitive,
-            "group": self._container,
-            "clone": self._container,
-            "ms": self._container,
-            "location": self._location,
-            "colocation": self._children_named,
-            "order": self._children_named,
-            "rsc_ticket": self._children_named,
-            "property": self._settings,
-            "rsc_defaults": self._settings,
-            "op_defaults": self._settings,
-            "fencing_topology": self._topology,
+        self.checks: Mapping[str, Callable[[CibObject], int]] = {
+            "primitive": self._check_primitive,
+            "rsc_template": self._check_primitive,
+            "group": self._check_container,
+            "clone": self._check_container,
+            "ms": self._check_container,
+            "location": self._check_location,
+            "colocation": self._check_child_references,
+            "order": self._check_child_references,
+            "rsc_ticket": self._check_child_references,
+            "property": self._check_properties,
+            "rsc_defaults": self._check_properties,
+            "op_defaults": self._check_properties,
+            "fencing_topology": self._check_topology,
         }
 
-    def check(self, item: Item) -> int:
+    def check(self, item: CibObject) -> int:
         """Check one object and return the result."""
         found = self.checks.get(item.kind.keyword)
         return found(item) if found is not None else 0
@@ -90,23 +92,23 @@ class Checker:
         self.messages.warning(text)
         return 1
 
-    def agent(self, element: Element) -> Agent | None:
+    def find_agent(self, element: Element) -> AgentMetadata | None:
         """The agent of a primitive. If it is not installed, adds an error and returns None."""
-        name = agent_name(element)
-        found = agent(name)
+        name = get_agent_name(element)
+        found = get_agent(name)
         if found is None:
             old = self.draft.dialect.has_crmsh_2
             problem = "could not parse meta-data: " if old else "got no meta-data, does this RA exist?"
             self.messages.error(f"{name}: {problem}")
         return found
 
-    def clashes(self, primitives: list[Item]) -> int:
+    def check_unique_parameters(self, primitives: list[CibObject]) -> int:
         """Check that no two resources have the same value of a unique parameter, if one of them is in `primitives`."""
         if not primitives:
             return 0
         users: dict[tuple[str, str, str], list[str]] = {}
-        for item in self.draft.inventory.of("primitive"):
-            self._note_unique(item, users)
+        for item in self.draft.inventory.select("primitive"):
+            self._record_unique(item, users)
         chosen = {item.id for item in primitives}
         worst = 0
         for (_, name, value), ids in users.items():
@@ -115,37 +117,37 @@ class Checker:
                 worst = 2
         return worst
 
-    def _note_unique(self, item: Item, users: dict[tuple[str, str, str], list[str]]) -> None:
-        whole = reduced(self.draft, item.element)
-        known = self.agent(whole) if whole is not None else None
+    def _record_unique(self, item: CibObject, users: dict[tuple[str, str, str], list[str]]) -> None:
+        whole = expand_template(self.draft, item.element)
+        known = self.find_agent(whole) if whole is not None else None
         if whole is None or known is None:
             return
-        own = agent_name(item.element)
+        own = get_agent_name(item.element)
         for pair in (pair for each in whole.all("instance_attributes") for pair in each.all("nvpair")):
             name, value = pair.get("name") or "", pair.get("value")
             if value is not None and name in known.parameters and known.parameters[name].unique:
                 users.setdefault((own, name, value), []).append(item.id)
 
-    def _primitive(self, item: Item) -> int:
-        worst = self._meta(item, RESOURCE_META)
-        whole = reduced(self.draft, item.element)
+    def _check_primitive(self, item: CibObject) -> int:
+        worst = self._check_meta(item, RESOURCE_META)
+        whole = expand_template(self.draft, item.element)
         if whole is None:
             self.messages.error(f"{item.element.get('template')}: no such resource template")
             return 2
-        known = self.agent(whole)
+        known = self.find_agent(whole)
         if known is None:
-            if (self.draft.inventory.property("symmetric-cluster") or "true") != "true":
+            if (self.draft.inventory.get_property("symmetric-cluster") or "true") != "true":
                 return worst
-            self.messages.error(f"{agent_name(whole)}: no such resource agent")
+            self.messages.error(f"{get_agent_name(whole)}: no such resource agent")
             return 2
-        worst = max(worst, self._operations(item.id, whole, known))
-        worst = max(worst, self._operation_values(item))
-        return max(worst, self._parameters(item, whole, known))
+        worst = max(worst, self._check_operations(item.id, whole, known))
+        worst = max(worst, self._check_operation_values(item))
+        return max(worst, self._check_parameters(item, whole, known))
 
-    def _meta(self, item: Item, known: Collection[str]) -> int:
-        return max((self._names(item.id, each, known) for each in item.element.all("meta_attributes")), default=0)
+    def _check_meta(self, item: CibObject, known: Collection[str]) -> int:
+        return max((self._check_names(item.id, each, known) for each in item.element.all("meta_attributes")), default=0)
 
-    def _names(self, id_: str, attributes: Element, known: Collection[str]) -> int:
+    def _check_names(self, id_: str, attributes: Element, known: Collection[str]) -> int:
         worst = 0
         for pair in attributes.all("nvpair"):
             name = pair.get("name")
@@ -153,7 +155,7 @@ class Checker:
                 worst = self.warn(f"{id_}: unknown attribute '{name}'")
         return worst
 
-    def _operations(self, id_: str, whole: Element, known: Agent) -> int:
+    def _check_operations(self, id_: str, whole: Element, known: AgentMetadata) -> int:
         monitors: list[Mapping[str, str]] = []
         others: dict[str, Mapping[str, str]] = {}
         for operation in (op for op in whole.walk() if op.tag == "op"):
@@ -165,20 +167,20 @@ class Checker:
                 others[name] = given
         if known.class_ != "stonith":
             others = {**others, **{name: {} for name in ("start", "stop") if name not in others}}
-        worst = max(self._monitor_intervals(id_, monitors, known), 0)
+        worst = max(self._check_monitor_intervals(id_, monitors, known), 0)
         for own in monitors:
-            advised = known.advised("monitor", "timeout", own.get("role"), own.get("depth"))
-            worst = max(worst, self._timeout(id_, "monitor", own, advised))
+            advised = known.get_advised("monitor", "timeout", own.get("role"), own.get("depth"))
+            worst = max(worst, self._check_timeout(id_, "monitor", own, advised))
         for name, own in others.items():
-            worst = max(worst, self._operation(id_, name, own, known))
+            worst = max(worst, self._check_operation(id_, name, own, known))
         return worst
 
-    def _monitor_intervals(self, id_: str, monitors: list[Mapping[str, str]], known: Agent) -> int:
+    def _check_monitor_intervals(self, id_: str, monitors: list[Mapping[str, str]], known: AgentMetadata) -> int:
         seen: set[int] = set()
         worst = 0
         for own in monitors:
-            advised = known.advised("monitor", "interval", own.get("role"), own.get("depth"))
-            interval = milliseconds(own.get("interval"))
+            advised = known.get_advised("monitor", "interval", own.get("role"), own.get("depth"))
+            interval = parse_milliseconds(own.get("interval"))
             if interval == 0:
                 worst = self.warn(f"{id_}: interval in monitor should be larger than 0, advised is {advised}")
             elif interval in seen:
@@ -186,42 +188,42 @@ class Checker:
             seen.add(interval)
         return worst
 
-    def _operation(self, id_: str, name: str, own: Mapping[str, str], known: Agent) -> int:
+    def _check_operation(self, id_: str, name: str, own: Mapping[str, str], known: AgentMetadata) -> int:
         if known.class_ == "stonith" and name in ("start", "stop"):
             return 0
         if not any(each.name == name for each in known.actions):
             return self.warn(f"{id_}: action '{name}' not found in Resource Agent meta-data")
         worst = 0
-        if name in NO_INTERVAL and "interval" in own and milliseconds(own["interval"]) != 0:
+        if name in NO_INTERVAL and "interval" in own and parse_milliseconds(own["interval"]) != 0:
             worst = self.warn(f"{id_}: Specified interval for {name} is {own['interval']}, it must be 0")
-        return max(worst, self._timeout(id_, name, own, known.advised(name, "timeout")))
+        return max(worst, self._check_timeout(id_, name, own, known.get_advised(name, "timeout")))
 
-    def _timeout(self, id_: str, name: str, own: Mapping[str, str], advised: str | None) -> int:
+    def _check_timeout(self, id_: str, name: str, own: Mapping[str, str], advised: str | None) -> int:
         specified = own.get("timeout")
-        timeout = specified if specified is not None else self._default_timeout()
-        if not timeout or milliseconds(advised) <= milliseconds(timeout):
+        timeout = specified if specified is not None else self._get_default_timeout()
+        if not timeout or parse_milliseconds(advised) <= parse_milliseconds(timeout):
             return 0
         which = "specified" if specified is not None else "default"
         return self.warn(f"{id_}: {which} timeout {timeout} for {name} is smaller than the advised {advised}")
 
-    def _default_timeout(self) -> str | None:
-        for item in self.draft.inventory.of("op_defaults"):
+    def _get_default_timeout(self) -> str | None:
+        for item in self.draft.inventory.select("op_defaults"):
             for pair in item.element.all("nvpair"):
                 if pair.get("name") == "timeout":
                     return pair.get("value")
         return self.default_timeout
 
-    def _operation_values(self, item: Item) -> int:
+    def _check_operation_values(self, item: CibObject) -> int:
         worst = 0
         for operation in (op for each in item.element.all("operations") for op in each.all("op")):
             for name, value in operation.attributes.items():
-                known = self.draft.schema.values(name)
+                known = self.draft.schema.get_allowed_values(name)
                 if known and value not in known:
                     own = operation.get("name")
                     worst = self.warn(f"{item.id}: op '{own}' attribute '{name}' value '{value}' not recognized")
         return worst
 
-    def _parameters(self, item: Item, whole: Element, known: Agent) -> int:
+    def _check_parameters(self, item: CibObject, whole: Element, known: AgentMetadata) -> int:
         pairs = [pair for each in whole.all("instance_attributes") for pair in each.all("nvpair")]
         given = list(dict.fromkeys(pair.get("name") or "" for pair in pairs if pair.get("name") is not None))
         worst = 0
@@ -237,14 +239,14 @@ class Checker:
                 worst = 2
         return worst
 
-    def _container(self, item: Item) -> int:
+    def _check_container(self, item: CibObject) -> int:
         own = {"group": GROUP_META, "clone": CLONE_META, "ms": (*CLONE_META, *MASTER_META)}[item.kind.keyword]
-        return self._meta(item, (*RESOURCE_META, *own))
+        return self._check_meta(item, (*RESOURCE_META, *own))
 
     def _is_node(self, name: str) -> bool:
         return name.lower() in (each.lower() for each in self.draft.inventory.node_names)
 
-    def _location(self, item: Item) -> int:
+    def _check_location(self, item: CibObject) -> int:
         element = item.element
         worst = 0
         expressions = [each for rule in element.all("rule") for each in rule.all("expression")]
@@ -260,11 +262,11 @@ class Checker:
         for name in named:
             if name and not self._is_node(name):
                 worst = self.warn(f"{item.id}: referenced node {name} does not exist")
-        return max(worst, self._children_named(item))
+        return max(worst, self._check_child_references(item))
 
-    def _children_named(self, item: Item) -> int:
+    def _check_child_references(self, item: CibObject) -> int:
         worst = 0
-        names: list[str] = list(references.named_resources(item.element))
+        names: list[str] = list(references.list_referenced_resources(item.element))
         if not names:  # a location by pattern: crm looks for a resource called None
             names = ["None"]
         for id_ in names:
@@ -278,15 +280,15 @@ class Checker:
                 worst = self.warn(f"{item.id}: resource {id_} ambiguous, apply constraints to container")
         return worst
 
-    def _settings(self, item: Item) -> int:
+    def _check_properties(self, item: CibObject) -> int:
         if item.kind.keyword == "property":
             if item.id != item.kind.default_id:
                 return 0
-            return self._names(item.id, item.element, (*PROPERTIES, *WRITTEN_PROPERTIES))
+            return self._check_names(item.id, item.element, (*PROPERTIES, *WRITTEN_PROPERTIES))
         known = self.draft.schema.op_attributes if item.kind.keyword == "op_defaults" else RESOURCE_META
-        return self._names(item.id, item.element, known)
+        return self._check_names(item.id, item.element, known)
 
-    def _topology(self, item: Item) -> int:
+    def _check_topology(self, item: CibObject) -> int:
         worst = 0
         levels = item.element.all("fencing-level")
         for target in (level.get("target") for level in levels):
@@ -300,6 +302,6 @@ class Checker:
                 worst = self.warn(f"{item.id}: {device} not a stonith resource")
         return worst
 
-    def _is_fence_device(self, item: Item) -> bool:
-        whole = reduced(self.draft, item.element) if item.kind.keyword == "primitive" else None
+    def _is_fence_device(self, item: CibObject) -> bool:
+        whole = expand_template(self.draft, item.element) if item.kind.keyword == "primitive" else None
         return whole is not None and whole.get("class") == "stonith"

@@ -1,11 +1,11 @@
 """Translates a change of the configuration into the commands of crm, pcs and Pacemaker's low-level tools that make it.
 
 ========== =====================================================================================
-language   the three languages, and `Command`
+language   the three languages, and `ShellCommand`
 meaning    whether two configurations mean the same
 changes    the kinds of change that can lie between two configurations
 diff       finds the list of changes between two configurations
-speaker    `Speaker`, the base class that turns changes into commands
+speaker    `CommandGenerator`, the base class that turns changes into commands
 low_level  changes as commands of crm_resource, crm_attribute, crm_standby and cibadmin
 high_level what crm and pcs have in common
 crm        changes as commands of crm
@@ -32,16 +32,16 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.cib import Cib
-from hasim.tools.equivalents.command_generator import Speaker
-from hasim.tools.equivalents.diff import changes
-from hasim.tools.equivalents.equivalence import same_meaning
-from hasim.tools.equivalents.language import Command, Language
-from hasim.tools.equivalents.runtime_commands import same_as
+from hasim.tools.equivalents.command_generator import CommandGenerator
+from hasim.tools.equivalents.diff import diff_configurations
+from hasim.tools.equivalents.equivalence import is_equivalent_config
+from hasim.tools.equivalents.language import CommandLanguage, ShellCommand
+from hasim.tools.equivalents.runtime_commands import translate_runtime_command
 
-__all__ = ["Command", "Language", "equivalents", "same_as", "same_meaning"]
+__all__ = ["CommandLanguage", "ShellCommand", "is_equivalent_config", "translate_change", "translate_runtime_command"]
 
 
-def equivalents(before: Cib, after: Cib) -> Mapping[Language, list[Command]]:
+def translate_change(before: Cib, after: Cib) -> Mapping[CommandLanguage, list[ShellCommand]]:
     """For each language, the commands that turn `before`'s configuration into one that means the same as `after`'s.
 
     The commands have to be run in order, on a node or on a file by `CIB_file`. If a language has no command for a part
@@ -49,14 +49,14 @@ def equivalents(before: Cib, after: Cib) -> Mapping[Language, list[Command]]:
     are ignored, except to see where a resource that is moved runs. If nothing changed, the lists are empty.
     """
     # Imported here so that the other functions of this package do not load the tools.
-    from hasim.tools.equivalents.crm import Crm
-    from hasim.tools.equivalents.low_level import LowLevel
-    from hasim.tools.equivalents.pcs import Pcs
+    from hasim.tools.equivalents.crm import CrmGenerator
+    from hasim.tools.equivalents.low_level import LowLevelGenerator
+    from hasim.tools.equivalents.pcs import PcsGenerator
 
-    found = changes(before, after)
-    speakers: dict[Language, Speaker] = {
-        Language.CRM: Crm(before),
-        Language.PCS: Pcs(before),
-        Language.LOW_LEVEL: LowLevel(before),
+    found = diff_configurations(before, after)
+    speakers: dict[CommandLanguage, CommandGenerator] = {
+        CommandLanguage.CRM: CrmGenerator(before),
+        CommandLanguage.PCS: PcsGenerator(before),
+        CommandLanguage.LOW_LEVEL: LowLevelGenerator(before),
     }
-    return {language: speaker.say_all(found) for language, speaker in speakers.items()}
+    return {language: speaker.generate_all(found) for language, speaker in speakers.items()}

@@ -13,20 +13,20 @@ from hasim.cib.edits.nvpairs import delete_pair, find_pairs, set_pair
 
 __all__ = [
     "Change",
-    "Cleared",
-    "Created",
-    "Deleted",
-    "Kind",
+    "ConstraintClearing",
+    "ContainerCreation",
+    "ContainerRemoval",
+    "ObjectCreation",
+    "ObjectDeletion",
+    "ObjectReplacement",
     "OperationChange",
-    "Replaced",
-    "SectionReplaced",
-    "Unwrapped",
+    "SectionReplacement",
     "ValueChange",
-    "Wrapped",
+    "ValueKind",
 ]
 
 
-class Kind(Enum):
+class ValueKind(Enum):
     """What a named value is; the value of each member is (section, tag of the sets that hold it)."""
 
     PROPERTY = ("crm_config", "cluster_property_set")
@@ -57,16 +57,16 @@ class ValueChange:
     has the value or, for a new one, of the first set of its kind; empty if there is none.
     """
 
-    kind: Kind
+    kind: ValueKind
     owner: str
     name: str
     old: str | None
     new: str | None
     set_id: str = ""
 
-    def applied(self, cib: Cib) -> Cib:
+    def apply(self, cib: Cib) -> Cib:
         """The CIB after this change."""
-        holder = holder_of(cib, self.kind, self.owner)
+        holder = find_value_owner(cib, self.kind, self.owner)
         if holder is None:
             cib = cib.with_section(Element(self.kind.section))
             holder = cib.section(self.kind.section)
@@ -77,7 +77,7 @@ class ValueChange:
         return set_pair(cib, holder, self.kind.set_tag, self.name, self.new, set_id=set_id)[0]
 
 
-def holder_of(cib: Cib, kind: Kind, owner: str) -> Element | None:
+def find_value_owner(cib: Cib, kind: ValueKind, owner: str) -> Element | None:
     """The element that contains the sets for this kind of value; None if there is none."""
     if kind.section == "nodes":
         return next((node for node in cib.nodes.all("node") if node.id == owner), None)
@@ -94,9 +94,9 @@ class OperationChange:
     old: Element | None
     new: Element | None
 
-    def applied(self, cib: Cib) -> Cib:
+    def apply(self, cib: Cib) -> Cib:
         """The CIB after this change."""
-        resource = holder_of(cib, Kind.META, self.resource)
+        resource = find_value_owner(cib, ValueKind.META, self.resource)
         assert resource is not None
         if self.old is not None:
             return cib.edit(next(each for each in resource.walk() if each is self.old), self.new)
@@ -108,53 +108,53 @@ class OperationChange:
 
 
 @dataclass(frozen=True, slots=True)
-class Created:
+class ObjectCreation:
     """An object is added at the end of a section."""
 
     section: str
     element: Element
 
-    def applied(self, cib: Cib) -> Cib:
+    def apply(self, cib: Cib) -> Cib:
         """The CIB after this change."""
         return cib.with_section(cib.section(self.section).with_child(self.element))
 
 
 @dataclass(frozen=True, slots=True)
-class Deleted:
+class ObjectDeletion:
     """An object is deleted from a section."""
 
     section: str
     element: Element
 
-    def applied(self, cib: Cib) -> Cib:
+    def apply(self, cib: Cib) -> Cib:
         """The CIB after this change."""
         present = next(each for each in cib.section(self.section).children if each.id == self.element.id)
         return cib.edit(present, None)
 
 
 @dataclass(frozen=True, slots=True)
-class Cleared:
+class ConstraintClearing:
     """All constraints that moving and banning created for a resource are deleted."""
 
     resource: str
     elements: tuple[Element, ...]
 
-    def applied(self, cib: Cib) -> Cib:
+    def apply(self, cib: Cib) -> Cib:
         """The CIB after this change."""
         for element in self.elements:
-            cib = Deleted("constraints", element).applied(cib)
+            cib = ObjectDeletion("constraints", element).apply(cib)
         return cib
 
 
 @dataclass(frozen=True, slots=True)
-class Replaced:
+class ObjectReplacement:
     """An object is replaced by another one with the same id, because no smaller change describes the difference."""
 
     section: str
     old: Element
     new: Element
 
-    def applied(self, cib: Cib) -> Cib:
+    def apply(self, cib: Cib) -> Cib:
         """The CIB after this change."""
         section = cib.section(self.section)
         present = next(each for each in section.walk() if each.tag == self.old.tag and each.id == self.old.id)
@@ -162,12 +162,12 @@ class Replaced:
 
 
 @dataclass(frozen=True, slots=True)
-class Wrapped:
+class ContainerCreation:
     """Existing resources become members of a new group or clone, which is put at the end of the resources."""
 
     element: Element
 
-    def applied(self, cib: Cib) -> Cib:
+    def apply(self, cib: Cib) -> Cib:
         """The CIB after this change."""
         inside = {child.id for child in self.element.children}
         kept = [each for each in cib.resources.children if each.id not in inside]
@@ -175,13 +175,13 @@ class Wrapped:
 
 
 @dataclass(frozen=True, slots=True)
-class Unwrapped:
+class ContainerRemoval:
     """A group or clone is dissolved; its members take its place or, with `at_end`, go to the end of the resources."""
 
     element: Element
     at_end: bool = False
 
-    def applied(self, cib: Cib) -> Cib:
+    def apply(self, cib: Cib) -> Cib:
         """The CIB after this change."""
         members = self.element.all("primitive", "group")
         children: list[Element] = []
@@ -194,17 +194,27 @@ class Unwrapped:
 
 
 @dataclass(frozen=True, slots=True)
-class SectionReplaced:
+class SectionReplacement:
     """A whole section is replaced, or deleted if `new` is None, because no smaller change describes the difference."""
 
     name: str
     new: Element | None
 
-    def applied(self, cib: Cib) -> Cib:
+    def apply(self, cib: Cib) -> Cib:
         """The CIB after this change."""
         if self.new is not None:
             return cib.with_section(self.new)
         return cib.with_section(Element(self.name))
 
 
-Change = ValueChange | OperationChange | Created | Deleted | Cleared | Replaced | Wrapped | Unwrapped | SectionReplaced
+Change = (
+    ValueChange
+    | OperationChange
+    | ObjectCreation
+    | ObjectDeletion
+    | ConstraintClearing
+    | ObjectReplacement
+    | ContainerCreation
+    | ContainerRemoval
+    | SectionReplacement
+)

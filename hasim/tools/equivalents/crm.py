@@ -5,32 +5,36 @@ from __future__ import annotations
 from collections.abc import Set
 
 from hasim.cib import Element
-from hasim.tools.crm_resource.program import running_on
-from hasim.tools.crmsh.formatter.configuration import Presenter
-from hasim.tools.crmsh.parser.tokenizer import split_words
-from hasim.tools.crmsh.schema import Schema
+from hasim.tools.crm_resource.program import find_active_nodes
+from hasim.tools.crmsh.formatter.configuration import ConfigFormatter
+from hasim.tools.crmsh.parser.tokenizer import tokenize
+from hasim.tools.crmsh.schema import CibSchema
 from hasim.tools.equivalents.changes import (
-    Cleared,
-    Created,
-    Deleted,
-    Kind,
+    ConstraintClearing,
+    ContainerCreation,
+    ContainerRemoval,
+    ObjectCreation,
+    ObjectDeletion,
+    ObjectReplacement,
     OperationChange,
-    Replaced,
-    SectionReplaced,
-    Unwrapped,
+    SectionReplacement,
     ValueChange,
-    Wrapped,
+    ValueKind,
 )
-from hasim.tools.equivalents.equivalence import says_nothing_new
-from hasim.tools.equivalents.high_level import META_DEFAULTS, HighLevel
-from hasim.tools.equivalents.language import Command, command
-from hasim.tools.equivalents.low_level import LowLevel, moved_or_banned, node_name
+from hasim.tools.equivalents.equivalence import is_default_meta_value
+from hasim.tools.equivalents.high_level import META_DEFAULTS, HighLevelGenerator
+from hasim.tools.equivalents.language import ShellCommand, make_command
+from hasim.tools.equivalents.low_level import LowLevelGenerator, get_node_name, match_move_or_ban
 
-__all__ = ["Crm"]
+__all__ = ["CrmGenerator"]
 
-_SET_VERBS = {Kind.PARAMETER: "param", Kind.META: "meta", Kind.UTILIZATION: "utilization"}
-_DEFAULT_SETS = {Kind.PROPERTY: "cib-bootstrap-options", Kind.RSC_DEFAULT: "rsc-options", Kind.OP_DEFAULT: "op-options"}
-_KEYWORDS = {Kind.PROPERTY: "property", Kind.RSC_DEFAULT: "rsc_defaults", Kind.OP_DEFAULT: "op_defaults"}
+_SET_VERBS = {ValueKind.PARAMETER: "param", ValueKind.META: "meta", ValueKind.UTILIZATION: "utilization"}
+_DEFAULT_SETS = {
+    ValueKind.PROPERTY: "cib-bootstrap-options",
+    ValueKind.RSC_DEFAULT: "rsc-options",
+    ValueKind.OP_DEFAULT: "op-options",
+}
+_KEYWORDS = {ValueKind.PROPERTY: "property", ValueKind.RSC_DEFAULT: "rsc_defaults", ValueKind.OP_DEFAULT: "op_defaults"}
 _META_VERBS = {
     ("target-role", "Started"): "start",
     ("target-role", "Stopped"): "stop",
@@ -42,13 +46,13 @@ _NODE_VERBS |= {("maintenance", True): "maintenance", ("maintenance", False): "r
 _WRITTEN = {"standby": "on", "maintenance": "true"}
 
 
-class Crm(HighLevel):
+class CrmGenerator(HighLevelGenerator):
     """Turns changes into crm commands."""
 
     NODE_VERBS = _NODE_VERBS
     WRITTEN = _WRITTEN
 
-    def _mentioned(self, ids: Set[str]) -> bool:
+    def _is_referenced(self, ids: Set[str]) -> bool:
         """Whether a constraint or tag refers to one of these resources.
 
         crm would change such a reference, to a member's container for example.
@@ -59,133 +63,133 @@ class Crm(HighLevel):
             each.tag in ("resource_ref", "obj_ref") and each.id in ids for each in parts
         )
 
-    def _unwrapped(self, change: Unwrapped) -> list[Command]:
+    def _unwrap(self, change: ContainerRemoval) -> list[ShellCommand]:
         """Use `crm configure delete` only where it has the same effect.
 
         It moves the members to the end of the resources, and changes constraints and tags that refer to the container.
         """
         last = self.cib.resources.children[-1].id == change.element.id
-        if self._mentioned({change.element.id}) or not (change.at_end or last):
-            return self._otherwise(change)
-        return [command("crm", "configure", "delete", change.element.id)]
+        if self._is_referenced({change.element.id}) or not (change.at_end or last):
+            return self._fall_back(change)
+        return [make_command("crm", "configure", "delete", change.element.id)]
 
-    def _cleared(self, change: Cleared) -> list[Command]:
-        return [command("crm", "resource", "clear", change.resource)]
+    def _clear(self, change: ConstraintClearing) -> list[ShellCommand]:
+        return [make_command("crm", "resource", "clear", change.resource)]
 
-    def _wrapped(self, change: Wrapped) -> list[Command]:
+    def _wrap(self, change: ContainerCreation) -> list[ShellCommand]:
         members = {child.id for child in change.element.children}
-        return self._otherwise(change) if self._mentioned(members) else [self._statement(change.element)]
+        return self._fall_back(change) if self._is_referenced(members) else [self._format_statement(change.element)]
 
-    def _value(self, change: ValueChange) -> list[Command]:
+    def _change_value(self, change: ValueChange) -> list[ShellCommand]:
         if change.kind in _KEYWORDS:
             if change.new is None:
-                return self._otherwise(change)
+                return self._fall_back(change)
             named = change.set_id not in ("", _DEFAULT_SETS[change.kind])
             words = [f"{change.set_id}:"] if named else []
-            return [command("crm", "configure", _KEYWORDS[change.kind], *words, f"{change.name}={change.new}")]
+            return [make_command("crm", "configure", _KEYWORDS[change.kind], *words, f"{change.name}={change.new}")]
         if change.kind.section == "nodes":
-            return [self._node_value(change)]
-        return self._resource_value(change)
+            return [self._set_node_value(change)]
+        return self._set_resource_value(change)
 
-    def _node_value(self, change: ValueChange) -> Command:
-        node = node_name(self.cib, change.owner)
+    def _set_node_value(self, change: ValueChange) -> ShellCommand:
+        node = get_node_name(self.cib, change.owner)
         words = ["delete", change.name] if change.new is None else ["set", change.name, change.new]
-        if change.kind is Kind.NODE_UTILIZATION:
-            return command("crm", "node", "utilization", node, *words)
-        verb = self._node_verb(change)
+        if change.kind is ValueKind.NODE_UTILIZATION:
+            return make_command("crm", "node", "utilization", node, *words)
+        verb = self._find_node_verb(change)
         if verb is not None:
-            return command("crm", "node", verb, node)
-        return command("crm", "node", "attribute", node, *words)
+            return make_command("crm", "node", verb, node)
+        return make_command("crm", "node", "attribute", node, *words)
 
-    def _resource_value(self, change: ValueChange) -> list[Command]:
-        verb = self._meta_verb(change)
+    def _set_resource_value(self, change: ValueChange) -> list[ShellCommand]:
+        verb = self._find_meta_verb(change)
         if verb:
-            return [command("crm", "resource", verb, change.owner)]
-        low = LowLevel(self.cib)
-        if low.strays(change) or low.set_name(change):
-            return self._otherwise(change)
+            return [make_command("crm", "resource", verb, change.owner)]
+        low = LowLevelGenerator(self.cib)
+        if low.targets_other_resource(change) or low.get_set_name_option(change):
+            return self._fall_back(change)
         words = ["delete", change.name] if change.new is None else ["set", change.name, change.new]
-        return [command("crm", "resource", _SET_VERBS[change.kind], change.owner, *words)]
+        return [make_command("crm", "resource", _SET_VERBS[change.kind], change.owner, *words)]
 
-    def _meta_verb(self, change: ValueChange) -> str:
+    def _find_meta_verb(self, change: ValueChange) -> str:
         """The verb that sets this meta-attribute in this resource and in no other; empty if there is none."""
-        if change.kind is not Kind.META:
+        if change.kind is not ValueKind.META:
             return ""
         value = change.new
         if value is None:
             value = META_DEFAULTS.get(change.name)
-            if value is None or not says_nothing_new(self.cib, change.owner, change.name, value):
+            if value is None or not is_default_meta_value(self.cib, change.owner, change.name, value):
                 return ""
         verb = _META_VERBS.get((change.name, value), "")
-        return verb if self._is_for_itself(change) else ""
+        return verb if self._affects_only_itself(change) else ""
 
-    def _operation(self, change: OperationChange) -> list[Command]:
+    def _change_operation(self, change: OperationChange) -> list[ShellCommand]:
         old, new = change.old, change.new
         if old is None and new is not None and set(new.attributes) <= {"id", "name", "interval", "timeout"}:
             if new.get("name") == "monitor" and new.get("interval"):
                 times = [text for text in (new.get("interval"), new.get("timeout")) if text]
-                return [command("crm", "configure", "monitor", change.resource, ":".join(times))]
+                return [make_command("crm", "configure", "monitor", change.resource, ":".join(times))]
         if old is None or new is None or not set(old.attributes) <= set(new.attributes):
-            return self._otherwise(change)
+            return self._fall_back(change)
         changed = {name: text for name, text in new.attributes.items() if old.get(name) != text and name != "id"}
         task, interval = old.get("name") or "", old.get("interval") or ""
         if old.id != f"{change.resource}-{task}-{interval}":
             path = f"{change.resource}.{task}"
-            resource = self.resource(change.resource)
+            resource = self.get_resource(change.resource)
             if sum(each.tag == "op" and each.get("name") == task for each in resource.walk()) != 1:
-                return self._otherwise(change)
+                return self._fall_back(change)
         else:
             path = f"{change.resource}.{task}.{interval}"
-        return [command("crm", "configure", "set", f"{path}.{name}", text) for name, text in changed.items()]
+        return [make_command("crm", "configure", "set", f"{path}.{name}", text) for name, text in changed.items()]
 
-    def _created(self, change: Created) -> list[Command]:
-        made = moved_or_banned(self.cib, change)
+    def _create(self, change: ObjectCreation) -> list[ShellCommand]:
+        made = match_move_or_ban(self.cib, change)
         if made is not None:
             verb, resource, node = made
-            there = verb == "move" and node in running_on(self.cib, resource, 0)
-            return [command("crm", "resource", verb, resource, node, *(["force"] if there else []))]
+            there = verb == "move" and node in find_active_nodes(self.cib, resource, 0)
+            return [make_command("crm", "resource", verb, resource, node, *(["force"] if there else []))]
         if change.section == "fencing-topology":
-            return self._otherwise(change)
+            return self._fall_back(change)
         inner = [each for each in reversed(list(change.element.walk())) if each.tag in ("primitive", "group")]
         parts = sorted(inner, key=lambda each: each.tag != "primitive")
         own = [] if change.element in parts else [change.element]
         order = [each for each in change.element.walk() if each in parts and each.tag == "primitive"]
         order += [each for each in parts if each.tag == "group"]
-        return [self._statement(each) for each in (*order, *own)]
+        return [self._format_statement(each) for each in (*order, *own)]
 
-    def _statement(self, element: Element) -> Command:
+    def _format_statement(self, element: Element) -> ShellCommand:
         """The `crm configure` statement that creates an element; as XML, and not native, if crm has no words for it."""
         section = _SECTIONS.get(element.tag, "resources")
         holder = Element(section, {}, (element,)) if section != element.tag else element
         configuration = Element("configuration", {}, tuple({"nodes": self.cib.nodes, section: holder}.values()))
-        presenter = Presenter(configuration, Schema(self.cib.root.get("validate-with") or ""))
+        presenter = ConfigFormatter(configuration, CibSchema(self.cib.root.get("validate-with") or ""))
         item = next(
             each for each in presenter.inventory.items if each.element.tag == element.tag and _is(each.id, element)
         )
-        text = presenter.statement(item, broken=False)
+        text = presenter.format_object(item, broken=False)
         if text.startswith("xml "):
-            return command("crm", "configure", "xml", text.removeprefix("xml "), native=False)
-        return command("crm", "configure", *(word.text for word in split_words(text.split("\n")[-1])))
+            return make_command("crm", "configure", "xml", text.removeprefix("xml "), native=False)
+        return make_command("crm", "configure", *(word.text for word in tokenize(text.split("\n")[-1])))
 
-    def _deleted(self, change: Deleted) -> list[Command]:
+    def _delete(self, change: ObjectDeletion) -> list[ShellCommand]:
         if change.section in ("fencing-topology", "nodes"):
-            return self._otherwise(change)
+            return self._fall_back(change)
         members = [each.id for each in change.element.walk() if each.tag in ("primitive", "group")]
-        return [command("crm", "configure", "delete", *dict.fromkeys((*reversed(members), change.element.id)))]
+        return [make_command("crm", "configure", "delete", *dict.fromkeys((*reversed(members), change.element.id)))]
 
-    def _replaced(self, change: Replaced) -> list[Command]:
-        created = Created(change.section, change.new)
+    def _replace(self, change: ObjectReplacement) -> list[ShellCommand]:
+        created = ObjectCreation(change.section, change.new)
         if change.section == "constraints":
-            if moved_or_banned(self.cib, created) is not None:
-                return self._created(created)
-            return [*self._deleted(Deleted(change.section, change.old)), *self._created(created)]
-        return self._otherwise(change)
+            if match_move_or_ban(self.cib, created) is not None:
+                return self._create(created)
+            return [*self._delete(ObjectDeletion(change.section, change.old)), *self._create(created)]
+        return self._fall_back(change)
 
-    def _section(self, change: SectionReplaced) -> list[Command]:
+    def _replace_section(self, change: SectionReplacement) -> list[ShellCommand]:
         known = self.cib.section(change.name).children
         if change.name == "fencing-topology" and change.new is not None and not known:
-            return [self._statement(change.new)]
-        return self._otherwise(change)
+            return [self._format_statement(change.new)]
+        return self._fall_back(change)
 
 
 def _is(id: str, element: Element) -> bool:

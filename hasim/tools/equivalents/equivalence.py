@@ -18,12 +18,12 @@ from collections.abc import Iterator
 from typing import Any
 
 from hasim.cib import Cib, Element
-from hasim.cib.score import parse_score, score_text
+from hasim.cib.score import format_score, parse_score
 from hasim.cib.values import is_true, parse_boolean
 from hasim.pacemaker.scheduler.unpack.resources import RESOURCE_TAGS
-from hasim.tools.crmsh.normalize import tidy
+from hasim.tools.crmsh.normalize import normalize_element
 
-__all__ = ["SET_TAGS", "Meaning", "is_plain", "meaning", "same_meaning", "says_nothing_new"]
+__all__ = ["SET_TAGS", "Meaning", "is_default_meta_value", "is_equivalent_config", "is_plain", "normalize_config"]
 
 SET_TAGS = ("cluster_property_set", "instance_attributes", "meta_attributes", "utilization")
 _NAMELESS = frozenset(
@@ -38,14 +38,14 @@ _UNORDERED = ("configuration", "constraints", "nodes", "tags", "alerts", "acls",
 Meaning = tuple[Any, ...]
 
 
-def same_meaning(one: Cib, other: Cib) -> bool:
+def is_equivalent_config(one: Cib, other: Cib) -> bool:
     """Whether the configurations of two CIBs mean the same; status sections and versions are ignored."""
-    return one.configuration is other.configuration or meaning(one) == meaning(other)
+    return one.configuration is other.configuration or normalize_config(one) == normalize_config(other)
 
 
-def meaning(cib: Cib) -> Meaning:
+def normalize_config(cib: Cib) -> Meaning:
     """The configuration in a normal form: two configurations that mean the same have equal ones."""
-    return _Reader(cib).read(tidy(cib.configuration))
+    return _ConfigNormalizer(cib).normalize(normalize_element(cib.configuration))
 
 
 def is_plain(attributes: Element) -> bool:
@@ -56,31 +56,31 @@ def is_plain(attributes: Element) -> bool:
     return pairs_only and attributes.get("id-ref") is None and attributes.get("score") is None
 
 
-def says_nothing_new(cib: Cib, resource: str, name: str, value: str) -> bool:
+def is_default_meta_value(cib: Cib, resource: str, name: str, value: str) -> bool:
     """Whether this value of a resource's meta-attribute is the one that applies without it."""
     element = next((each for each in cib.resources.walk() if each.id == resource), None)
-    return element is not None and _Reader(cib).is_default(element, name, value)
+    return element is not None and _ConfigNormalizer(cib).is_default(element, name, value)
 
 
-class _Reader:
+class _ConfigNormalizer:
     """Reads elements of one configuration into their normal form."""
 
     def __init__(self, cib: Cib) -> None:
         self.referenced = {id for each in cib.configuration.walk() if (id := each.get("id-ref")) is not None}
-        self.defaults = _plain_values(cib.rsc_defaults, "meta_attributes")
+        self.defaults = _get_plain_values(cib.rsc_defaults, "meta_attributes")
         self.all_plain = all(is_plain(each) for each in cib.rsc_defaults.all("meta_attributes"))
-        self.ancestors = _ancestors(cib.resources)
+        self.ancestors = _index_ancestors(cib.resources)
 
-    def read(self, element: Element) -> Meaning:
+    def normalize(self, element: Element) -> Meaning:
         attributes = dict(element.attributes)
         if element.tag in _NAMELESS and element.id not in self.referenced:
             attributes.pop("id", None)
-        for name, value in _implied(element):
+        for name, value in _iter_implied_attributes(element):
             if attributes.get(name) == value:
                 del attributes[name]
         if "score" in attributes:
-            attributes["score"] = score_text(parse_score(attributes["score"]))
-        children = [*self._values(element), *(self.read(child) for child in self._others(element))]
+            attributes["score"] = format_score(parse_score(attributes["score"]))
+        children = [*self._merge_values(element), *(self.normalize(child) for child in self._list_unmerged(element))]
         if element.tag == "configuration":
             children = [child for child in children if child[2]]
         if element.tag in _UNORDERED:
@@ -90,14 +90,14 @@ class _Reader:
     def _is_merged(self, child: Element) -> bool:
         return child.tag in SET_TAGS and is_plain(child) and child.id not in self.referenced
 
-    def _others(self, element: Element) -> Iterator[Element]:
+    def _list_unmerged(self, element: Element) -> Iterator[Element]:
         """The children that are read one by one, not merged with others."""
         for child in element.children:
             empty = child.tag == "operations" and not child.children and not child.attributes
             if child.tag != "#comment" and not empty and not self._is_merged(child):
                 yield child
 
-    def _values(self, element: Element) -> Iterator[Meaning]:
+    def _merge_values(self, element: Element) -> Iterator[Meaning]:
         """The values of all plain sets, merged by the kind of set."""
         for tag in SET_TAGS:
             values: dict[str, Meaning] = {}
@@ -105,14 +105,14 @@ class _Reader:
                 for pair in each.all("nvpair") if self._is_merged(each) else ():
                     own = {key: text for key, text in pair.attributes.items() if key != "id" or text in self.referenced}
                     values.setdefault(pair.get("name") or "", tuple(sorted(own.items())))
-            for name in [name for name in values if self._says_nothing(element, tag, name)]:
+            for name in [name for name in values if self._is_redundant(element, tag, name)]:
                 del values[name]
             if values:
                 yield tag, (), tuple(sorted(values.items()))
 
-    def _says_nothing(self, element: Element, tag: str, name: str) -> bool:
+    def _is_redundant(self, element: Element, tag: str, name: str) -> bool:
         """Whether a value in the element's sets only states a default."""
-        value = _plain_values(element, tag).get(name, "")
+        value = _get_plain_values(element, tag).get(name, "")
         if element.tag == "node" and tag == "instance_attributes" and name in ("standby", "maintenance"):
             return parse_boolean(value) is False
         if tag != "meta_attributes" or element.tag not in RESOURCE_TAGS:
@@ -121,7 +121,7 @@ class _Reader:
 
     def is_default(self, element: Element, name: str, value: str) -> bool:
         """Whether this value of a resource's meta-attribute is the one that applies without it."""
-        around = [*self.ancestors.get(element.id, ()), *_inside(element)]
+        around = [*self.ancestors.get(element.id, ()), *_list_members(element)]
         if not self.all_plain or name in self.defaults or element.get("template") is not None:
             return False
         if any(_has(each, name) for each in around):
@@ -131,7 +131,7 @@ class _Reader:
         return name == "target-role" and value == "Started" and not any(map(_is_promotable, (element, *around)))
 
 
-def _ancestors(resources: Element) -> dict[str, tuple[Element, ...]]:
+def _index_ancestors(resources: Element) -> dict[str, tuple[Element, ...]]:
     """The containers around each resource, by its id."""
     found: dict[str, tuple[Element, ...]] = {}
     for top in resources.children:
@@ -141,19 +141,19 @@ def _ancestors(resources: Element) -> dict[str, tuple[Element, ...]]:
     return found
 
 
-def _inside(element: Element) -> list[Element]:
+def _list_members(element: Element) -> list[Element]:
     return [each for each in element.walk() if each.tag in ("primitive", "group") and each is not element]
 
 
 def _has(element: Element, name: str) -> bool:
-    return element.get("template") is not None or name in _plain_values(element, "meta_attributes")
+    return element.get("template") is not None or name in _get_plain_values(element, "meta_attributes")
 
 
 def _is_promotable(element: Element) -> bool:
-    return element.tag == "master" or is_true(_plain_values(element, "meta_attributes").get("promotable"))
+    return element.tag == "master" or is_true(_get_plain_values(element, "meta_attributes").get("promotable"))
 
 
-def _plain_values(element: Element, tag: str) -> dict[str, str]:
+def _get_plain_values(element: Element, tag: str) -> dict[str, str]:
     values: dict[str, str] = {}
     for each in element.all(tag):
         for pair in each.all("nvpair"):
@@ -161,7 +161,7 @@ def _plain_values(element: Element, tag: str) -> dict[str, str]:
     return values
 
 
-def _implied(element: Element) -> Iterator[tuple[str, str]]:
+def _iter_implied_attributes(element: Element) -> Iterator[tuple[str, str]]:
     """Yield the attributes that an element has by default, with their values."""
     if element.tag == "rsc_order":
         yield "then-action", element.get("first-action") or "start"

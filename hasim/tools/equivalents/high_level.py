@@ -6,18 +6,18 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import ClassVar
 
 from hasim.cib.values import is_true, parse_boolean
-from hasim.tools.equivalents.changes import Change, Cleared, Deleted, ValueChange
-from hasim.tools.equivalents.command_generator import Speaker
-from hasim.tools.equivalents.language import Command
-from hasim.tools.equivalents.low_level import LowLevel
+from hasim.tools.equivalents.changes import Change, ConstraintClearing, ObjectDeletion, ValueChange
+from hasim.tools.equivalents.command_generator import CommandGenerator
+from hasim.tools.equivalents.language import ShellCommand
+from hasim.tools.equivalents.low_level import LowLevelGenerator
 
-__all__ = ["META_DEFAULTS", "HighLevel"]
+__all__ = ["META_DEFAULTS", "HighLevelGenerator"]
 
 META_DEFAULTS = {"target-role": "Started", "is-managed": "true"}
 """The meta-attributes that have verbs (as `stop` and `unmanage`), with their default values."""
 
 
-class HighLevel(Speaker):
+class HighLevelGenerator(CommandGenerator):
     """Base class for crm and pcs, the tools that work on top of Pacemaker's own."""
 
     NODE_VERBS: ClassVar[Mapping[tuple[str, bool], str]]
@@ -25,31 +25,31 @@ class HighLevel(Speaker):
     WRITTEN: ClassVar[Mapping[str, str]]
     """Node attribute -> the value that its verb writes to switch it on."""
 
-    def superfluous(self, changes: Sequence[Change]) -> Collection[Change]:
+    def find_redundant(self, changes: Sequence[Change]) -> Collection[Change]:
         """Constraints that are deleted along with a resource: crm and pcs remove them by themselves."""
-        deleted = [each.element for each in changes if isinstance(each, Deleted)]
+        deleted = [each.element for each in changes if isinstance(each, ObjectDeletion)]
         gone = {each.id for element in deleted for each in element.walk() if each.id}
         names = ("rsc", "with-rsc", "first", "then")
 
         def is_implied(change: Change) -> bool:
-            if isinstance(change, Cleared):
+            if isinstance(change, ConstraintClearing):
                 return change.resource in gone
-            return isinstance(change, Deleted) and any(change.element.get(name) in gone for name in names)
+            return isinstance(change, ObjectDeletion) and any(change.element.get(name) in gone for name in names)
 
         return [change for change in changes if is_implied(change)]
 
-    def _otherwise(self, change: Change) -> list[Command]:
+    def _fall_back(self, change: Change) -> list[ShellCommand]:
         """The low-level commands for a change that the language has no command for, marked as not native."""
-        return [Command(each.line, native=False) for each in LowLevel(self.cib).say(change)]
+        return [ShellCommand(each.line, native=False) for each in LowLevelGenerator(self.cib).generate(change)]
 
-    def _node_verb(self, change: ValueChange) -> str | None:
+    def _find_node_verb(self, change: ValueChange) -> str | None:
         """The verb (such as `standby`) that gives a node attribute a value of this meaning; None if there is none."""
         off = change.new is None or parse_boolean(change.new) is False
         verb = self.NODE_VERBS.get((change.name, is_true(change.new)))
         return verb if verb is not None and (off or change.new == self.WRITTEN[change.name]) else None
 
-    def _is_for_itself(self, change: ValueChange) -> bool:
+    def _affects_only_itself(self, change: ValueChange) -> bool:
         """Whether the verb for a meta-attribute changes this resource itself, and not its container or its members."""
-        resource = self.resource(change.owner)
+        resource = self.get_resource(change.owner)
         around = next(each for each in self.cib.resources.walk() if resource in each.children)
-        return around.tag in ("resources", "group") and not LowLevel(self.cib).strays(change)
+        return around.tag in ("resources", "group") and not LowLevelGenerator(self.cib).targets_other_resource(change)

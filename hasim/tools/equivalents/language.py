@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import StrEnum
 
-from hasim.tools.quoting import typed
+from hasim.tools.quoting import quote_command
 
-__all__ = ["Command", "Language", "command"]
+__all__ = ["CommandLanguage", "ShellCommand", "make_command"]
 
 
-class Language(StrEnum):
+class CommandLanguage(StrEnum):
     """The tools to which a command belongs."""
 
     CRM = "crm"
@@ -19,7 +19,7 @@ class Language(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Command:
+class ShellCommand:
     """One command line, quoted for the shell."""
 
     line: str
@@ -30,6 +30,6 @@ class Command:
         return self.line
 
 
-def command(*words: str, native: bool = True) -> Command:
+def make_command(*words: str, native: bool = True) -> ShellCommand:
     """Make a command from its words, quoting them for the shell."""
-    return Command(typed(*words), native)
+    return ShellCommand(quote_command(*words), native)

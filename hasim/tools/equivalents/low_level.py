@@ -2,36 +2,40 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib, Element, one_line
+from hasim.cib import Cib, Element, write_xml_line
 from hasim.cib.edits.nvpairs import find_pairs
-from hasim.tools.crm_resource.program import running_on
+from hasim.tools.crm_resource.program import find_active_nodes
 from hasim.tools.equivalents.changes import (
-    Cleared,
-    Created,
-    Deleted,
-    Kind,
+    ConstraintClearing,
+    ContainerCreation,
+    ContainerRemoval,
+    ObjectCreation,
+    ObjectDeletion,
+    ObjectReplacement,
     OperationChange,
-    Replaced,
-    SectionReplaced,
-    Unwrapped,
+    SectionReplacement,
     ValueChange,
-    Wrapped,
+    ValueKind,
 )
-from hasim.tools.equivalents.command_generator import Speaker
-from hasim.tools.equivalents.language import Command, command
+from hasim.tools.equivalents.command_generator import CommandGenerator
+from hasim.tools.equivalents.language import ShellCommand, make_command
 
-__all__ = ["LowLevel", "moved_or_banned", "node_name"]
+__all__ = ["LowLevelGenerator", "get_node_name", "match_move_or_ban"]
 
-_SCOPES = {Kind.RSC_DEFAULT: ["--type", "rsc_defaults"], Kind.OP_DEFAULT: ["--type", "op_defaults"]}
-_FLAGS = {Kind.META: ["--meta"], Kind.UTILIZATION: ["--utilization"], Kind.NODE_UTILIZATION: ["--utilization"]}
+_SCOPES = {ValueKind.RSC_DEFAULT: ["--type", "rsc_defaults"], ValueKind.OP_DEFAULT: ["--type", "op_defaults"]}
+_FLAGS = {
+    ValueKind.META: ["--meta"],
+    ValueKind.UTILIZATION: ["--utilization"],
+    ValueKind.NODE_UTILIZATION: ["--utilization"],
+}
 
 
-def node_name(cib: Cib, id: str) -> str:
+def get_node_name(cib: Cib, id: str) -> str:
     """The name of the node with this id; the id itself if there is none."""
     return next((node.get("uname") or id for node in cib.nodes.all("node") if node.id == id), id)
 
 
-def moved_or_banned(cib: Cib, change: Created) -> tuple[str, str, str] | None:
+def match_move_or_ban(cib: Cib, change: ObjectCreation) -> tuple[str, str, str] | None:
     """("move" or "ban", resource, node) if the new constraint is exactly what `crm_resource --move` or `--ban` writes.
 
     Otherwise None.
@@ -45,44 +49,52 @@ def moved_or_banned(cib: Cib, change: Created) -> tuple[str, str, str] | None:
     return ("ban", resource, node) if dict(element.attributes) == {"id": ban, **made, "score": "-INFINITY"} else None
 
 
-class LowLevel(Speaker):
+class LowLevelGenerator(CommandGenerator):
     """Turns changes into commands of the low-level tools."""
 
-    def _value(self, change: ValueChange) -> list[Command]:
-        return [self._resource_value(change) if change.kind.section == "resources" else self._other_value(change)]
+    def _change_value(self, change: ValueChange) -> list[ShellCommand]:
+        return [
+            self._set_resource_value(change) if change.kind.section == "resources" else self._set_other_value(change)
+        ]
 
-    def _other_value(self, change: ValueChange) -> Command:
-        if change.kind is Kind.NODE_ATTRIBUTE and change.name == "standby" and not self.set_name(change):
+    def _set_other_value(self, change: ValueChange) -> ShellCommand:
+        if (
+            change.kind is ValueKind.NODE_ATTRIBUTE
+            and change.name == "standby"
+            and not self.get_set_name_option(change)
+        ):
             value = ["--delete"] if change.new is None else ["--update", change.new]
-            return command("crm_standby", "--node", node_name(self.cib, change.owner), *value)
+            return make_command("crm_standby", "--node", get_node_name(self.cib, change.owner), *value)
         words = ["crm_attribute", *_SCOPES.get(change.kind, [])]
-        words += ["--node", node_name(self.cib, change.owner)] if change.owner else []
+        words += ["--node", get_node_name(self.cib, change.owner)] if change.owner else []
         words += [*_FLAGS.get(change.kind, []), "--name", change.name]
         words += ["--delete"] if change.new is None else ["--update", change.new]
-        return command(*words, *self.set_name(change))
+        return make_command(*words, *self.get_set_name_option(change))
 
-    def set_name(self, change: ValueChange) -> list[str]:
+    def get_set_name_option(self, change: ValueChange) -> list[str]:
         """The option `--set-name`, if a new value belongs into a set whose id is not the tool's default."""
         section = change.kind.section
         usual = {
-            Kind.PROPERTY: "cib-bootstrap-options",
-            Kind.NODE_ATTRIBUTE: f"nodes-{change.owner}",
-            Kind.NODE_UTILIZATION: f"nodes-{change.owner}-utilization",
+            ValueKind.PROPERTY: "cib-bootstrap-options",
+            ValueKind.NODE_ATTRIBUTE: f"nodes-{change.owner}",
+            ValueKind.NODE_UTILIZATION: f"nodes-{change.owner}-utilization",
         }.get(change.kind, f"{section}-options" if section != "resources" else f"{change.owner}-{change.kind.set_tag}")
         needed = change.set_id and change.old is None and change.set_id != usual
         return ["--set-name", change.set_id] if needed else []
 
-    def _resource_value(self, change: ValueChange) -> Command:
+    def _set_resource_value(self, change: ValueChange) -> ShellCommand:
         words = ["crm_resource", "--resource", change.owner, *_FLAGS.get(change.kind, [])]
         if change.new is None:
             words += ["--delete-parameter", change.name]
         else:
             words += ["--set-parameter", change.name, "--parameter-value", change.new]
-        return command(*words, *self.set_name(change), *(["--force"] if self.strays(change) else []))
+        return make_command(
+            *words, *self.get_set_name_option(change), *(["--force"] if self.targets_other_resource(change) else [])
+        )
 
-    def strays(self, change: ValueChange) -> bool:
+    def targets_other_resource(self, change: ValueChange) -> bool:
         """Whether crm_resource, unless forced, would look for the value in a parent or child of the resource too."""
-        resource = self.resource(change.owner)
+        resource = self.get_resource(change.owner)
         tag = change.kind.set_tag
 
         def has(each: Element) -> bool:
@@ -93,58 +105,58 @@ class LowLevel(Speaker):
         parents = [each for each in self.cib.resources.walk() if resource in each.children]
         return any(each.tag in ("clone", "master", "bundle") or has(each) for each in parents)
 
-    def _operation(self, change: OperationChange) -> list[Command]:
+    def _change_operation(self, change: OperationChange) -> list[ShellCommand]:
         if change.new is None:
             assert change.old is not None
-            return [_cibadmin("--delete", "resources", _bare(change.old))]
+            return [_make_cibadmin_command("--delete", "resources", _make_stub(change.old))]
         if change.old is None:
             inner = Element("operations", {}, (change.new,))
             holder = Element("primitive", {"id": change.resource}, (inner,))
-            return [_cibadmin("--modify", "resources", holder)]
-        return [_cibadmin("--replace", "resources", change.new.with_attributes({"id": change.old.id}))]
+            return [_make_cibadmin_command("--modify", "resources", holder)]
+        return [_make_cibadmin_command("--replace", "resources", change.new.with_attributes({"id": change.old.id}))]
 
-    def _created(self, change: Created) -> list[Command]:
-        made = moved_or_banned(self.cib, change)
+    def _create(self, change: ObjectCreation) -> list[ShellCommand]:
+        made = match_move_or_ban(self.cib, change)
         if made is None:
             if self.cib.configuration.first(change.section) is None:
                 section = Element(change.section, {}, (change.element,))
-                return [_cibadmin("--create", "configuration", section)]
-            return [_cibadmin("--create", change.section, change.element)]
+                return [_make_cibadmin_command("--create", "configuration", section)]
+            return [_make_cibadmin_command("--create", change.section, change.element)]
         verb, resource, node = made
-        there = verb == "move" and node in running_on(self.cib, resource, 0)
+        there = verb == "move" and node in find_active_nodes(self.cib, resource, 0)
         force = ["--force"] if there else []
-        return [command("crm_resource", "--resource", resource, f"--{verb}", "--node", node, *force)]
+        return [make_command("crm_resource", "--resource", resource, f"--{verb}", "--node", node, *force)]
 
-    def _deleted(self, change: Deleted) -> list[Command]:
-        return [_cibadmin("--delete", change.section, _bare(change.element))]
+    def _delete(self, change: ObjectDeletion) -> list[ShellCommand]:
+        return [_make_cibadmin_command("--delete", change.section, _make_stub(change.element))]
 
-    def _cleared(self, change: Cleared) -> list[Command]:
-        return [command("crm_resource", "--resource", change.resource, "--clear")]
+    def _clear(self, change: ConstraintClearing) -> list[ShellCommand]:
+        return [make_command("crm_resource", "--resource", change.resource, "--clear")]
 
-    def _replaced(self, change: Replaced) -> list[Command]:
-        created = Created(change.section, change.new)
-        if moved_or_banned(self.cib, created) is not None:
-            return self._created(created)
-        return [_cibadmin("--replace", change.section, change.new)]
+    def _replace(self, change: ObjectReplacement) -> list[ShellCommand]:
+        created = ObjectCreation(change.section, change.new)
+        if match_move_or_ban(self.cib, created) is not None:
+            return self._create(created)
+        return [_make_cibadmin_command("--replace", change.section, change.new)]
 
-    def _wrapped(self, change: Wrapped) -> list[Command]:
-        return [_cibadmin("--replace", "resources", change.applied(self.cib).resources)]
+    def _wrap(self, change: ContainerCreation) -> list[ShellCommand]:
+        return [_make_cibadmin_command("--replace", "resources", change.apply(self.cib).resources)]
 
-    def _unwrapped(self, change: Unwrapped) -> list[Command]:
-        return [_cibadmin("--replace", "resources", change.applied(self.cib).resources)]
+    def _unwrap(self, change: ContainerRemoval) -> list[ShellCommand]:
+        return [_make_cibadmin_command("--replace", "resources", change.apply(self.cib).resources)]
 
-    def _section(self, change: SectionReplaced) -> list[Command]:
+    def _replace_section(self, change: SectionReplacement) -> list[ShellCommand]:
         if change.new is None:
-            return [_cibadmin("--delete", "configuration", Element(change.name))]
+            return [_make_cibadmin_command("--delete", "configuration", Element(change.name))]
         if self.cib.configuration.first(change.name) is None:
-            return [_cibadmin("--create", "configuration", change.new)]
-        return [_cibadmin("--replace", change.name, change.new)]
+            return [_make_cibadmin_command("--create", "configuration", change.new)]
+        return [_make_cibadmin_command("--replace", change.name, change.new)]
 
 
-def _bare(element: Element) -> Element:
+def _make_stub(element: Element) -> Element:
     """The element with nothing but its id, which is enough to delete it."""
     return Element(element.tag, {"id": element.id})
 
 
-def _cibadmin(action: str, scope: str, element: Element) -> Command:
-    return command("cibadmin", action, "--scope", scope, "--xml-text", one_line(element))
+def _make_cibadmin_command(action: str, scope: str, element: Element) -> ShellCommand:
+    return make_command("cibadmin", action, "--scope", scope, "--xml-text", write_xml_line(element))

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from hasim.cib import Cib, Element
 
-__all__ = ["constraint_words"]
+__all__ = ["build_constraint_arguments"]
 
 _SET_OPTIONS = {
     "rsc_colocation": ("score",),
@@ -15,20 +15,25 @@ _SET_OPTIONS = {
 }
 
 
-def constraint_words(cib: Cib, element: Element) -> list[str]:
+def build_constraint_arguments(cib: Cib, element: Element) -> list[str]:
     """The words after `pcs constraint` that create this constraint; empty if pcs cannot create it."""
     if element.first("resource_set") is not None:
-        words = _sets(element)
-        return _with_dashes([*words, *_forced(cib, element)]) if words else []
+        words = _format_sets(element)
+        return _protect_negative_scores([*words, *_get_force_option(cib, element)]) if words else []
     if element.tag == "rsc_location" and _has_location(cib, element):
         return []
-    makers = {"rsc_location": _location, "rsc_colocation": _colocation, "rsc_order": _order, "rsc_ticket": _ticket}
+    makers = {
+        "rsc_location": _format_location,
+        "rsc_colocation": _format_colocation,
+        "rsc_order": _format_order,
+        "rsc_ticket": _format_ticket,
+    }
     maker = makers.get(element.tag)
     words = maker(element) if maker is not None else []
-    return _with_dashes([*words, *_forced(cib, element)]) if words else []
+    return _protect_negative_scores([*words, *_get_force_option(cib, element)]) if words else []
 
 
-def _with_dashes(words: Sequence[str]) -> list[str]:
+def _protect_negative_scores(words: Sequence[str]) -> list[str]:
     """Put `--` before a word such as -INFINITY, so that pcs does not read it as an option; options go before it."""
     strange = [word for word in words if word.startswith("-") and not word.startswith("--")]
     if not strange:
@@ -39,7 +44,7 @@ def _with_dashes(words: Sequence[str]) -> list[str]:
     return [*others[:at], *options, "--", *others[at:]]
 
 
-def _forced(cib: Cib, element: Element) -> list[str]:
+def _get_force_option(cib: Cib, element: Element) -> list[str]:
     """`--force`, if pcs would refuse the constraint without it.
 
     It refuses one about a resource inside a clone or bundle, and one that repeats another about the same resources.
@@ -50,9 +55,9 @@ def _forced(cib: Cib, element: Element) -> list[str]:
         for child in top.walk()
         if child is not top and child.tag in ("primitive", "group")
     }
-    about = _about(element)
+    about = _list_resources(element)
     twice = element.tag != "rsc_location" and any(
-        each.tag == element.tag and _about(each) == about for each in cib.constraints.children
+        each.tag == element.tag and _list_resources(each) == about for each in cib.constraints.children
     )
     return ["--force"] if twice or set(about) & inside else []
 
@@ -65,44 +70,44 @@ def _has_location(cib: Cib, element: Element) -> bool:
     )
 
 
-def _about(element: Element) -> list[str]:
+def _list_resources(element: Element) -> list[str]:
     """The resources that a constraint is about, in order."""
     names = (element.get(name) for name in ("rsc", "with-rsc", "first", "then"))
     return [name for name in names if name] + [each.id for each in element.walk() if each.tag == "resource_ref"]
 
 
-def _only(element: Element, *names: str) -> bool:
+def _has_only(element: Element, *names: str) -> bool:
     """Whether the element has no attributes but its id and these."""
     return set(element.attributes) <= {"id", *names}
 
 
-def _location(element: Element) -> list[str]:
+def _format_location(element: Element) -> list[str]:
     score = element.get("score")
     rules = element.all("rule")
     resource = element.get("rsc") or (f"regexp%{element.get('rsc-pattern')}" if element.get("rsc-pattern") else "")
     if not resource:
         return []
-    if rules or not score or not _only(element, "rsc", "rsc-pattern", "node", "score", "resource-discovery"):
+    if rules or not score or not _has_only(element, "rsc", "rsc-pattern", "node", "score", "resource-discovery"):
         return []
     words = ["location", "add", element.id, resource, element.get("node") or "", score]
     discovery = element.get("resource-discovery")
     return [*words, *([f"resource-discovery={discovery}"] if discovery else [])]
 
 
-def _colocation(element: Element) -> list[str]:
-    if not element.get("score") or not _only(element, "rsc", "with-rsc", "score", "rsc-role", "with-rsc-role"):
+def _format_colocation(element: Element) -> list[str]:
+    if not element.get("score") or not _has_only(element, "rsc", "with-rsc", "score", "rsc-role", "with-rsc-role"):
         return []
-    words = ["colocation", "add", *_with_role(element, "rsc"), "with", *_with_role(element, "with-rsc")]
+    words = ["colocation", "add", *_format_role(element, "rsc"), "with", *_format_role(element, "with-rsc")]
     return [*words, element.get("score") or "", f"id={element.id}"]
 
 
-def _with_role(element: Element, name: str) -> list[str]:
+def _format_role(element: Element, name: str) -> list[str]:
     role = element.get(f"{name}-role")
     return [*([role] if role else []), element.get(name) or ""]
 
 
-def _order(element: Element) -> list[str]:
-    if not _only(element, "first", "then", "first-action", "then-action", "kind", "symmetrical", "require-all"):
+def _format_order(element: Element) -> list[str]:
+    if not _has_only(element, "first", "then", "first-action", "then-action", "kind", "symmetrical", "require-all"):
         return []
     first, then = element.get("first-action") or "start", element.get("then-action") or element.get("first-action")
     words = ["order", first, element.get("first") or "", "then", then or "start", element.get("then") or ""]
@@ -111,16 +116,16 @@ def _order(element: Element) -> list[str]:
     return [*words, f"id={element.id}"]
 
 
-def _ticket(element: Element) -> list[str]:
-    if not _only(element, "rsc", "ticket", "rsc-role", "loss-policy"):
+def _format_ticket(element: Element) -> list[str]:
+    if not _has_only(element, "rsc", "ticket", "rsc-role", "loss-policy"):
         return []
     policy = [f"loss-policy={element.get('loss-policy')}"] if element.get("loss-policy") else []
-    return ["ticket", "add", element.get("ticket") or "", *_with_role(element, "rsc"), *policy, f"id={element.id}"]
+    return ["ticket", "add", element.get("ticket") or "", *_format_role(element, "rsc"), *policy, f"id={element.id}"]
 
 
-def _sets(element: Element) -> list[str]:
+def _format_sets(element: Element) -> list[str]:
     options = _SET_OPTIONS.get(element.tag, ())
-    if not options or not _only(element, *options):
+    if not options or not _has_only(element, *options):
         return []
     words = [element.tag.removeprefix("rsc_")]
     for each in element.all("resource_set"):

@@ -12,11 +12,11 @@ from dataclasses import replace
 from functools import cache
 
 from hasim.cib import CibError
-from hasim.tools.equivalents.language import Command, Language, command
-from hasim.tools.options import UsageError, parse
-from hasim.tools.tool_registry import tool
+from hasim.tools.equivalents.language import CommandLanguage, ShellCommand, make_command
+from hasim.tools.options import UsageError, parse_args
+from hasim.tools.tool_registry import get_tool
 
-__all__ = ["ROWS", "same_as"]
+__all__ = ["ROWS", "translate_runtime_command"]
 
 Row = tuple[Sequence[str], Sequence[str], Sequence[str]]
 
@@ -110,37 +110,37 @@ Form = tuple[tuple[str, str | None], ...]
 """A parsed line: pairs of an option and its value, or of a position and the word there."""
 
 
-def same_as(line: str) -> Mapping[Language, list[Command]]:
+def translate_runtime_command(line: str) -> Mapping[CommandLanguage, list[ShellCommand]]:
     """For each language, the equivalent of a command that changes no configuration.
 
     The result is empty if the line is unknown or changes the configuration, for which `equivalents` is responsible. A
     language without an equivalent has an empty list.
     """
-    form = _form(line)
+    form = _parse_form(line)
     for row in ROWS if form is not None else ():
         for template in (each for spoken in row for each in spoken):
-            names = _match(_template(template), form or ())
+            names = _match(_parse_template(template), form or ())
             if names is not None:
-                said = zip(Language, _filled(row, names), strict=True)
+                said = zip(CommandLanguage, _fill_templates(row, names), strict=True)
                 return dict(said)
     return {}
 
 
-def _filled(row: Row, names: Mapping[str, str]) -> Iterator[list[Command]]:
+def _fill_templates(row: Row, names: Mapping[str, str]) -> Iterator[list[ShellCommand]]:
     """Yield the first form of each language, with the names filled in."""
     for spoken in row:
         lines = [[word.format(**names) for word in each.split()] for each in spoken[:1]]
-        yield [command(*words) for words in lines]
+        yield [make_command(*words) for words in lines]
 
 
 @cache
-def _template(line: str) -> Form:
-    form = _form(line)
+def _parse_template(line: str) -> Form:
+    form = _parse_form(line)
     assert form is not None
     return form
 
 
-def _form(line: str) -> Form | None:
+def _parse_form(line: str) -> Form | None:
     """The form of a line; None if it is empty, or its quotes or options are wrong."""
     try:
         words = shlex.split(line)
@@ -149,17 +149,17 @@ def _form(line: str) -> Form | None:
     if not words:
         return None
     if words[0] in _TOOLS:
-        return _tool_form(words[0], words[1:])
+        return _parse_tool_form(words[0], words[1:])
     return tuple((str(index), word) for index, word in enumerate(words))
 
 
-def _tool_form(name: str, arguments: Sequence[str]) -> Form | None:
-    known = tool(name)
+def _parse_tool_form(name: str, arguments: Sequence[str]) -> Form | None:
+    known = get_tool(name)
     if known is None:
         return None
     options = [replace(option, modelled=True) for option in known.options]  # accept lines that the tool would refuse
     try:
-        parsed = parse(options, arguments)
+        parsed = parse_args(options, arguments)
     except (UsageError, CibError):
         return None
     given = {("node" if option == "host" else option): value for option, value in parsed.given if option not in _IDLE}

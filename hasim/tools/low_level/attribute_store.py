@@ -7,16 +7,16 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from hasim.cib import Cib, Element
-from hasim.cib.edits.elements import counted
-from hasim.cib.edits.nvpairs import Found, add_pair, delete_pair, find_pairs
+from hasim.cib.edits.elements import expand_increment
+from hasim.cib.edits.nvpairs import NvpairMatch, add_pair, delete_pair, find_pairs
 
-__all__ = ["Place", "node_id", "stored_value"]
+__all__ = ["AttributeLocation", "find_node_id", "get_stored_value"]
 
 _SET_TAGS = {"rsc_defaults": "meta_attributes", "op_defaults": "meta_attributes", "crm_config": "cluster_property_set"}
 _FIRST_SETS = {"crm_config": "cib-bootstrap-options", "tickets": "status-tickets"}
 
 
-def node_id(cib: Cib, name: str) -> str | None:
+def find_node_id(cib: Cib, name: str) -> str | None:
     """The id of the node with this name (ignoring case); None if the CIB does not know it.
 
     Remote and guest nodes that are not in the nodes section are found by their resources; their id is their name.
@@ -26,10 +26,10 @@ def node_id(cib: Cib, name: str) -> str | None:
     for element in [*cib.nodes.all("node"), *states]:
         if name.lower() == (element.get("uname") or "").lower():
             return element.id
-    return next((each for each in _remote_nodes(cib) if each.lower() == name.lower()), None)
+    return next((each for each in _list_remote_nodes(cib) if each.lower() == name.lower()), None)
 
 
-def _remote_nodes(cib: Cib) -> Iterator[str]:
+def _list_remote_nodes(cib: Cib) -> Iterator[str]:
     for each in cib.resources.walk():
         if each.tag == "primitive" and (each.get("provider"), each.get("type")) == ("pacemaker", "remote"):
             yield each.id
@@ -38,7 +38,7 @@ def _remote_nodes(cib: Cib) -> Iterator[str]:
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
+class AttributeLocation:
     """A place for attributes in the CIB; `scope` is crm_config, nodes, status, rsc_defaults, op_defaults or tickets."""
 
     scope: str
@@ -53,14 +53,14 @@ class Place:
         """The XML tag of the sets in this place."""
         return "utilization" if self.utilization else _SET_TAGS.get(self.scope, "instance_attributes")
 
-    def found(self, cib: Cib, name: str = "") -> list[Found]:
+    def find_pairs(self, cib: Cib, name: str = "") -> list[NvpairMatch]:
         """The pairs with this name in this place, or all for an empty name."""
-        holder = self._holder(cib)
+        holder = self._find_owner(cib)
         if holder is None:
             return []
         return find_pairs(holder, self.set_tag, name, set_id=self.set_id, pair_id=self.pair_id)
 
-    def _holder(self, cib: Cib) -> Element | None:
+    def _find_owner(self, cib: Cib) -> Element | None:
         if self.scope == "nodes":
             return next((node for node in cib.nodes.all("node") if node.id == self.node), None)
         if self.scope == "status":
@@ -70,51 +70,51 @@ class Place:
             return cib.status.first("tickets")
         return cib.section(self.scope)
 
-    def with_value(self, cib: Cib, name: str, value: str) -> Cib:
+    def set_value(self, cib: Cib, name: str, value: str) -> Cib:
         """The CIB with a value set; missing sets and sections are created."""
-        present = self.found(cib, name)
+        present = self.find_pairs(cib, name)
         if present:
             pair = present[0].pair
-            return cib.edit(pair, pair.with_attributes({"value": counted(pair, "value", value)}))
-        cib = self._made(cib)
-        holder = self._holder(cib)
+            return cib.edit(pair, pair.with_attributes({"value": expand_increment(pair, "value", value)}))
+        cib = self._ensure_owner(cib)
+        holder = self._find_owner(cib)
         assert holder is not None
-        id = self.pair_id or f"{self.new_set}-{re.sub('[:#]', '.', name)}"
-        pair = Element("nvpair", {"id": id, "name": name, "value": counted(Element("nvpair"), "value", value)})
-        return add_pair(cib, holder, self.set_tag, pair, set_id=self.new_set)
+        id = self.pair_id or f"{self.new_set_id}-{re.sub('[:#]', '.', name)}"
+        pair = Element("nvpair", {"id": id, "name": name, "value": expand_increment(Element("nvpair"), "value", value)})
+        return add_pair(cib, holder, self.set_tag, pair, set_id=self.new_set_id)
 
-    def without(self, cib: Cib, name: str) -> Cib:
+    def delete_value(self, cib: Cib, name: str) -> Cib:
         """The CIB without the values with this name."""
-        for found in self.found(cib, name):
+        for found in self.find_pairs(cib, name):
             cib = delete_pair(cib, found)
         return cib
 
     @property
-    def new_set(self) -> str:
+    def new_set_id(self) -> str:
         """The id of the set for new values."""
         kind = f"{self.scope}-{self.node}" if self.node else f"{self.scope}-options"
         ending = "-utilization" if self.utilization else ""
         return self.set_id or _FIRST_SETS.get(self.scope, kind + ending)
 
-    def _made(self, cib: Cib) -> Cib:
+    def _ensure_owner(self, cib: Cib) -> Cib:
         """The CIB with the element that contains the sets, created if it is missing."""
-        if self._holder(cib) is None and self.scope == "status":
+        if self._find_owner(cib) is None and self.scope == "status":
             attributes = Element("transient_attributes", {"id": self.node})
             state = next((each for each in cib.status.all("node_state") if each.id == self.node), None)
             if state is not None:
                 return cib.edit(state, state.with_child(attributes))
             return cib.with_section(cib.status.with_child(Element("node_state", {"id": self.node}, (attributes,))))
-        if self._holder(cib) is None and self.scope == "nodes":
+        if self._find_owner(cib) is None and self.scope == "nodes":
             listed = Element("node", {"type": "remote", "id": self.node, "uname": self.node})
             return cib.with_section(cib.nodes.with_child(listed))
-        if self._holder(cib) is None and self.scope == "tickets":
+        if self._find_owner(cib) is None and self.scope == "tickets":
             return cib.with_section(cib.status.with_child(Element("tickets")))
         if self.scope not in ("nodes", "status", "tickets") and cib.configuration.first(self.scope) is None:
             return cib.with_section(Element(self.scope))
         return cib
 
 
-def stored_value(place: Place, cib: Cib, name: str) -> str | None:
+def get_stored_value(place: AttributeLocation, cib: Cib, name: str) -> str | None:
     """The first value with this name; None if there is none."""
-    found = place.found(cib, name)
+    found = place.find_pairs(cib, name)
     return found[0].value if found else None

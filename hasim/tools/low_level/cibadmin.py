@@ -5,20 +5,20 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Cib, CibError, Element, parse_xml, write_xml
-from hasim.cib.connection import NotConnected
+from hasim.cib.connection import NotConnectedError
 from hasim.cib.edits.digest import on_disk_digest, versioned_digest
-from hasim.cib.edits.elements import EditError, created, deleted, merged, replaced
-from hasim.cib.edits.patchset import PatchError, patched, source_version
-from hasim.cib.edits.xpath import Match, XPathError, select
-from hasim.cib.schema.integrity import problems
-from hasim.linux.programs.context import Context
-from hasim.tools.options import Option, Parsed, Takes, refused
-from hasim.tools.tool_spec import HELP, VERBOSE, VERSION, Manner, Tool, tool_program
-from hasim.tools.version import feature_set, newest_schema
+from hasim.cib.edits.elements import EditError, create_element, delete_element, modify_element, replace_element
+from hasim.cib.edits.patchset import PatchError, apply_patchset, source_version
+from hasim.cib.edits.xpath import XPathError, XPathMatch, select
+from hasim.cib.schema.integrity import find_schema_violations
+from hasim.linux.programs.context import ProgramContext
+from hasim.tools.options import Option, OptionArity, ParsedArgs, make_unsupported_options
+from hasim.tools.tool_spec import HELP, VERBOSE, VERSION, ParserStyle, ToolSpec, tool_program
+from hasim.tools.version import get_feature_set, get_newest_schema
 
 __all__ = ["TOOL", "cibadmin"]
 
-TOOL = Tool(
+TOOL = ToolSpec(
     "cibadmin",
     "Shows and edits the CIB as XML.",
     (
@@ -33,25 +33,25 @@ TOOL = Tool(
         Option("upgrade", "u", "upgrade", help="convert to the newest schema (with --force)"),
         Option("patch", "P", "patch", help="apply a difference"),
         Option("empty", "a", "empty", help="print an empty CIB"),
-        Option("scope", "o", "scope", Takes.VALUE, help="limit to a section"),
-        Option("xpath", "A", "xpath", Takes.VALUE, help="an XPath, with -Q -D -R -M"),
+        Option("scope", "o", "scope", OptionArity.VALUE, help="limit to a section"),
+        Option("xpath", "A", "xpath", OptionArity.VALUE, help="an XPath, with -Q -D -R -M"),
         Option("node-path", "e", "node-path", help="with -Q and -A: paths of the matches"),
         Option("no-children", "n", "no-children", help="with -Q: without children"),
-        Option("xml-text", "X", "xml-text", Takes.VALUE, help="the XML to use"),
-        Option("xml-file", "x", "xml-file", Takes.VALUE, help="a file with the XML to use"),
+        Option("xml-text", "X", "xml-text", OptionArity.VALUE, help="the XML to use"),
+        Option("xml-file", "x", "xml-file", OptionArity.VALUE, help="a file with the XML to use"),
         Option("xml-pipe", "p", "xml-pipe", help="read the XML from standard input"),
         Option("allow-create", "c", "allow-create", help="with -M: add what is not there"),
         Option("force", "f", "force", help="do it nevertheless"),
         Option("local", "l", "local", help="this node's copy, which is the one that is always asked", idle=True),
         Option("sync", "s", "sync-call", help="wait for the result, which is always done", idle=True),
-        Option("timeout", "t", "timeout", Takes.VALUE, help="how long to wait; answers come at once", idle=True),
-        Option("user", "U", "user", Takes.VALUE, help="act as this user; access lists bind nobody", idle=True),
+        Option("timeout", "t", "timeout", OptionArity.VALUE, help="how long to wait; answers come at once", idle=True),
+        Option("user", "U", "user", OptionArity.VALUE, help="act as this user; access lists bind nobody", idle=True),
         Option("md5-sum", "5", "md5-sum", help="print the digest of stored XML"),
         Option("md5-sum-versioned", "6", "md5-sum-versioned", help="print the digest of XML on the wire"),
         *(VERBOSE, VERSION, HELP),
-        *refused("S", "show-access", "N=", "node="),
+        *make_unsupported_options("S", "show-access", "N=", "node="),
     ),
-    manner=Manner.C,
+    parser_style=ParserStyle.C,
 )
 _COMMANDS = (
     "query",
@@ -98,7 +98,7 @@ _WARNING = (
 )
 
 
-class _Failure(Exception):
+class _CibadminError(Exception):
     """The tool failed; has the text for standard error and the exit status."""
 
     def __init__(self, text: str, status: int) -> None:
@@ -108,7 +108,7 @@ class _Failure(Exception):
 
 
 @tool_program(TOOL)
-def cibadmin(context: Context, parsed: Parsed) -> int:
+def cibadmin(context: ProgramContext, parsed: ParsedArgs) -> int:
     """run the last command on the line."""
     commands = [name for name, _ in parsed.given if name in _COMMANDS]
     if not commands:
@@ -116,55 +116,55 @@ def cibadmin(context: Context, parsed: Parsed) -> int:
         return 64
     try:
         return _run(context, commands[-1], parsed)
-    except NotConnected:
+    except NotConnectedError:
         context.err("Could not connect to the CIB: Transport endpoint is not connected\n")
         return context.fail("Init failed, could not perform requested operations", 102)
-    except _Failure as failure:
+    except _CibadminError as failure:
         return context.fail(failure.text, failure.status)
 
 
-def _run(context: Context, command: str, parsed: Parsed) -> int:
+def _run(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
     if command in _DANGEROUS and "force" not in parsed:
-        raise _Failure(_WARNING, 107)
+        raise _CibadminError(_WARNING, 107)
     if command == "empty":
-        context.out(write_xml(_empty(context, parsed)))
+        context.out(write_xml(_print_empty_cib(context, parsed)))
         return 0
     if command in _DIGESTS:
-        return _digest(context, command, parsed)
+        return _print_digest(context, command, parsed)
     cib = context.cluster.query()
     if command == "query":
         return _query(context, cib, parsed)
-    changed = _changed(context, command, cib, parsed)
+    changed = _apply_change(context, command, cib, parsed)
     if changed is not cib:
         _store(context, changed, f"cib_{command}")
     return 0
 
 
-def _empty(context: Context, parsed: Parsed) -> Element:
-    schema = parsed.words[0] if parsed.words else newest_schema(context.dialect)
-    return Cib.empty(feature_set(context.dialect), schema).with_root_attributes({"epoch": "1"}).root
+def _print_empty_cib(context: ProgramContext, parsed: ParsedArgs) -> Element:
+    schema = parsed.words[0] if parsed.words else get_newest_schema(context.dialect)
+    return Cib.empty(get_feature_set(context.dialect), schema).with_root_attributes({"epoch": "1"}).root
 
 
-def _digest(context: Context, command: str, parsed: Parsed) -> int:
+def _print_digest(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
     if not {"xml-text", "xml-file", "xml-pipe"} & {name for name, _ in parsed.given}:
-        raise _Failure("Please supply XML to process with -X, -x or -p", 64)
-    root = _input(context, command, parsed)
+        raise _CibadminError("Please supply XML to process with -X, -x or -p", 64)
+    root = _read_input(context, command, parsed)
     versioned = command == "md5-sum-versioned"
-    context.err(f"Versioned ({feature_set(context.dialect)}) digest: " if versioned else "Digest: ")
+    context.err(f"Versioned ({get_feature_set(context.dialect)}) digest: " if versioned else "Digest: ")
     context.out((versioned_digest(root) if versioned else on_disk_digest(root)) + "\n")
     return 0
 
 
-def _scope(parsed: Parsed) -> str:
+def _get_scope(parsed: ParsedArgs) -> str:
     """The section that --scope names; an unknown one means the whole CIB."""
-    name = parsed.value("scope")
+    name = parsed.get("scope")
     return name if name in _SECTIONS else ""
 
 
-def _selected(cib: Cib, parsed: Parsed) -> list[Match]:
-    scope = _scope(parsed)
+def _select(cib: Cib, parsed: ParsedArgs) -> list[XPathMatch]:
+    scope = _get_scope(parsed)
     try:
-        matches = select(cib.root, parsed.value("xpath"))
+        matches = select(cib.root, parsed.get("xpath"))
     except XPathError:
         return []
     return [
@@ -172,122 +172,124 @@ def _selected(cib: Cib, parsed: Parsed) -> list[Match]:
     ]
 
 
-def _query(context: Context, cib: Cib, parsed: Parsed) -> int:
+def _query(context: ProgramContext, cib: Cib, parsed: ParsedArgs) -> int:
     if "xpath" not in parsed:
-        scope = _scope(parsed)
+        scope = _get_scope(parsed)
         element = cib.root
         if scope:
-            found = _section(cib, scope)
+            found = _get_section(cib, scope)
             if found is None:
-                raise _failed(context, "No such device or address", "cib_query")
+                raise _make_request_error(context, "No such device or address", "cib_query")
             element = found
-        context.out(_written(context, _shallow(element, parsed)))
+        context.out(_serialize(context, _strip_children(element, parsed)))
         return 0
-    matches = _selected(cib, parsed)
+    matches = _select(cib, parsed)
     if not matches:
-        raise _failed(context, "No such device or address", "cib_query")
+        raise _make_request_error(context, "No such device or address", "cib_query")
     if "node-path" in parsed:
         bare = "no-children" in parsed
         context.out("".join(f"{match.element.id if bare else match.path}\n" for match in matches))
         return 0
-    elements = [_shallow(match.element, parsed) for match in matches]
+    elements = [_strip_children(match.element, parsed) for match in matches]
     found = elements[0] if len(elements) == 1 else Element("xpath-query", {}, tuple(elements))
-    context.out(_written(context, found))
+    context.out(_serialize(context, found))
     return 0
 
 
-def _written(context: Context, element: Element) -> str:
+def _serialize(context: ProgramContext, element: Element) -> str:
     return write_xml(element, own_writer=context.dialect.writes_own_xml)
 
 
-def _section(cib: Cib, scope: str) -> Element | None:
+def _get_section(cib: Cib, scope: str) -> Element | None:
     if scope in ("configuration", "status"):
         return cib.root.first(scope)
     return cib.configuration.first(scope)
 
 
-def _shallow(element: Element, parsed: Parsed) -> Element:
+def _strip_children(element: Element, parsed: ParsedArgs) -> Element:
     return element.with_children(()) if "no-children" in parsed else element
 
 
-def _failed(context: Context, reason: str, call: str) -> _Failure:
+def _make_request_error(context: ProgramContext, reason: str, call: str) -> _CibadminError:
     """The error for a refused request. On a live cluster, 2.1.5 also names the request."""
     if context.dialect.has_early_messages:
         status = 6 if reason.startswith("No such") else _STATUS.get(reason, 1)
-        return _Failure(f"Call {call} failed (-6): {reason}", status)
+        return _CibadminError(f"Call {call} failed (-6): {reason}", status)
     named = f" {call}" if context.cluster.live and context.dialect.shows_refused_requests else ""
-    return _Failure(f"Call{named} failed: {reason}", _STATUS.get(reason, 1))
+    return _CibadminError(f"Call{named} failed: {reason}", _STATUS.get(reason, 1))
 
 
-def _changed(context: Context, command: str, cib: Cib, parsed: Parsed) -> Cib:
+def _apply_change(context: ProgramContext, command: str, cib: Cib, parsed: ParsedArgs) -> Cib:
     if command == "erase":
-        return _erased(cib)
+        return _erase(cib)
     if command == "bump":
         _, epoch, updates = cib.version
         return cib.with_root_attributes({"epoch": str(epoch + 1), "num_updates": str(updates + 1)})
     if command == "upgrade":
         return cib
     if command == "patch":
-        return _patched(context, cib, _input(context, command, parsed))
+        return _apply_patch(context, cib, _read_input(context, command, parsed))
     if command in ("delete", "delete-all") and "xpath" in parsed:
-        return _without(cib, _selected(cib, parsed), first_only=command == "delete")
-    piece = _input(context, command, parsed)
+        return _delete_element(cib, _select(cib, parsed), first_only=command == "delete")
+    piece = _read_input(context, command, parsed)
     if "xpath" in parsed and command in ("modify", "replace"):
-        return _at_path(context, command, cib, piece, parsed)
+        return _change_at_xpath(context, command, cib, piece, parsed)
     given = {name for name, _ in parsed.given}
     edits: dict[str, Callable[[], Cib]] = {
-        "create": lambda: created(cib, _scope(parsed) or ("cib" if {"scope", "xpath"} & given else ""), piece),
-        "modify": lambda: merged(cib, _scope(parsed), piece, create="allow-create" in parsed),
-        "replace": lambda: replaced(cib, _scope(parsed), piece),
-        "delete": lambda: deleted(cib, _scope(parsed), piece),
-        "delete-all": lambda: deleted(cib, _scope(parsed), piece),
+        "create": lambda: create_element(
+            cib, _get_scope(parsed) or ("cib" if {"scope", "xpath"} & given else ""), piece
+        ),
+        "modify": lambda: modify_element(cib, _get_scope(parsed), piece, create="allow-create" in parsed),
+        "replace": lambda: replace_element(cib, _get_scope(parsed), piece),
+        "delete": lambda: delete_element(cib, _get_scope(parsed), piece),
+        "delete-all": lambda: delete_element(cib, _get_scope(parsed), piece),
     }
     try:
         return edits[command]()
     except EditError as error:
         if error.failed is not None and error.reason == "File exists":
-            context.out(write_xml(_failed_update(error, command)))
-        raise _failed(context, error.reason, f"cib_{command}") from error
+            context.out(write_xml(_make_update_error(error, command)))
+        raise _make_request_error(context, error.reason, f"cib_{command}") from error
 
 
-def _at_path(context: Context, command: str, cib: Cib, piece: Element, parsed: Parsed) -> Cib:
+def _change_at_xpath(context: ProgramContext, command: str, cib: Cib, piece: Element, parsed: ParsedArgs) -> Cib:
     """Modify or replace the element that an XPath selects. A replaced element is moved behind its siblings."""
-    matches = _selected(cib, parsed)
+    matches = _select(cib, parsed)
     if not matches:
-        raise _failed(context, "No such device or address", f"cib_{command}")
+        raise _make_request_error(context, "No such device or address", f"cib_{command}")
     if command == "modify":
-        return merged(cib, _scope(parsed), piece, create="allow-create" in parsed)
+        return modify_element(cib, _get_scope(parsed), piece, create="allow-create" in parsed)
     parent = matches[0].ancestors[-1] if matches[0].ancestors else None
     if parent is None:
-        return replaced(cib, "", piece)
+        return replace_element(cib, "", piece)
     kept = [child for child in parent.children if child is not matches[0].element]
     return cib.edit(parent, parent.with_children([*kept, piece]))
 
 
-def _patched(context: Context, cib: Cib, patch: Element) -> Cib:
+def _apply_patch(context: ProgramContext, cib: Cib, patch: Element) -> Cib:
     wanted = source_version(patch)
     if wanted is not None and wanted != cib.version:
         old = wanted < cib.version
-        raise _failed(context, _OLD if old else "Application of update diff failed", "cib_apply_diff")
+        raise _make_request_error(context, _OLD if old else "Application of update diff failed", "cib_apply_diff")
     try:
-        return Cib(patched(cib.root, patch))
+        return Cib(apply_patchset(cib.root, patch))
     except PatchError:
-        raise _failed(context, "Application of update diff failed", "cib_apply_diff") from None
+        raise _make_request_error(context, "Application of update diff failed", "cib_apply_diff") from None
 
 
-def _failed_update(error: EditError, command: str) -> Element:
+def _make_update_error(error: EditError, command: str) -> Element:
     assert error.failed is not None
     facts = {"id": error.failed.id, "object_type": error.failed.tag, "operation": f"cib_{command}"}
     return Element("failed", {}, (Element("failed_update", facts | {"reason": error.reason}, (error.failed,)),))
 
 
-def _without(cib: Cib, matches: list[Match], *, first_only: bool) -> Cib:
+def _delete_element(cib: Cib, matches: list[XPathMatch], *, first_only: bool) -> Cib:
     for match in matches[:1] if first_only else matches:
         cib = cib.edit(match.element, None)
     return cib
 
 
-def _erased(cib: Cib) -> Cib:
+def _erase(cib: Cib) -> Cib:
     names = ("crm_config", "nodes", "resources", "constraints")
     empty = Element("configuration", {}, tuple(Element(name) for name in names))
     admin_epoch, epoch, _ = cib.version
@@ -295,31 +297,31 @@ def _erased(cib: Cib) -> Cib:
     return Cib(cib.root.with_children((empty, Element("status")))).with_root_attributes(version)
 
 
-def _input(context: Context, command: str, parsed: Parsed) -> Element:
+def _read_input(context: ProgramContext, command: str, parsed: ParsedArgs) -> Element:
     source = ""
     if "xml-text" in parsed:
-        text = parsed.value("xml-text")
+        text = parsed.get("xml-text")
     elif "xml-file" in parsed:
-        source = parsed.value("xml-file")
+        source = parsed.get("xml-file")
         try:
-            text = context.files.read(context.path(source))
+            text = context.files.read(context.resolve_path(source))
         except OSError:
-            raise _Failure(f"Couldn't parse input from {source}.", 78) from None
+            raise _CibadminError(f"Couldn't parse input from {source}.", 78) from None
     elif "xml-pipe" in parsed:
         text, source = context.stdin, "STDIN"
     else:
-        raise _failed(context, "Invalid argument", f"cib_{command}")
+        raise _make_request_error(context, "Invalid argument", f"cib_{command}")
     try:
         return parse_xml(text)
     except CibError:
-        raise _Failure(f"Couldn't parse input from {source or 'input string'}.", 78) from None
+        raise _CibadminError(f"Couldn't parse input from {source or 'input string'}.", 78) from None
 
 
-def _store(context: Context, cib: Cib, call: str) -> None:
-    if problems(cib):
+def _store(context: ProgramContext, cib: Cib, call: str) -> None:
+    if find_schema_violations(cib):
         if context.cluster.live and context.dialect.shows_refused_requests:
             context.out(write_xml(cib.root))  # the rejected CIB
         old = context.dialect.has_early_messages
-        text = "Call failed" if old else _failed(context, "", call).text.removesuffix(": ")
-        raise _Failure(f"{text}: Update does not conform to the configured schema", 78)
+        text = "Call failed" if old else _make_request_error(context, "", call).text.removesuffix(": ")
+        raise _CibadminError(f"{text}: Update does not conform to the configured schema", 78)
     context.cluster.replace(cib, client="cibadmin", user=context.user)

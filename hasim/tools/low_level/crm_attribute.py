@@ -7,17 +7,17 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from hasim.cib import Cib, Element
-from hasim.cib.connection import NotConnected
-from hasim.cib.edits.nvpairs import Found, delete_pair
-from hasim.cib.schema.integrity import problems
-from hasim.linux.programs.context import Context
-from hasim.tools.low_level.attribute_store import Place, node_id
-from hasim.tools.options import Option, Parsed, Takes
-from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, Tool, tool_program
+from hasim.cib.connection import NotConnectedError
+from hasim.cib.edits.nvpairs import NvpairMatch, delete_pair
+from hasim.cib.schema.integrity import find_schema_violations
+from hasim.linux.programs.context import ProgramContext
+from hasim.tools.low_level.attribute_store import AttributeLocation, find_node_id
+from hasim.tools.options import Option, OptionArity, ParsedArgs
+from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, ToolSpec, tool_program
 
 __all__ = ["TOOL", "crm_attribute"]
 
-_VALUE = Takes.VALUE
+_VALUE = OptionArity.VALUE
 _OPTIONS = (
     Option("name", "n", "name", _VALUE, help="attribute name", more=("attr-name",)),
     Option("pattern", "P", "pattern", _VALUE, help="all attributes whose names match (with -N and -l reboot)"),
@@ -35,17 +35,17 @@ _OPTIONS = (
     Option("quiet", "q", "quiet", help="the value only", old=("Quiet",)),
     Option("quiet", "Q", "", help="the value only"),
     Option("no-effect", "!", "inhibit-policy-engine", help="has no effect, as in the real tool", idle=True),
-    Option("promotion", "p", "promotion", Takes.MAYBE, help="the promotion score of this resource"),
+    Option("promotion", "p", "promotion", OptionArity.MAYBE, help="the promotion score of this resource"),
     *(VERBOSE, VERSION, HELP, *PLAIN_FORMAT),
 )
-TOOL = Tool("crm_attribute", "Asks for attributes and sets them.", _OPTIONS)
+TOOL = ToolSpec("crm_attribute", "Asks for attributes and sets them.", _OPTIONS)
 _SCOPES = {"crm_config": "crm_config", "nodes": "nodes", "status": "status", "reboot": "status", "forever": "nodes"}
 _SCOPES |= {"rsc_defaults": "rsc_defaults", "op_defaults": "op_defaults"}
 _SCOPES |= {"tickets": "tickets"}
 _MISSING, _INVALID = 105, 78
 
 
-class _Refused(Exception):
+class _RequestError(Exception):
     """The command line asks for something impossible; has the error text and the exit status."""
 
     def __init__(self, text: str, status: int) -> None:
@@ -55,18 +55,18 @@ class _Refused(Exception):
 
 
 @tool_program(TOOL)
-def crm_attribute(context: Context, parsed: Parsed) -> int:
+def crm_attribute(context: ProgramContext, parsed: ParsedArgs) -> int:
     """query, set or delete an attribute."""
     try:
-        named = _named(context, parsed)
+        named = _expand_promotion_option(context, parsed)
         return _run(context, replace(named, content=parsed.content))
-    except _Refused as refusal:
+    except _RequestError as refusal:
         return context.fail(refusal.text, refusal.status)
-    except NotConnected as error:
+    except NotConnectedError as error:
         return context.fail(f"crm_attribute: Could not connect to the CIB: {error.reason}", 102)
 
 
-def _named(context: Context, parsed: Parsed) -> Parsed:
+def _expand_promotion_option(context: ProgramContext, parsed: ParsedArgs) -> ParsedArgs:
     """The command line with -p replaced by -n and the name of the promotion score, by default with the lifetime reboot.
 
     Raises _Refused if no resource is named and the tool is not called by a resource agent.
@@ -79,7 +79,7 @@ def _named(context: Context, parsed: Parsed) -> Parsed:
             resource = value or context.environment.get("OCF_RESOURCE_INSTANCE", "")
             if not resource:
                 must = "must be called from an OCF resource agent or with a resource ID specified"
-                raise _Refused(f"crm_attribute: -p/--promotion {must}", 64)
+                raise _RequestError(f"crm_attribute: -p/--promotion {must}", 64)
             name, value = "name", f"master-{resource}"
         given.append((name, value))
     if "lifetime" not in parsed and "utilization" not in parsed:
@@ -87,92 +87,94 @@ def _named(context: Context, parsed: Parsed) -> Parsed:
     return replace(parsed, given=given)
 
 
-def _run(context: Context, parsed: Parsed) -> int:
+def _run(context: ProgramContext, parsed: ParsedArgs) -> int:
     command = next((name for name, _ in reversed(parsed.given) if name in _COMMANDS), "query")
-    place, node = _place(context, parsed)
+    place, node = _resolve_location(context, parsed)
     cib = context.cluster.query()
     if "pattern" in parsed and command != "query" and place.scope != "status":
         only = "pattern can only be used with query, or with till-reboot update or delete"
-        raise _Refused(f"crm_attribute: Error: {only}", 64)
+        raise _RequestError(f"crm_attribute: Error: {only}", 64)
     stateless = place.scope == "status" and not any(each.id == place.node for each in cib.status.all("node_state"))
     if command != "query" and stateless and not context.cluster.live and "pattern" not in parsed:
-        return _stateless(context, parsed, place, command)
+        return _handle_missing_node_state(context, parsed, place, command)
     return _COMMANDS[command](context, cib, parsed, place, node)
 
 
-def _place(context: Context, parsed: Parsed) -> tuple[Place, str]:
+def _resolve_location(context: ProgramContext, parsed: ParsedArgs) -> tuple[AttributeLocation, str]:
     """The place of the attribute in the CIB, and the name of its node. Raises _Refused for an unknown node or scope."""
-    cib, scope = context.cluster.query(), _scope(parsed)
+    cib, scope = context.cluster.query(), _get_scope(parsed)
     id, name = "", ""
     if scope not in ("crm_config", "tickets"):
-        name = parsed.value("node") or context.node or context.environment.get("HOSTNAME", "localhost")
-        found = node_id(cib, name)
+        name = parsed.get("node") or context.node or context.environment.get("HOSTNAME", "localhost")
+        found = find_node_id(cib, name)
         if found is None:
-            raise _Refused(f"crm_attribute: Could not map name={name} to a UUID", _MISSING)
+            raise _RequestError(f"crm_attribute: Could not map name={name} to a UUID", _MISSING)
         if not scope:
-            raise _Refused("crm_attribute: Error performing operation: No message of desired type", 76)
+            raise _RequestError("crm_attribute: Error performing operation: No message of desired type", 76)
         id = found if scope in ("nodes", "status") else ""
-    return Place(scope, id, "utilization" in parsed, parsed.value("set-name"), parsed.value("id")), name
+    return AttributeLocation(scope, id, "utilization" in parsed, parsed.get("set-name"), parsed.get("id")), name
 
 
-def _stateless(context: Context, parsed: Parsed, place: Place, command: str) -> int:
+def _handle_missing_node_state(
+    context: ProgramContext, parsed: ParsedArgs, place: AttributeLocation, command: str
+) -> int:
     """Handle a change on a node without a node_state in a CIB file: setting fails, deleting does nothing."""
     if command == "delete":
         return 0
-    _say_unset(context, parsed.value("name"), parsed.value("update"), place, "No such device or address")
-    return _missing(context)
+    _report_unset(context, parsed.get("name"), parsed.get("update"), place, "No such device or address")
+    return _report_missing(context)
 
 
-def _say_unset(context: Context, name: str, value: str, place: Place, why: str) -> None:
-    context.err(f"Error setting {name}={value} (section={place.scope}, set={place.new_set}): {why}\n")
+def _report_unset(context: ProgramContext, name: str, value: str, place: AttributeLocation, why: str) -> None:
+    context.err(f"Error setting {name}={value} (section={place.scope}, set={place.new_set_id}): {why}\n")
 
 
-def _scope(parsed: Parsed) -> str:
+def _get_scope(parsed: ParsedArgs) -> str:
     """The scope that the options select; empty for an unknown one."""
-    given = parsed.value("type") or parsed.value("lifetime")
+    given = parsed.get("type") or parsed.get("lifetime")
     if given in _SCOPES:
         return _SCOPES[given]
     if given:
         return ""
-    return "nodes" if parsed.value("node") or "utilization" in parsed else "crm_config"
+    return "nodes" if parsed.get("node") or "utilization" in parsed else "crm_config"
 
 
-def _missing(context: Context) -> int:
+def _report_missing(context: ProgramContext) -> int:
     if context.dialect.has_early_messages:
         return context.fail("Error performing operation: No such device or address", 6)
     return context.fail("crm_attribute: Error performing operation: No such device or address", _MISSING)
 
 
-def _found(cib: Cib, parsed: Parsed, place: Place) -> list[Found]:
+def _find_pairs(cib: Cib, parsed: ParsedArgs, place: AttributeLocation) -> list[NvpairMatch]:
     """The pairs that the options select by name or by pattern."""
-    pattern = parsed.value("pattern")
+    pattern = parsed.get("pattern")
     if not pattern:
-        return place.found(cib, parsed.value("name")) if parsed.value("name") or "name" not in parsed else []
+        return place.find_pairs(cib, parsed.get("name")) if parsed.get("name") or "name" not in parsed else []
     try:
         expression = re.compile(pattern)
     except re.error:
         return []
-    return [each for each in _any(cib, place) if expression.search(each.pair.get("name") or "")]
+    return [each for each in _list_all_pairs(cib, place) if expression.search(each.pair.get("name") or "")]
 
 
-def _any(cib: Cib, place: Place) -> list[Found]:
+def _list_all_pairs(cib: Cib, place: AttributeLocation) -> list[NvpairMatch]:
     """All pairs in a place, from which a pattern selects; --id is ignored."""
-    return replace(place, pair_id="").found(cib)
+    return replace(place, pair_id="").find_pairs(cib)
 
 
-def _query(context: Context, cib: Cib, parsed: Parsed, place: Place, node: str) -> int:
-    found = [(each.pair.get("name") or "", each.value) for each in _found(cib, parsed, place)]
+def _query(context: ProgramContext, cib: Cib, parsed: ParsedArgs, place: AttributeLocation, node: str) -> int:
+    found = [(each.pair.get("name") or "", each.value) for each in _find_pairs(cib, parsed, place)]
     host: dict[str, str] = {}
-    choice = len(_any(cib, place)) if "pattern" in parsed else 0
+    choice = len(_list_all_pairs(cib, place)) if "pattern" in parsed else 0
     if not found and choice == 1:
         return 0
     if not found and not choice and "default" in parsed:
-        name = parsed.value("pattern") or parsed.value("name")
-        found, host = [(name, parsed.value("default"))], {"host": node} if node else {}
+        name = parsed.get("pattern") or parsed.get("name")
+        found, host = [(name, parsed.get("default"))], {"host": node} if node else {}
     if not found:
-        return _missing(context)
+        return _report_missing(context)
     for each, value in found:
-        quiet, id = "quiet" in parsed, parsed.value("id")
+        quiet, id = "quiet" in parsed, parsed.get("id")
         known, named = f"id={id}" if id else "", f"name={each}" if each else ""
         context.out(f"{value}\n" if quiet else f"scope={place.scope} {known} {named} value={value}\n")
         attributes = {"name": each} if each else {}
@@ -181,15 +183,15 @@ def _query(context: Context, cib: Cib, parsed: Parsed, place: Place, node: str) 
     return 0
 
 
-def _update(context: Context, cib: Cib, parsed: Parsed, place: Place, node: str) -> int:
-    value, found = parsed.value("update"), _found(cib, parsed, place)
-    name = parsed.value("name") or parsed.value("id")
+def _update(context: ProgramContext, cib: Cib, parsed: ParsedArgs, place: AttributeLocation, node: str) -> int:
+    value, found = parsed.get("update"), _find_pairs(cib, parsed, place)
+    name = parsed.get("name") or parsed.get("id")
     if not name and "pattern" not in parsed:
         return context.fail("crm_attribute: Error performing operation: Invalid argument", 70)
-    if "pattern" in parsed and not _any(cib, place):
-        return _missing(context)
+    if "pattern" in parsed and not _list_all_pairs(cib, place):
+        return _report_missing(context)
     if len(found) > 1 and "pattern" not in parsed:
-        _say_several(context, parsed, found, parsed.value("name"))
+        _report_multiple(context, parsed, found, parsed.get("name"))
         choose = "Please choose from one of the matches below and supply the 'id' with --attr-id"
         return context.fail(f"crm_attribute: {choose}", 109)
     names = [each.pair.get("name") or "" for each in found] if found else [name] if "pattern" not in parsed else []
@@ -197,27 +199,27 @@ def _update(context: Context, cib: Cib, parsed: Parsed, place: Place, node: str)
         if place.scope == "status" and context.cluster.live and not place.utilization:
             context.cluster.update_attribute(node, each, value)
             continue
-        changed = place.with_value(context.cluster.query(), each, value)
-        if problems(changed):
-            _say_unset(context, each, value, place, "Update does not conform to the configured schema")
+        changed = place.set_value(context.cluster.query(), each, value)
+        if find_schema_violations(changed):
+            _report_unset(context, each, value, place, "Update does not conform to the configured schema")
             return context.fail("crm_attribute: Error performing operation: Unknown error 1016", _INVALID)
         _store(context, changed)
     return 0
 
 
-def _say_several(context: Context, parsed: Parsed, found: list[Found], name: str) -> None:
+def _report_multiple(context: ProgramContext, parsed: ParsedArgs, found: list[NvpairMatch], name: str) -> None:
     if "quiet" not in parsed:
         matches = "".join(f"  Value: {each.value} \t(id={each.pair.id})\n" for each in found)
         context.out(f"Multiple attributes match name={name}\n{matches}")
 
 
-def _delete(context: Context, cib: Cib, parsed: Parsed, place: Place, node: str) -> int:
-    name = parsed.value("name")
+def _delete(context: ProgramContext, cib: Cib, parsed: ParsedArgs, place: AttributeLocation, node: str) -> int:
+    name = parsed.get("name")
     if not name and "pattern" not in parsed:
         return context.fail("crm_attribute: Error: must specify attribute name or pattern to delete", 64)
-    found = _found(cib, parsed, place)
+    found = _find_pairs(cib, parsed, place)
     if len(found) > 1 and "pattern" not in parsed:
-        _say_several(context, parsed, found, name)
+        _report_multiple(context, parsed, found, name)
         return 0
     kind = "option" if place.scope in ("crm_config", "tickets") else "attribute"
     for each in found:
@@ -232,11 +234,11 @@ def _delete(context: Context, cib: Cib, parsed: Parsed, place: Place, node: str)
     return 0
 
 
-def _store(context: Context, cib: Cib) -> None:
+def _store(context: ProgramContext, cib: Cib) -> None:
     context.cluster.replace(cib, client="crm_attribute", user=context.user)
 
 
-_COMMANDS: dict[str, Callable[[Context, Cib, Parsed, Place, str], int]] = {
+_COMMANDS: dict[str, Callable[[ProgramContext, Cib, ParsedArgs, AttributeLocation, str], int]] = {
     "query": _query,
     "update": _update,
     "delete": _delete,

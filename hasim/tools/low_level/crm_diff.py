@@ -4,22 +4,22 @@ from __future__ import annotations
 
 from hasim.cib import CibError, Element, Unsupported, parse_xml, write_xml
 from hasim.cib.edits.digest import versioned_digest
-from hasim.cib.edits.patchset import PatchError, difference, patched, source_version
-from hasim.linux.programs.context import Context
-from hasim.tools.options import Option, Parsed, Takes
-from hasim.tools.tool_spec import HELP, VERBOSE, VERSION, Tool, tool_program
+from hasim.cib.edits.patchset import PatchError, apply_patchset, create_patchset, source_version
+from hasim.linux.programs.context import ProgramContext
+from hasim.tools.options import Option, OptionArity, ParsedArgs
+from hasim.tools.tool_spec import HELP, VERBOSE, VERSION, ToolSpec, tool_program
 
 __all__ = ["TOOL", "crm_diff"]
 
-TOOL = Tool(
+TOOL = ToolSpec(
     "crm_diff",
     "Compares two configurations, or applies a difference to one.",
     (
-        Option("original", "o", "original", Takes.VALUE, help="file with the original"),
-        Option("original-string", "O", "original-string", Takes.VALUE, help="the original itself"),
-        Option("new", "n", "new", Takes.VALUE, help="file with the new configuration"),
-        Option("new-string", "N", "new-string", Takes.VALUE, help="the new configuration itself"),
-        Option("patch", "p", "patch", Takes.VALUE, help="file with a difference to be applied to the original"),
+        Option("original", "o", "original", OptionArity.VALUE, help="file with the original"),
+        Option("original-string", "O", "original-string", OptionArity.VALUE, help="the original itself"),
+        Option("new", "n", "new", OptionArity.VALUE, help="file with the new configuration"),
+        Option("new-string", "N", "new-string", OptionArity.VALUE, help="the new configuration itself"),
+        Option("patch", "p", "patch", OptionArity.VALUE, help="file with a difference to be applied to the original"),
         Option("cib", "c", "cib", help="compare as CIBs: with a digest of the result"),
         Option("stdin", "s", "stdin", help="read the original from standard input"),
         Option("no-version", "u", "no-version", help="leave out the versions"),
@@ -31,59 +31,61 @@ _VERSION_2 = (3, 0, 9)
 """The first feature set whose differences have format 2."""
 
 
-class _Unreadable(Exception):
+class _InputError(Exception):
     """An input is missing or is not valid XML."""
 
 
 @tool_program(TOOL)
-def crm_diff(context: Context, parsed: Parsed) -> int:
+def crm_diff(context: ProgramContext, parsed: ParsedArgs) -> int:
     """print a difference and return 1, or nothing and 0; with -p, print the patched document."""
     try:
-        old = _input(context, parsed, "first", "original", "original-string", stdin="stdin" in parsed)
-        new = _input(context, parsed, "second", "patch" if "patch" in parsed else "new", "new-string")
-    except _Unreadable as error:
+        old = _read_input(context, parsed, "first", "original", "original-string", stdin="stdin" in parsed)
+        new = _read_input(context, parsed, "second", "patch" if "patch" in parsed else "new", "new-string")
+    except _InputError as error:
         return context.fail(f"Could not parse the {error} XML fragment", _DATA)
     if "patch" in parsed:
         return _patch(context, old, new)
-    found = _compared(old, new, parsed)
+    found = _compare(old, new, parsed)
     if found is None:
         return 0
     context.out(write_xml(found, own_writer=True))
     return 1
 
 
-def _input(context: Context, parsed: Parsed, which: str, file: str, text: str, *, stdin: bool = False) -> Element:
+def _read_input(
+    context: ProgramContext, parsed: ParsedArgs, which: str, file: str, text: str, *, stdin: bool = False
+) -> Element:
     try:
         if text in parsed:
-            return parse_xml(parsed.value(text))
+            return parse_xml(parsed.get(text))
         if stdin:
             return parse_xml(context.stdin)
-        return parse_xml(context.files.read(context.path(parsed.value(file))))
+        return parse_xml(context.files.read(context.resolve_path(parsed.get(file))))
     except (OSError, CibError):
-        raise _Unreadable(which) from None
+        raise _InputError(which) from None
 
 
-def _compared(old: Element, new: Element, parsed: Parsed) -> Element | None:
+def _compare(old: Element, new: Element, parsed: ParsedArgs) -> Element | None:
     release = tuple(int(part) for part in (old.get("crm_feature_set") or "0").split(".") if part.isdigit())
     if release < _VERSION_2 and old != new:
         raise Unsupported("differences in the format of CIBs before feature set 3.0.9", old.tag, "")
-    found = difference(old, new, versions="no-version" not in parsed)
+    found = create_patchset(old, new, versions="no-version" not in parsed)
     if found is None or "cib" not in parsed:
         return found
     return found.with_attributes({"digest": versioned_digest(new)})
 
 
-def _patch(context: Context, old: Element, patch: Element) -> int:
+def _patch(context: ProgramContext, old: Element, patch: Element) -> int:
     wanted = source_version(patch)
     try:
-        if wanted is not None and wanted != _version(old):
+        if wanted is not None and wanted != _get_version(old):
             raise PatchError("version")
-        context.out(write_xml(patched(old, patch), own_writer=True))
+        context.out(write_xml(apply_patchset(old, patch), own_writer=True))
     except PatchError:
         return context.fail("Could not apply patch: Application of update diff failed", 1)
     return 0
 
 
-def _version(root: Element) -> tuple[int, int, int]:
+def _get_version(root: Element) -> tuple[int, int, int]:
     admin_epoch, epoch, num_updates = (int(root.get(name) or 0) for name in ("admin_epoch", "epoch", "num_updates"))
     return admin_epoch, epoch, num_updates

@@ -6,14 +6,14 @@ import re
 from collections.abc import Iterator
 
 from hasim.cib import Element
-from hasim.linux.programs.context import Context
+from hasim.linux.programs.context import ProgramContext
 from hasim.tools.exit_codes import EXITS, LEGACY, RESULTS, SYSTEM
-from hasim.tools.options import Option, Parsed
-from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, Tool, tool_program
+from hasim.tools.options import Option, ParsedArgs
+from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, ToolSpec, tool_program
 
 __all__ = ["TOOL", "crm_error"]
 
-TOOL = Tool(
+TOOL = ToolSpec(
     "crm_error",
     "Says what error numbers mean.",
     (
@@ -31,10 +31,12 @@ Meaning = tuple[int, str, str]
 
 
 @tool_program(TOOL)
-def crm_error(context: Context, parsed: Parsed) -> int:
+def crm_error(context: ProgramContext, parsed: ParsedArgs) -> int:
     """explain the given numbers; without any, list all."""
     listing = "list" in parsed or not parsed.words
-    found = _all(parsed) if listing else (_meaning(_leading_number(word), parsed) for word in parsed.words)
+    found = (
+        _list_codes(parsed) if listing else (_describe_code(_parse_leading_int(word), parsed) for word in parsed.words)
+    )
     for number, name, text in found:
         named = {"name": name} if "name" in parsed else {}
         parsed.content.append(Element("result-code", {"code": str(number), **named, "description": text}))
@@ -45,12 +47,12 @@ def crm_error(context: Context, parsed: Parsed) -> int:
     return 0
 
 
-def _leading_number(word: str) -> int:
+def _parse_leading_int(word: str) -> int:
     digits = re.match(r"\s*[+-]?\d+", word)
     return int(digits[0]) if digits else 0 if not word else _NO_NUMBER
 
 
-def _all(parsed: Parsed) -> Iterator[Meaning]:
+def _list_codes(parsed: ParsedArgs) -> Iterator[Meaning]:
     if "exit" in parsed:
         table = EXITS
     elif "rc" in parsed:
@@ -60,7 +62,7 @@ def _all(parsed: Parsed) -> Iterator[Meaning]:
     return ((number, *table[number]) for number in sorted(table))
 
 
-def _meaning(number: int, parsed: Parsed) -> Meaning:
+def _describe_code(number: int, parsed: ParsedArgs) -> Meaning:
     if "exit" in parsed:
         return (number, *EXITS.get(number, ("CRM_EX_UNKNOWN", "Unknown exit status")))
     if "rc" in parsed:

@@ -2,29 +2,29 @@
 
 from __future__ import annotations
 
-from hasim.linux.programs.context import Context
+from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import run_program
-from hasim.tools.options import Option, Parsed, Takes
-from hasim.tools.tool_spec import HELP, QUIET, VERBOSE, VERSION, Manner, Tool, tool_program
+from hasim.tools.options import Option, OptionArity, ParsedArgs
+from hasim.tools.tool_spec import HELP, QUIET, VERBOSE, VERSION, ParserStyle, ToolSpec, tool_program
 
 __all__ = ["TOOL", "crm_master"]
 
-TOOL = Tool(
+TOOL = ToolSpec(
     "crm_master",
     "Asks for a resource's promotion score, sets it and deletes it; crm_attribute --promotion does the same.",
     (
         Option("query", "G", "query", help="show the score", more=("get-value",)),
-        Option("update", "v", "update", Takes.VALUE, help="set it", more=("attr-value",)),
+        Option("update", "v", "update", OptionArity.VALUE, help="set it", more=("attr-value",)),
         Option("delete", "D", "delete", help="delete it", more=("delete-attr",)),
-        Option("resource", "r", "resource", Takes.VALUE, help="resource (OCF_RESOURCE_INSTANCE without it)"),
-        Option("node", "N", "node", Takes.VALUE, help="node whose score is meant"),
-        Option("node", "U", "uname", Takes.VALUE, help="the same (older spelling)"),
-        Option("lifetime", "l", "lifetime", Takes.VALUE, help="forever (as without it) or reboot"),
-        Option("id", "i", "id", Takes.VALUE, help="id of the attribute", more=("attr-id",)),
+        Option("resource", "r", "resource", OptionArity.VALUE, help="resource (OCF_RESOURCE_INSTANCE without it)"),
+        Option("node", "N", "node", OptionArity.VALUE, help="node whose score is meant"),
+        Option("node", "U", "uname", OptionArity.VALUE, help="the same (older spelling)"),
+        Option("lifetime", "l", "lifetime", OptionArity.VALUE, help="forever (as without it) or reboot"),
+        Option("id", "i", "id", OptionArity.VALUE, help="id of the attribute", more=("attr-id",)),
         Option("quiet", "Q", "", help="the score only"),
         *(QUIET, VERBOSE, VERSION, HELP),
     ),
-    manner=Manner.SCRIPT,
+    parser_style=ParserStyle.SCRIPT,
     usage_status=1,
 )
 _SPELLINGS = {"query": "-G", "update": "-v", "delete": "-D", "node": "-N", "id": "-i", "quiet": "-q", "verbose": "-V"}
@@ -32,9 +32,9 @@ _SPELLINGS |= {"lifetime": "-l"}
 
 
 @tool_program(TOOL)
-def crm_master(context: Context, parsed: Parsed) -> int:
+def crm_master(context: ProgramContext, parsed: ParsedArgs) -> int:
     """call crm_attribute with the corresponding options."""
-    resource = parsed.value("resource") or context.environment.get("OCF_RESOURCE_INSTANCE", "")
+    resource = parsed.get("resource") or context.environment.get("OCF_RESOURCE_INSTANCE", "")
     if not resource:
         context.out(TOOL.usage)
         return context.fail("error: No resource specified", TOOL.usage_status)

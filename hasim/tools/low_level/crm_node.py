@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from hasim.cib.connection import Member, NotConnected
-from hasim.linux.programs.context import Context
-from hasim.tools.options import Option, Parsed, Takes
-from hasim.tools.tool_spec import HELP, QUIET, VERBOSE, VERSION, Tool, tool_program
+from hasim.cib.connection import ClusterMember, NotConnectedError
+from hasim.linux.programs.context import ProgramContext
+from hasim.tools.options import Option, OptionArity, ParsedArgs
+from hasim.tools.tool_spec import HELP, QUIET, VERBOSE, VERSION, ToolSpec, tool_program
 
 __all__ = ["TOOL", "crm_node"]
 
-TOOL = Tool(
+TOOL = ToolSpec(
     "crm_node",
     "Tells about cluster nodes.",
     (
@@ -20,8 +20,8 @@ TOOL = Tool(
         Option("quorum", "q", "quorum", help="1 if this partition has quorum, else 0"),
         Option("name", "n", "name", help="the local node's name"),
         Option("cluster-id", "i", "cluster-id", help="the local node's id"),
-        Option("name-for-id", "N", "name-for-id", Takes.VALUE, help="the name of the node with this id"),
-        Option("remove", "R", "remove", Takes.VALUE, help="forget a node that is gone for good"),
+        Option("name-for-id", "N", "name-for-id", OptionArity.VALUE, help="the name of the node with this id"),
+        Option("remove", "R", "remove", OptionArity.VALUE, help="forget a node that is gone for good"),
         Option("force", "f", "force", help="do it nevertheless"),
         *(replace(QUIET, short="Q", idle=True), VERBOSE, VERSION, HELP),
     ),
@@ -31,20 +31,20 @@ _COMMANDS = ("list", "partition", "quorum", "name", "cluster-id", "name-for-id",
 
 
 @tool_program(TOOL)
-def crm_node(context: Context, parsed: Parsed) -> int:
+def crm_node(context: ProgramContext, parsed: ParsedArgs) -> int:
     """run the last command on the line."""
     commands = [name for name, _ in parsed.given if name in _COMMANDS]
     if not commands:
         return context.fail("crm_node: Must specify a command option", 64)
     try:
         return _run(context, commands[-1], parsed)
-    except NotConnected:
+    except NotConnectedError:
         if context.dialect.has_early_messages:
             return context.fail("Could not connect to cluster", 1)
         return context.fail("error: Could not connect to controller: Connection refused", 102)
 
 
-def _run(context: Context, command: str, parsed: Parsed) -> int:
+def _run(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
     if command == "name" and context.node and not context.cluster.live:
         context.out(context.node + "\n")
         return 0
@@ -58,7 +58,7 @@ def _run(context: Context, command: str, parsed: Parsed) -> int:
     if command == "remove":
         return _remove(context, members, parsed)
     if command == "name-for-id":
-        return _name_for_id(context, members, parsed.value("name-for-id"))
+        return _print_name_for_id(context, members, parsed.get("name-for-id"))
     if command == "quorum":
         context.out(f"{int(context.cluster.quorate())}\n")
     elif command == "list":
@@ -70,16 +70,18 @@ def _run(context: Context, command: str, parsed: Parsed) -> int:
     elif command == "name":
         context.out(context.node + "\n")
     else:
-        context.out("".join(f"{_told(context, member)}\n" for member in members if member.name == context.node))
+        context.out(
+            "".join(f"{_format_node_id(context, member)}\n" for member in members if member.name == context.node)
+        )
     return 0
 
 
-def _told(context: Context, member: Member) -> int:
+def _format_node_id(context: ProgramContext, member: ClusterMember) -> int:
     """The id of a node as the tool prints it: 2.1.5 prints -1 for ids of more than 31 bits."""
     return -1 if context.dialect.misreads_large_node_ids and member.node_id > _LARGEST else member.node_id
 
 
-def _name_for_id(context: Context, members: list[Member], id: str) -> int:
+def _print_name_for_id(context: ProgramContext, members: list[ClusterMember], id: str) -> int:
     name = next((member.name for member in members if str(member.node_id) == id), None)
     if context.dialect.misreads_large_node_ids:
         number = int(id) if id.isdecimal() else 0
@@ -92,8 +94,8 @@ def _name_for_id(context: Context, members: list[Member], id: str) -> int:
     return 0
 
 
-def _remove(context: Context, members: list[Member], parsed: Parsed) -> int:
-    name = parsed.value("remove")
+def _remove(context: ProgramContext, members: list[ClusterMember], parsed: ParsedArgs) -> int:
+    name = parsed.get("remove")
     if any(member.name == name and member.state == "member" for member in members):
         return context.fail(f"crm_node: Node {name} is still active: stop the cluster on it first", 1)
     cib = context.cluster.query()

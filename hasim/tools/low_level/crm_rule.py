@@ -6,30 +6,30 @@ import re
 from datetime import UTC, datetime
 
 from hasim.cib import Cib, CibError, Element
-from hasim.cib.connection import NotConnected
+from hasim.cib.connection import NotConnectedError
 from hasim.cib.dates import add_period, parse_date
-from hasim.linux.programs.context import Context
-from hasim.tools.options import Option, Parsed, Takes
-from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, Tool, tool_program
+from hasim.linux.programs.context import ProgramContext
+from hasim.tools.options import Option, OptionArity, ParsedArgs
+from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, ToolSpec, tool_program
 
 __all__ = ["TOOL", "crm_rule"]
 
-TOOL = Tool(
+TOOL = ToolSpec(
     "crm_rule",
     "Says whether rules of the configuration are in effect.",
     (
         *(*PLAIN_FORMAT, VERSION, VERBOSE, HELP),
         Option("check", "c", "check", help="check rules"),
-        Option("xml-text", "X", "xml-text", Takes.VALUE, help="use this configuration, - for standard input"),
-        Option("date", "d", "date", Takes.VALUE, help="check for this point in time"),
-        Option("rule", "r", "rule", Takes.VALUE, help="id of a rule; may be given several times"),
+        Option("xml-text", "X", "xml-text", OptionArity.VALUE, help="use this configuration, - for standard input"),
+        Option("date", "d", "date", OptionArity.VALUE, help="check for this point in time"),
+        Option("rule", "r", "rule", OptionArity.VALUE, help="id of a rule; may be given several times"),
     ),
 )
 _OK, _EXPIRED, _EARLY, _MISSING, _UNSUPPORTED = 0, 110, 111, 105, 3
 _IN_WORDS = {_EXPIRED: "is expired", _EARLY: "has not yet taken effect", 113: "does not satisfy conditions"}
 
 
-class _Undecided(Exception):
+class _UndeterminedError(Exception):
     """The tool cannot determine whether a rule is in effect; has the reason and the exit status."""
 
     def __init__(self, reason: str, status: int) -> None:
@@ -38,29 +38,29 @@ class _Undecided(Exception):
 
 
 @tool_program(TOOL)
-def crm_rule(context: Context, parsed: Parsed) -> int:
+def crm_rule(context: ProgramContext, parsed: ParsedArgs) -> int:
     """check the given rules; the exit status is that of the last one."""
     if "check" not in parsed:
         return context.fail("crm_rule: No mode operation given", 64)
-    if not parsed.all("rule"):
+    if not parsed.get_all("rule"):
         return context.fail("crm_rule: --check requires use of --rule=", 64)
     now: datetime | None = datetime.fromtimestamp(int(context.now), context.timezone)
     if "date" in parsed:
-        now = parse_date(parsed.value("date"), context.timezone)
+        now = parse_date(parsed.get("date"), context.timezone)
     if now is None:
-        return context.fail(f"crm_rule: Invalid date specified: '{parsed.value('date')}'", 65)
+        return context.fail(f"crm_rule: Invalid date specified: '{parsed.get('date')}'", 65)
     try:
-        cib = _configuration(context, parsed)
-    except (NotConnected, CibError) as error:
+        cib = _read_cib(context, parsed)
+    except (NotConnectedError, CibError) as error:
         return context.fail(f"crm_rule: Could not query CIB: {error}", 102)
     status = _OK
-    for id in parsed.all("rule"):
+    for id in parsed.get_all("rule"):
         status = _check(context, cib, id, now, parsed)
     return status
 
 
-def _configuration(context: Context, parsed: Parsed) -> Cib:
-    text = parsed.value("xml-text")
+def _read_cib(context: ProgramContext, parsed: ParsedArgs) -> Cib:
+    text = parsed.get("xml-text")
     if not text:
         return context.cluster.query()
     try:
@@ -69,33 +69,33 @@ def _configuration(context: Context, parsed: Parsed) -> Cib:
         return Cib(Element("cib"))
 
 
-def _check(context: Context, cib: Cib, id: str, now: datetime, parsed: Parsed) -> int:
+def _check(context: ProgramContext, cib: Cib, id: str, now: datetime, parsed: ParsedArgs) -> int:
     try:
-        status, words = _verdict(cib, id, now)
+        status, words = _evaluate_rule(cib, id, now)
         context.out(f"Rule {id} {words}\n")
-    except _Undecided as error:
+    except _UndeterminedError as error:
         status = error.status
         context.err(f"Could not determine whether rule {id} is in effect: {error.reason}\n")
     parsed.content.append(Element("rule-check", {"rule-id": id, "rc": str(status)}))
     return status
 
 
-def _verdict(cib: Cib, id: str, now: datetime) -> tuple[int, str]:
+def _evaluate_rule(cib: Cib, id: str, now: datetime) -> tuple[int, str]:
     rule = next((each for each in cib.configuration.walk() if each.tag == "rule" and each.id == id), None)
     if rule is None:
-        raise _Undecided("Rule not found", _MISSING)
+        raise _UndeterminedError("Rule not found", _MISSING)
     dates = [each for each in rule.walk() if each.tag == "date_expression"]
     if not dates:
-        raise _Undecided("Rule does not have a date expression", _UNSUPPORTED)
+        raise _UndeterminedError("Rule does not have a date expression", _UNSUPPORTED)
     if len(dates) > 1:
-        raise _Undecided("Rule has more than one date expression", _UNSUPPORTED)
+        raise _UndeterminedError("Rule has more than one date expression", _UNSUPPORTED)
     if dates[0].get("operation") == "date_spec":
-        return _in_years(dates[0], now)
-    status = _in_time(dates[0], now)
+        return _evaluate_years(dates[0], now)
+    status = _evaluate_dates(dates[0], now)
     return status, _IN_WORDS.get(status, "is still in effect")
 
 
-def _in_time(expression: Element, now: datetime) -> int:
+def _evaluate_dates(expression: Element, now: datetime) -> int:
     start, end = parse_date(expression.get("start"), now.tzinfo or UTC), None
     duration = expression.first("duration")
     if expression.get("end") is not None:
@@ -112,11 +112,13 @@ def _in_time(expression: Element, now: datetime) -> int:
     return _EXPIRED if end is not None and now > end else _OK
 
 
-def _in_years(expression: Element, now: datetime) -> tuple[int, str]:
+def _evaluate_years(expression: Element, now: datetime) -> tuple[int, str]:
     specification = expression.first("date_spec")
     years = specification.get("years") if specification is not None else None
     if specification is None or years is None or specification.get("moon") is not None:
-        raise _Undecided("Rule must either not use date_spec, or use date_spec with years= but not moon=", _UNSUPPORTED)
+        raise _UndeterminedError(
+            "Rule must either not use date_spec, or use date_spec with years= but not moon=", _UNSUPPORTED
+        )
     numbers = [int(each) for each in re.findall(r"\d+", years)]
     if numbers and now.year < numbers[0]:
         return _EARLY, _IN_WORDS[_EARLY]

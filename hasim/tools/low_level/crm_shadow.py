@@ -7,18 +7,18 @@ starts a new shell with this variable unless -b is given; here it always prints 
 from __future__ import annotations
 
 from hasim.cib import Cib, write_xml
-from hasim.cib.connection import NotConnected
-from hasim.cib.edits.patchset import difference
-from hasim.linux.programs.context import Context
-from hasim.tools.options import Option, Parsed, Takes, refused
-from hasim.tools.shadow_cib import shadow_file, shadow_name
-from hasim.tools.tool_spec import HELP, VERBOSE, VERSION, Manner, Tool, tool_program
-from hasim.tools.version import feature_set, newest_schema
+from hasim.cib.connection import NotConnectedError
+from hasim.cib.edits.patchset import create_patchset
+from hasim.linux.programs.context import ProgramContext
+from hasim.tools.options import Option, OptionArity, ParsedArgs, make_unsupported_options
+from hasim.tools.shadow_cib import get_active_shadow, get_shadow_path
+from hasim.tools.tool_spec import HELP, VERBOSE, VERSION, ParserStyle, ToolSpec, tool_program
+from hasim.tools.version import get_feature_set, get_newest_schema
 
 __all__ = ["TOOL", "crm_shadow"]
 
-_VALUE = Takes.VALUE
-TOOL = Tool(
+_VALUE = OptionArity.VALUE
+TOOL = ToolSpec(
     "crm_shadow",
     "Makes copies of the configuration, to try changes on them.",
     (
@@ -37,9 +37,9 @@ TOOL = Tool(
         Option("all", "a", "all", help="with -C: put the status in place as well"),
         Option("validate-with", "v", "validate-with", _VALUE, help="with -e: the schema"),
         *(VERBOSE, VERSION, HELP),
-        *refused("E", "edit"),
+        *make_unsupported_options("E", "edit"),
     ),
-    manner=Manner.C,
+    parser_style=ParserStyle.C,
 )
 _COMMANDS = ("which", "display", "diff", "file", "create", "create-empty", "commit", "delete", "reset", "switch")
 _DANGER = (
@@ -53,7 +53,7 @@ _USAGE, _EXISTS, _MISSING = 64, 73, 105
 
 
 @tool_program(TOOL, shadowed=False)
-def crm_shadow(context: Context, parsed: Parsed) -> int:
+def crm_shadow(context: ProgramContext, parsed: ParsedArgs) -> int:
     """run the last command on the line."""
     command, name = next(((name, value or "") for name, value in reversed(parsed.given) if name in _COMMANDS), ("", ""))
     if not command:
@@ -65,36 +65,36 @@ def crm_shadow(context: Context, parsed: Parsed) -> int:
         if command in ("which", "display", "diff", "file"):
             return _query(context, command)
         return _change(context, parsed, command, name)
-    except NotConnected as error:
+    except NotConnectedError as error:
         return context.fail(f"Could not connect to CIB: {error.reason}", 102)
 
 
-def _query(context: Context, command: str) -> int:
-    name = shadow_name(context)
+def _query(context: ProgramContext, command: str) -> int:
+    name = get_active_shadow(context)
     if not name:
         return context.fail("No active shadow configuration defined", _MISSING)
-    path = shadow_file(context, name)
+    path = get_shadow_path(context, name)
     if command in ("which", "file"):
         context.out(f"{name if command == 'which' else path}\n")
         return 0
     if not context.files.exists(path):
-        return _no_file(context, name)
+        return _report_missing_file(context, name)
     shadow = Cib.parse(context.files.read(path))
     if command == "display":
         context.out(write_xml(shadow.root, own_writer=True))
         return 0
-    found = difference(context.cluster.query().root, shadow.root)
+    found = create_patchset(context.cluster.query().root, shadow.root)
     if found is not None:
         context.out(write_xml(found, own_writer=True))
     return 0 if found is None else 1
 
 
-def _no_file(context: Context, name: str) -> int:
+def _report_missing_file(context: ProgramContext, name: str) -> int:
     return context.fail(f"Could not access shadow instance '{name}': No such file or directory", _MISSING)
 
 
-def _change(context: Context, parsed: Parsed, command: str, name: str) -> int:
-    path = shadow_file(context, name)
+def _change(context: ProgramContext, parsed: ParsedArgs, command: str, name: str) -> int:
+    path = get_shadow_path(context, name)
     there = context.files.exists(path)
     if command in ("create", "create-empty"):
         if there and "force" not in parsed:
@@ -105,37 +105,37 @@ def _change(context: Context, parsed: Parsed, command: str, name: str) -> int:
             )
         return _create(context, parsed, name, empty=command == "create-empty")
     if command == "reset":
-        return _create(context, parsed, name, empty=False) if there else _no_file(context, name)
+        return _create(context, parsed, name, empty=False) if there else _report_missing_file(context, name)
     if command == "delete":
         if there:
             context.files.remove(path)
         context.out(_UNSET)
         return 0
     if not there:
-        return _no_file(context, name)
+        return _report_missing_file(context, name)
     if command == "commit":
         return _commit(context, parsed, path)
     return _set_up(context, name, "To switch to the named shadow instance, paste")
 
 
-def _create(context: Context, parsed: Parsed, name: str, *, empty: bool) -> int:
+def _create(context: ProgramContext, parsed: ParsedArgs, name: str, *, empty: bool) -> int:
     if empty:
-        schema = parsed.value("validate-with") or newest_schema(context.dialect)
-        cib = Cib.empty(feature_set(context.dialect), schema)
+        schema = parsed.get("validate-with") or get_newest_schema(context.dialect)
+        cib = Cib.empty(get_feature_set(context.dialect), schema)
         context.out(f"Created new {schema} configuration\n")
     else:
         cib = context.cluster.query()
-    context.files.write(shadow_file(context, name), cib.text())
+    context.files.write(get_shadow_path(context, name), cib.text())
     return _set_up(context, name, "A new shadow instance was created.  To begin using it paste")
 
 
-def _set_up(context: Context, name: str, words: str) -> int:
+def _set_up(context: ProgramContext, name: str, words: str) -> int:
     context.out(f"Setting up shadow instance\n{words} the following into your shell:\n")
     context.out(f"  CIB_shadow={name} ; export CIB_shadow\n")
     return 0
 
 
-def _commit(context: Context, parsed: Parsed, path: str) -> int:
+def _commit(context: ProgramContext, parsed: ParsedArgs, path: str) -> int:
     shadow, cib = Cib.parse(context.files.read(path)), context.cluster.query()
     changed = cib.edit(cib.configuration, shadow.configuration)
     if "all" in parsed:

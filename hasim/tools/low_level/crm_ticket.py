@@ -3,19 +3,19 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, Element, write_xml
-from hasim.cib.connection import NotConnected
-from hasim.linux.programs.context import Context
+from hasim.cib.connection import NotConnectedError
+from hasim.linux.programs.context import ProgramContext
 from hasim.pacemaker.scheduler.model import Ticket
-from hasim.tools.hash_order import hash_order
-from hasim.tools.options import Option, Parsed, Takes
-from hasim.tools.status_format.bans_and_tickets import in_table_order
-from hasim.tools.tool_spec import HELP, VERBOSE, VERSION, Tool, tool_program
-from hasim.tools.working_set import add_constraints, working_set
+from hasim.tools.hash_order import sort_in_hash_order
+from hasim.tools.options import Option, OptionArity, ParsedArgs
+from hasim.tools.status_format.bans_and_tickets import sort_tickets
+from hasim.tools.tool_spec import HELP, VERBOSE, VERSION, ToolSpec, tool_program
+from hasim.tools.working_set import add_constraints, unpack_working_set
 
 __all__ = ["TOOL", "crm_ticket"]
 
-_VALUE = Takes.VALUE
-TOOL = Tool(
+_VALUE = OptionArity.VALUE
+TOOL = ToolSpec(
     "crm_ticket",
     "Asks about cluster tickets and changes them.",
     (
@@ -49,27 +49,27 @@ _FORBIDDEN, _MISSING, _USAGE = 4, 105, 64
 
 
 @tool_program(TOOL)
-def crm_ticket(context: Context, parsed: Parsed) -> int:
+def crm_ticket(context: ProgramContext, parsed: ParsedArgs) -> int:
     """run the last command on the line."""
     given = [name for name, _ in parsed.given]
     command = next((name for name in reversed(given) if name in (*_QUERIES, *_CHANGES)), "")
     if not command:
         return context.fail("crm_ticket: Must supply a command", _USAGE)
-    if not parsed.value("ticket") and command in ("get-attr", "cleanup", *_CHANGES):
+    if not parsed.get("ticket") and command in ("get-attr", "cleanup", *_CHANGES):
         status = _MISSING if command == "get-attr" else _USAGE
         return context.fail("crm_ticket: Must supply ticket ID with -t", status)
     try:
         return _run(context, parsed, command)
-    except NotConnected as error:
+    except NotConnectedError as error:
         return context.fail(f"crm_ticket: Could not connect to the CIB: {error.reason}", 102)
 
 
-def _run(context: Context, parsed: Parsed, command: str) -> int:
+def _run(context: ProgramContext, parsed: ParsedArgs, command: str) -> int:
     cib = context.cluster.query()
     if command in ("info", "details", "raw"):
         return _list(context, cib, parsed, command)
     if command in ("query-xml", "constraints"):
-        return _xml(context, cib, parsed, command)
+        return _print_xml(context, cib, parsed, command)
     if command == "get-attr":
         return _get(context, cib, parsed)
     if command == "cleanup":
@@ -77,59 +77,61 @@ def _run(context: Context, parsed: Parsed, command: str) -> int:
     return _change(context, cib, parsed)
 
 
-def _tickets(context: Context, cib: Cib) -> list[Ticket]:
+def _collect_tickets(context: ProgramContext, cib: Cib) -> list[Ticket]:
     """All tickets in the status section and in constraints."""
-    cluster = working_set(cib, int(context.now), context.dialect)
+    cluster = unpack_working_set(cib, int(context.now), context.dialect)
     add_constraints(cluster)
-    return in_table_order(cluster)
+    return sort_tickets(cluster)
 
 
-def _list(context: Context, cib: Cib, parsed: Parsed, command: str) -> int:
-    tickets, wanted = _tickets(context, cib), parsed.value("ticket")
+def _list(context: ProgramContext, cib: Cib, parsed: ParsedArgs, command: str) -> int:
+    tickets, wanted = _collect_tickets(context, cib), parsed.get("ticket")
     chosen = [ticket for ticket in tickets if wanted in ("", ticket.id)]
     if wanted and not chosen:
         return context.fail(f"crm_ticket: No such ticket '{wanted}'", _MISSING)
     for ticket in chosen:
-        context.out(f"{ticket.id}\n" if command == "raw" else _line(context, ticket, command == "details") + "\n")
+        context.out(
+            f"{ticket.id}\n" if command == "raw" else _format_ticket(context, ticket, command == "details") + "\n"
+        )
     return 0
 
 
-def _line(context: Context, ticket: Ticket, details: bool) -> str:
+def _format_ticket(context: ProgramContext, ticket: Ticket, details: bool) -> str:
     text = f"{ticket.id}\t{'granted' if ticket.granted else 'revoked'}{'[standby]' if ticket.standby else '':>10}"
-    facts = _facts(ticket)
+    facts = _list_attributes(ticket)
     if details:
-        listed = ", ".join(f"{name}={_shown(context, name, value)}" for name, value in facts)
+        listed = ", ".join(f"{name}={_format_attribute(context, name, value)}" for name, value in facts)
         return f"{text} ({listed})" if listed else text
     granted = dict(facts).get("last-granted")
-    return text if granted is None else f"{text} last-granted={_shown(context, 'last-granted', granted)}"
+    return text if granted is None else f"{text} last-granted={_format_attribute(context, 'last-granted', granted)}"
 
 
-def _facts(ticket: Ticket) -> list[tuple[str, str]]:
-    return hash_order([each for each in ticket.attributes.items() if each[0] != "id"], lambda pair: pair[0])
+def _list_attributes(ticket: Ticket) -> list[tuple[str, str]]:
+    return sort_in_hash_order([each for each in ticket.attributes.items() if each[0] != "id"], lambda pair: pair[0])
 
 
-def _shown(context: Context, name: str, value: str) -> str:
+def _format_attribute(context: ProgramContext, name: str, value: str) -> str:
     """The text for a ticket's attribute; a time is shown as a date."""
     if name not in _TIMES:
         return value
     try:
-        return f"'{context.calendar_time(int(value))}'"
+        return f"'{context.format_ctime(int(value))}'"
     except ValueError:
-        return "'(null)'" if not value else f"'{context.calendar_time(0)}'"
+        return "'(null)'" if not value else f"'{context.format_ctime(0)}'"
 
 
-def _state(cib: Cib, ticket: str) -> Element | None:
+def _get_state(cib: Cib, ticket: str) -> Element | None:
     tickets = cib.status.first("tickets")
     return next((each for each in tickets.all("ticket_state") if each.id == ticket), None) if tickets else None
 
 
-def _xml(context: Context, cib: Cib, parsed: Parsed, command: str) -> int:
-    wanted = parsed.value("ticket")
+def _print_xml(context: ProgramContext, cib: Cib, parsed: ParsedArgs, command: str) -> int:
+    wanted = parsed.get("ticket")
     if command == "constraints":
         found = [each for each in cib.constraints.all("rsc_ticket") if wanted in ("", each.get("ticket"))]
         title, doing = "Constraints XML", "show ticket constraints"
     else:
-        whole = _state(cib, wanted) if wanted else cib.status.first("tickets")
+        whole = _get_state(cib, wanted) if wanted else cib.status.first("tickets")
         found = [whole] if whole is not None else []
         title, doing = "State XML", "query ticket XML"
     if not found:
@@ -139,53 +141,53 @@ def _xml(context: Context, cib: Cib, parsed: Parsed, command: str) -> int:
     return 0
 
 
-def _get(context: Context, cib: Cib, parsed: Parsed) -> int:
-    ticket = next((each for each in _tickets(context, cib) if each.id == parsed.value("ticket")), None)
-    value = ticket.attributes.get(parsed.value("get-attr")) if ticket is not None else None
+def _get(context: ProgramContext, cib: Cib, parsed: ParsedArgs) -> int:
+    ticket = next((each for each in _collect_tickets(context, cib) if each.id == parsed.get("ticket")), None)
+    value = ticket.attributes.get(parsed.get("get-attr")) if ticket is not None else None
     if value is None and "default" in parsed:
-        value = parsed.value("default")
+        value = parsed.get("default")
     if value is None:
         return _MISSING
     context.out(value + "\n")
     return 0
 
 
-def _clean_up(context: Context, cib: Cib, parsed: Parsed) -> int:
-    wanted, force = parsed.value("ticket"), "force" in parsed
-    ticket = next((each for each in _tickets(context, cib) if each.id == wanted), None)
+def _clean_up(context: ProgramContext, cib: Cib, parsed: ParsedArgs) -> int:
+    wanted, force = parsed.get("ticket"), "force" in parsed
+    ticket = next((each for each in _collect_tickets(context, cib) if each.id == wanted), None)
     if ticket is None and not force:
         return context.fail(f"crm_ticket: No such ticket '{wanted}'", _MISSING)
     if ticket is not None and ticket.granted and not force:
-        context.out(_revoke_warning(wanted))
+        context.out(_format_revoke_warning(wanted))
         return _FORBIDDEN
-    state = _state(cib, wanted)
+    state = _get_state(cib, wanted)
     if state is not None:
         context.cluster.replace(cib.edit(state, None), client="crm_ticket", user=context.user)
         context.out(f"Cleaned up {wanted}\n")
     return 0
 
 
-def _change(context: Context, cib: Cib, parsed: Parsed) -> int:
-    wanted, changes = parsed.value("ticket"), _changes(parsed)
+def _change(context: ProgramContext, cib: Cib, parsed: ParsedArgs) -> int:
+    wanted, changes = parsed.get("ticket"), _collect_changes(parsed)
     missing = next((name for name, value in changes.items() if value == ""), None)
     if missing is not None:
         return context.fail(f"crm_ticket: Must supply value with -v for -S {missing}", _USAGE)
-    known = _state(cib, wanted)
+    known = _get_state(cib, wanted)
     if "granted" in changes and "force" not in parsed:
-        if changes["granted"] == "true" or (changes["granted"] is None and not _granted(known)):
-            context.out(_grant_warning(wanted))
+        if changes["granted"] == "true" or (changes["granted"] is None and not _is_granted(known)):
+            context.out(_format_grant_warning(wanted))
         else:
-            context.out(_revoke_warning(wanted))
+            context.out(_format_revoke_warning(wanted))
         return context.fail("crm_ticket: Ticket modification not allowed", _FORBIDDEN)
-    if changes.get("granted") == "true" and not _granted(known):
+    if changes.get("granted") == "true" and not _is_granted(known):
         changes["last-granted"] = str(int(context.now))
-    changed = _changed(cib, wanted, changes)
+    changed = _apply_changes(cib, wanted, changes)
     if changed is not cib:
         context.cluster.replace(changed, client="crm_ticket", user=context.user)
     return 0
 
 
-def _changes(parsed: Parsed) -> dict[str, str | None]:
+def _collect_changes(parsed: ParsedArgs) -> dict[str, str | None]:
     """The attributes to change: None deletes one, an empty text means that the value is missing."""
     fixed = {"grant": ("granted", "true"), "revoke": ("granted", "false")}
     fixed |= {"standby": ("standby", "true"), "activate": ("standby", "false")}
@@ -195,18 +197,18 @@ def _changes(parsed: Parsed) -> dict[str, str | None]:
             attribute, wanted = fixed[name]
             changes[attribute] = wanted
         elif name == "set-attr":
-            changes[value or ""] = parsed.value("attr-value")
+            changes[value or ""] = parsed.get("attr-value")
         elif name == "delete-attr":
             changes[value or ""] = None
     return changes
 
 
-def _granted(state: Element | None) -> bool:
+def _is_granted(state: Element | None) -> bool:
     return state is not None and state.get("granted") == "true"
 
 
-def _changed(cib: Cib, ticket: str, changes: dict[str, str | None]) -> Cib:
-    state = _state(cib, ticket)
+def _apply_changes(cib: Cib, ticket: str, changes: dict[str, str | None]) -> Cib:
+    state = _get_state(cib, ticket)
     if state is not None:
         return cib.edit(state, state.with_attributes(changes))
     kept = {name: value for name, value in changes.items() if value is not None}
@@ -219,7 +221,7 @@ def _changed(cib: Cib, ticket: str, changes: dict[str, str | None]) -> Cib:
     return cib.edit(tickets, tickets.with_child(fresh))
 
 
-def _grant_warning(ticket: str) -> str:
+def _format_grant_warning(ticket: str) -> str:
     return (
         f"This command cannot help you verify whether '{ticket}' has been already granted elsewhere.\n"
         f"If you really want to grant '{ticket}' to this site now, and you know what you are doing,\n"
@@ -227,7 +229,7 @@ def _grant_warning(ticket: str) -> str:
     )
 
 
-def _revoke_warning(ticket: str) -> str:
+def _format_revoke_warning(ticket: str) -> str:
     return (
         f"Revoking '{ticket}' can trigger the specified 'loss-policy'(s) relating to '{ticket}'.\n\n"
         f"You can check that with:\ncrm_ticket --ticket {ticket} --constraints\n\n"

@@ -10,26 +10,26 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from hasim.cib import Cib, CibError, Dialect, parse_xml
-from hasim.cib.connection import NotConnected
-from hasim.linux.programs.context import Context
+from hasim.cib.connection import NotConnectedError
+from hasim.linux.programs.context import ProgramContext
 from hasim.pacemaker.scheduler.decide import schedule
-from hasim.tools.crmsh.duration import milliseconds
+from hasim.tools.crmsh.duration import parse_milliseconds
 from hasim.tools.low_level.verify_config import verify_configuration
-from hasim.tools.options import Option, Parsed, Takes
-from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, Tool, tool_program
+from hasim.tools.options import Option, OptionArity, ParsedArgs
+from hasim.tools.tool_spec import HELP, PLAIN_FORMAT, VERBOSE, VERSION, ToolSpec, tool_program
 
 __all__ = ["TOOL", "crm_verify", "verify"]
 
 MORE_WORDS = replace(VERBOSE, help="show errors; twice: warnings, too", idle=False)
-TOOL = Tool(
+TOOL = ToolSpec(
     "crm_verify",
     "Checks a configuration.",
     (
         Option("live", "L", "live-check", help="check the running cluster's configuration, or that of CIB_file"),
-        Option("file", "x", "xml-file", Takes.VALUE, help="check a file"),
-        Option("text", "X", "xml-text", Takes.VALUE, help="check this XML"),
+        Option("file", "x", "xml-file", OptionArity.VALUE, help="check a file"),
+        Option("text", "X", "xml-text", OptionArity.VALUE, help="check this XML"),
         Option("pipe", "p", "xml-pipe", help="check what comes from standard input"),
-        Option("save", "S", "save-xml", Takes.VALUE, help="write what was checked to a file"),
+        Option("save", "S", "save-xml", OptionArity.VALUE, help="write what was checked to a file"),
         *(MORE_WORDS, VERSION, HELP, *PLAIN_FORMAT),
     ),
     errors_apart=True,
@@ -41,7 +41,7 @@ _UNCHECKED = (
 )
 
 
-class _Unreadable(Exception):
+class _InputError(Exception):
     """There is no configuration to check; has the error text and the exit status."""
 
     def __init__(self, text: str, status: int) -> None:
@@ -51,16 +51,16 @@ class _Unreadable(Exception):
 
 
 @tool_program(TOOL)
-def crm_verify(context: Context, parsed: Parsed) -> int:
+def crm_verify(context: ProgramContext, parsed: ParsedArgs) -> int:
     """check a configuration; the exit status is 0 if it is valid, else 78."""
     try:
-        cib = _configuration(context, parsed)
-    except NotConnected:
+        cib = _read_cib(context, parsed)
+    except NotConnectedError:
         return context.fail("crm_verify: Live CIB query failed: Transport endpoint is not connected", 102)
-    except _Unreadable as problem:
+    except _InputError as problem:
         return context.fail(f"crm_verify: {problem.text}", problem.status)
-    if parsed.value("save"):
-        context.files.write(context.path(parsed.value("save")), cib.text())
+    if parsed.get("save"):
+        context.files.write(context.resolve_path(parsed.get("save")), cib.text())
     if cib.root.get("validate-with") is None:
         context.err(f"{_UNCHECKED}\n")
     lines, status = verify(cib, context.dialect, int(context.now))
@@ -68,31 +68,31 @@ def crm_verify(context: Context, parsed: Parsed) -> int:
     return status
 
 
-def _configuration(context: Context, parsed: Parsed) -> Cib:
+def _read_cib(context: ProgramContext, parsed: ParsedArgs) -> Cib:
     if "live" in parsed:
         return context.cluster.query()
     if "pipe" in parsed:
         text = context.stdin
-    elif parsed.value("text"):
-        text = parsed.value("text")
-    elif parsed.value("file"):
-        name = parsed.value("file")
+    elif parsed.get("text"):
+        text = parsed.get("text")
+    elif parsed.get("file"):
+        name = parsed.get("file")
         try:
-            text = context.files.read(context.path(name))
+            text = context.files.read(context.resolve_path(name))
             parse_xml(text)
         except (OSError, CibError):
-            raise _Unreadable(f"Couldn't parse input file: {name}", 1) from None
+            raise _InputError(f"Couldn't parse input file: {name}", 1) from None
     else:
-        raise _Unreadable("No configuration source specified.  Use --help for usage information.", 1)
+        raise _InputError("No configuration source specified.  Use --help for usage information.", 1)
     try:
         parse_xml(text)
     except CibError:
-        raise _Unreadable(f"Couldn't parse input string: {text}", 1) from None
+        raise _InputError(f"Couldn't parse input string: {text}", 1) from None
     try:
         return Cib.parse(text)
     except CibError:
         reason = "This tool can only check complete configurations (i.e. those starting with <cib>)."
-        raise _Unreadable(reason, 76) from None
+        raise _InputError(reason, 76) from None
 
 
 def verify(cib: Cib, dialect: Dialect, now: int = 0) -> tuple[list[str], int]:
@@ -100,39 +100,39 @@ def verify(cib: Cib, dialect: Dialect, now: int = 0) -> tuple[list[str], int]:
     lines, status = verify_configuration(cib, dialect)
     if status or cib.root.first("status") is None:
         return lines, status
-    twins = [text for text in _twins(cib) for _ in cib.nodes.all("node")]
+    twins = [text for text in _find_duplicate_operations(cib) for _ in cib.nodes.all("node")]
     if twins:
         verdict = "Errors found during check: config not valid"
-        lines += [_line("is_op_dup", "error", text, dialect) for text in twins]
+        lines += [_format_line("is_op_dup", "error", text, dialect) for text in twins]
         return [*lines, verdict if dialect.has_early_messages else f"crm_verify: {verdict}"], 78
     doomed = [action.node for action in schedule(cib, now).graph.actions.values() if action.operation == "stonith"]
     if not doomed:
         return lines, status
     fencer = "pe_fence_node" if dialect.has_early_daemons else "schedule_fencing"
-    lines += [_line(fencer, "warning", f"Scheduling node {name} for fencing", dialect) for name in doomed]
+    lines += [_format_line(fencer, "warning", f"Scheduling node {name} for fencing", dialect) for name in doomed]
     verdict = "Warnings found during check: config may not be valid"
     return [*lines, verdict if dialect.has_early_messages else f"crm_verify: {verdict}"], 78
 
 
-def _twins(cib: Cib) -> Iterator[str]:
+def _find_duplicate_operations(cib: Cib) -> Iterator[str]:
     """The errors about recurring operations with the same name and interval as an earlier one of the same primitive."""
     for primitive in (each for each in cib.resources.walk() if each.tag == "primitive"):
         seen: dict[tuple[str | None, int], str] = {}
         for operation in (each for operations in primitive.all("operations") for each in operations.all("op")):
-            key = operation.get("name"), milliseconds(operation.get("interval"))
+            key = operation.get("name"), parse_milliseconds(operation.get("interval"))
             if key[1] > 0 and key in seen:
                 reason = "do not use same name and interval combination more than once per resource"
                 yield f"Operation {operation.id} is duplicate of {seen[key]} ({reason})"
             seen.setdefault(key, operation.id)
 
 
-def _line(function: str, level: str, text: str, dialect: Dialect) -> str:
+def _format_line(function: str, level: str, text: str, dialect: Dialect) -> str:
     if dialect.has_early_messages:
         return f"{level:>8}: {function}:\t{text}"
     return f"({function}) \t{level}: {text}"
 
 
-def _report(context: Context, lines: list[str], status: int, verbosity: int) -> None:
+def _report(context: ProgramContext, lines: list[str], status: int, verbosity: int) -> None:
     findings, verdict = (lines[:-1], lines[-1:]) if status else (lines, [])
     checker = ("element ", "Entity: ", "Relax-NG ")  # errors of the XML library are always shown
     shown = [

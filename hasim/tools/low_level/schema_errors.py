@@ -10,9 +10,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.cib import Cib, Element, write_xml
-from hasim.tools.crmsh.schema import Schema
+from hasim.tools.crmsh.schema import CibSchema
 
-__all__ = ["faults"]
+__all__ = ["format_schema_errors"]
 
 _MEMBERS = {"group": ("primitive",), "clone": ("primitive", "group"), "master": ("primitive", "group")}
 _BOOLEAN = ("true", "false", "1", "0")
@@ -20,20 +20,20 @@ _BOOLEAN = ("true", "false", "1", "0")
 Fault = list[tuple[Element | None, str]]
 
 
-def faults(cib: Cib) -> list[str]:
+def format_schema_errors(cib: Cib) -> list[str]:
     """The lines about the first error; an empty list if none is found."""
-    schema = Schema(cib.root.get("validate-with") or "")
+    schema = CibSchema(cib.root.get("validate-with") or "")
     for section in (cib.resources, cib.constraints):
         for element in section.walk():
-            found = next(_of(element, schema), None)
+            found = next(_find_errors(element, schema), None)
             if found is not None:
                 first = section.children[0]
                 found.append((first, f"Element {section.tag} has extra content: {first.tag}"))
-                return [_line(cib, *each) for each in found]
+                return [_format_line(cib, *each) for each in found]
     return []
 
 
-def _of(element: Element, schema: Schema) -> Iterator[Fault]:
+def _find_errors(element: Element, schema: CibSchema) -> Iterator[Fault]:
     tag = element.tag
     if tag in _MEMBERS and not element.all(*_MEMBERS[tag]):
         yield [
@@ -59,21 +59,21 @@ def _of(element: Element, schema: Schema) -> Iterator[Fault]:
                     ]
 
 
-def _is_valid(operation: Element, schema: Schema) -> bool:
+def _is_valid(operation: Element, schema: CibSchema) -> bool:
     for name, value in operation.attributes.items():
-        known = _BOOLEAN if name in ("enabled", "record-pending") else schema.values(name)
+        known = _BOOLEAN if name in ("enabled", "record-pending") else schema.get_allowed_values(name)
         if known and value not in known:
             return False
     return True
 
 
-def _line(cib: Cib, element: Element | None, text: str) -> str:
+def _format_line(cib: Cib, element: Element | None, text: str) -> str:
     if element is None:
         return f"Relax-NG validity error : {text}"
-    return f"Entity: line {_line_number(cib, element)}: element {element.tag}: Relax-NG validity error : {text}"
+    return f"Entity: line {_find_line_number(cib, element)}: element {element.tag}: Relax-NG validity error : {text}"
 
 
-def _line_number(cib: Cib, element: Element) -> int:
+def _find_line_number(cib: Cib, element: Element) -> int:
     """The line number of an element in the document, whose first line is an XML declaration."""
     mark = element.with_attributes({"mark-of-this-element": ""})
     lines = write_xml(cib.edit(element, mark).root).split("\n")

@@ -10,9 +10,9 @@ import re
 from collections.abc import Callable, Iterator
 
 from hasim.cib import Cib, Dialect, Element
-from hasim.cib.schema.integrity import problems
-from hasim.tools.low_level.schema_errors import faults
-from hasim.tools.low_level.verify_meta_attributes import ROLES, is_time, meta_findings, number_findings
+from hasim.cib.schema.integrity import find_schema_violations
+from hasim.tools.low_level.schema_errors import format_schema_errors
+from hasim.tools.low_level.verify_meta_attributes import ROLES, check_meta_attributes, check_number, is_duration
 
 __all__ = ["verify_configuration"]
 
@@ -27,7 +27,7 @@ _NUMBER = re.compile(r"[+-]?\d+")
 _SCORE = re.compile(r"[+-]?(\d+|INFINITY)|red|yellow|green", re.I)
 
 
-def _one_of(*values: str) -> Callable[[str], bool]:
+def _make_choice_check(*values: str) -> Callable[[str], bool]:
     return lambda value: value in values
 
 
@@ -44,21 +44,21 @@ def _is_score(value: str) -> bool:
 
 
 _OPTIONS: dict[str, Callable[[str], bool]] = {
-    "no-quorum-policy": _one_of("stop", "freeze", "ignore", "demote", "suicide"),
+    "no-quorum-policy": _make_choice_check("stop", "freeze", "ignore", "demote", "suicide"),
     "symmetric-cluster": _is_boolean,
     "maintenance-mode": _is_boolean,
     "start-failure-is-fatal": _is_boolean,
     "enable-startup-probes": _is_boolean,
     "shutdown-lock": _is_boolean,
-    "shutdown-lock-limit": is_time,
+    "shutdown-lock-limit": is_duration,
     "stonith-enabled": _is_boolean,
-    "stonith-action": _one_of("reboot", "off", "poweroff"),
-    "stonith-timeout": is_time,
+    "stonith-action": _make_choice_check("reboot", "off", "poweroff"),
+    "stonith-timeout": is_duration,
     "have-watchdog": _is_boolean,
     "concurrent-fencing": _is_boolean,
     "startup-fencing": _is_boolean,
-    "priority-fencing-delay": is_time,
-    "cluster-delay": is_time,
+    "priority-fencing-delay": is_duration,
+    "cluster-delay": is_duration,
     "batch-limit": _is_number,
     "migration-limit": _is_number,
     "stop-all-resources": _is_boolean,
@@ -68,26 +68,26 @@ _OPTIONS: dict[str, Callable[[str], bool]] = {
     "pe-error-series-max": _is_number,
     "pe-warn-series-max": _is_number,
     "pe-input-series-max": _is_number,
-    "node-health-strategy": _one_of("none", "migrate-on-red", "only-green", "progressive", "custom"),
+    "node-health-strategy": _make_choice_check("none", "migrate-on-red", "only-green", "progressive", "custom"),
     "node-health-base": _is_score,
     "node-health-green": _is_score,
     "node-health-yellow": _is_score,
     "node-health-red": _is_score,
-    "placement-strategy": _one_of("default", "utilization", "minimal", "balanced"),
+    "placement-strategy": _make_choice_check("default", "utilization", "minimal", "balanced"),
 }
 """The scheduler's options with the check of their values, in the order in which they are checked."""
 
 
 def verify_configuration(cib: Cib, dialect: Dialect) -> tuple[list[str], int]:
     """The lines about a configuration, and crm_verify's exit status: 0 or 78."""
-    grammar = faults(cib)
-    wrong = [*grammar, *problems(cib, shape=not grammar)]
+    grammar = format_schema_errors(cib)
+    wrong = [*grammar, *find_schema_violations(cib, shape=not grammar)]
     if wrong:
         found = [("", "", line) for line in wrong]
         found.append(("main", "error", "CIB did not pass schema validation"))
     else:
-        found = list(_findings(cib))
-    lines = [_line(*each, dialect) for each in found]
+        found = list(_collect_issues(cib))
+    lines = [_format_line(*each, dialect) for each in found]
     doubtful = any(function in ("pe__unpack_resource", "unpack_requires") for function, _, _ in found)
     if wrong or any(level == "error" for _, level, _ in found):
         last = "Errors found during check: config not valid"
@@ -98,7 +98,7 @@ def verify_configuration(cib: Cib, dialect: Dialect) -> tuple[list[str], int]:
     return [*lines, last if dialect.has_early_messages else f"crm_verify: {last}"], 78
 
 
-def _line(function: str, level: str, text: str, dialect: Dialect) -> str:
+def _format_line(function: str, level: str, text: str, dialect: Dialect) -> str:
     if not function:
         return text
     if dialect.has_early_messages:
@@ -106,27 +106,27 @@ def _line(function: str, level: str, text: str, dialect: Dialect) -> str:
     return f"({function}) \t{level}: {text}"
 
 
-def _findings(cib: Cib) -> Iterator[tuple[str, str, str]]:
+def _collect_issues(cib: Cib) -> Iterator[tuple[str, str, str]]:
     """The findings about a valid configuration as (function, level, text)."""
-    options = _options(cib)
-    yield from _option_findings(options)
-    fencing = _switch(options, "stonith-enabled", True)
+    options = _get_properties(cib)
+    yield from _check_properties(options)
+    fencing = _get_boolean(options, "stonith-enabled", True)
     policy = options.get("no-quorum-policy", "stop")
     if policy == "suicide" and not fencing:
         yield "unpack_config", "error", "Resetting no-quorum-policy to 'stop' because fencing is disabled"
-    if not fencing or not _switch(options, "startup-fencing", True):
+    if not fencing or not _get_boolean(options, "startup-fencing", True):
         yield "unpack_config", "warning", "Blind faith: not fencing unseen nodes"
     quorate = (cib.root.get("have-quorum") or "0").lower() in _TRUE
     if not quorate and policy != "ignore":
         yield "cluster_status", "warning", "Fencing and resource management disabled due to lack of quorum"
-    yield from meta_findings(cib, fencing)
+    yield from check_meta_attributes(cib, fencing)
     if fencing and not _can_fence(cib, options):
         for text in _NO_FENCING:
             yield "unpack_resources", "error", text
-    yield from _constraint_findings(cib, fencing)
+    yield from _check_constraints(cib, fencing)
 
 
-def _options(cib: Cib) -> dict[str, str]:
+def _get_properties(cib: Cib) -> dict[str, str]:
     """The cluster properties; if several sets have the same one, the first counts."""
     options: dict[str, str] = {}
     for each in cib.crm_config.all("cluster_property_set"):
@@ -135,20 +135,20 @@ def _options(cib: Cib) -> dict[str, str]:
     return options
 
 
-def _option_findings(options: dict[str, str]) -> Iterator[tuple[str, str, str]]:
+def _check_properties(options: dict[str, str]) -> Iterator[tuple[str, str, str]]:
     for name, is_valid in _OPTIONS.items():
         value = options.get(name)
         if value is None or is_valid(value):
             continue
-        if is_valid is is_time:
+        if is_valid is is_duration:
             yield "crm_parse_interval_spec", "warning", f"Using 0 instead of '{value}'"
         if is_valid is _is_number:
-            yield from number_findings(value)
+            yield from check_number(value)
         text = f"Using default value for cluster option '{name}' because '{value}' is invalid"
         yield "cluster_option_value", "error", text
 
 
-def _switch(options: dict[str, str], name: str, default: bool) -> bool:
+def _get_boolean(options: dict[str, str], name: str, default: bool) -> bool:
     value = options.get(name, "").lower()
     return value in _TRUE if value in (*_TRUE, *_FALSE) else default
 
@@ -160,7 +160,7 @@ def _can_fence(cib: Cib, options: dict[str, str]) -> bool:
         template = templates.get(primitive.get("template") or "")
         return (template or primitive).get("class") == "stonith"
 
-    watchdog = _switch(options, "have-watchdog", False) and options.get("stonith-watchdog-timeout", "0") not in (
+    watchdog = _get_boolean(options, "have-watchdog", False) and options.get("stonith-watchdog-timeout", "0") not in (
         "0",
         "",
     )
@@ -179,7 +179,7 @@ _CONSTRAINED = {
 _SET_READERS = {"rsc_location": "unpack_location_set", "rsc_order": "unpack_order_set"}
 
 
-def _unknown_in_sets(constraint: Element, resources: set[str]) -> tuple[Element, str] | None:
+def _check_set_members(constraint: Element, resources: set[str]) -> tuple[Element, str] | None:
     for each in constraint.all("resource_set"):
         for member in each.all("resource_ref"):
             if member.id not in resources:
@@ -190,19 +190,19 @@ def _unknown_in_sets(constraint: Element, resources: set[str]) -> tuple[Element,
 _COPIED = ("clone", "master", "bundle")
 
 
-def _found_by_id(parent: Element) -> Iterator[str]:
+def _collect_resource_ids(parent: Element) -> Iterator[str]:
     """The ids of the resources that a constraint can name.
 
-    Resources inside a clone or a bundle are not included, as they exist only as instances; see `_found_by_history`.
+    Resources inside a clone or a bundle are not included, as they exist only as instances; see `_collect_history_ids`.
     """
     for each in parent.children:
         if each.tag in _RESOURCES:
             yield each.id
         if each.tag not in _COPIED:
-            yield from _found_by_id(each)
+            yield from _collect_resource_ids(each)
 
 
-def _found_by_history(cib: Cib) -> Iterator[str]:
+def _collect_history_ids(cib: Cib) -> Iterator[str]:
     """The ids of primitives with operations in the status section; this includes those inside clones."""
     configured = {each.id for each in cib.resources.walk() if each.tag == "primitive"}
     for history in (each for each in cib.status.walk() if each.tag == "lrm_resource"):
@@ -211,7 +211,7 @@ def _found_by_history(cib: Cib) -> Iterator[str]:
             yield name
 
 
-def _colocated_sets(constraint: Element, resources: set[str]) -> Iterator[tuple[str, str, str]]:
+def _check_colocation_sets(constraint: Element, resources: set[str]) -> Iterator[tuple[str, str, str]]:
     """The errors about unknown resources in a colocation's sets: in each sequential set, and in each pair of sets."""
     before: str | None = None
     for each in constraint.all("resource_set"):
@@ -223,7 +223,7 @@ def _colocated_sets(constraint: Element, resources: set[str]) -> Iterator[tuple[
         before = unknown
 
 
-def _location_faults(location: Element) -> Iterator[tuple[str, str, str]]:
+def _check_location(location: Element) -> Iterator[tuple[str, str, str]]:
     pattern = location.get("rsc-pattern")
     if pattern is not None:
         try:
@@ -238,20 +238,20 @@ def _location_faults(location: Element) -> Iterator[tuple[str, str, str]]:
             yield "generate_location_rule", "error", f"Bad role specified for {rule.id}: {role}"
 
 
-def _constraint_findings(cib: Cib, fencing: bool) -> Iterator[tuple[str, str, str]]:
-    resources = set(_found_by_id(cib.resources)) | set(_found_by_history(cib))
+def _check_constraints(cib: Cib, fencing: bool) -> Iterator[tuple[str, str, str]]:
+    resources = set(_collect_resource_ids(cib.resources)) | set(_collect_history_ids(cib))
     tags = {each.id: [member.id for member in each.all("obj_ref")] for each in cib.section("tags").all("tag")}
     resources |= tags.keys()
     for constraint in cib.constraints.children:
         if constraint.tag == "rsc_location":
-            yield from _location_faults(constraint)
+            yield from _check_location(constraint)
         function, names = _CONSTRAINED.get(constraint.tag, ("", ()))
         found = (constraint.get(name) for name in names)
         unknown = next((each for each in found if each is not None and each not in resources), None)
         lost = next((each for each in tags.get(constraint.get("rsc") or "", ()) if each not in resources), None)
         if lost is not None and constraint.tag == "rsc_location":
             yield "unpack_location_set", "error", f"{constraint.get('rsc')}: No resource found for {lost}"
-        in_sets = _unknown_in_sets(constraint, resources)
+        in_sets = _check_set_members(constraint, resources)
         if in_sets is not None:
             resource_set, unknown = in_sets
             yield "find_constraint_tag", "warning", f"No template or tag named '{unknown}'"
@@ -262,7 +262,7 @@ def _constraint_findings(cib: Cib, fencing: bool) -> Iterator[tuple[str, str, st
             if function:
                 yield function, "error", f"{resource_set.id}: No resource found for {unknown}"
             if constraint.tag == "rsc_colocation":
-                yield from _colocated_sets(constraint, resources)
+                yield from _check_colocation_sets(constraint, resources)
         elif unknown is not None:
             yield "find_constraint_tag", "warning", f"No template or tag named '{unknown}'"
             text = f"Ignoring constraint '{constraint.id}' because '{unknown}' is not a valid resource or tag"

@@ -12,7 +12,7 @@ from collections.abc import Iterator, Mapping
 from hasim.cib import Cib, CibError, Element
 from hasim.pacemaker.scheduler.unpack.resources import MOST_INSTANCES
 
-__all__ = ["ROLES", "Finding", "is_time", "meta_findings", "number_findings"]
+__all__ = ["ROLES", "Finding", "check_meta_attributes", "check_number", "is_duration"]
 
 Finding = tuple[str, str, str]
 """The function of Pacemaker that logs it, the level, the text."""
@@ -24,12 +24,12 @@ _COUNTS = ("clone-max", "clone-node-max", "promoted-max", "promoted-node-max")
 _READ = ("primitive", "group", "clone", "master")
 
 
-def is_time(value: str) -> bool:
+def is_duration(value: str) -> bool:
     """Whether a value is a duration."""
     return _TIME.fullmatch(value) is not None
 
 
-def number_findings(value: str) -> Iterator[Finding]:
+def check_number(value: str) -> Iterator[Finding]:
     """The warnings about a text that should be a number."""
     rest = _NUMBER.sub("", value, count=1) if _NUMBER.match(value) else value
     if rest == value:
@@ -38,13 +38,15 @@ def number_findings(value: str) -> Iterator[Finding]:
         yield "scan_ll", "warning", f"Characters left over after parsing '{value}': '{rest}'"
 
 
-def meta_findings(cib: Cib, fencing: bool) -> Iterator[Finding]:
+def check_meta_attributes(cib: Cib, fencing: bool) -> Iterator[Finding]:
     """The findings about all resources in their order; `fencing` says whether fencing is enabled."""
-    templates = {each.id: _pairs(each) for each in cib.resources.all("template")}
-    return _Reader(templates, _defaults(cib), len(cib.nodes.all("node")), fencing).below(cib.resources, {}, "")
+    templates = {each.id: _get_pairs(each) for each in cib.resources.all("template")}
+    return _MetaValidator(templates, _get_defaults(cib), len(cib.nodes.all("node")), fencing).check_children(
+        cib.resources, {}, ""
+    )
 
 
-def _pairs(element: Element) -> dict[str, str]:
+def _get_pairs(element: Element) -> dict[str, str]:
     found: dict[str, str] = {}
     for each in element.all("meta_attributes"):
         if each.first("rule") is None:
@@ -53,11 +55,11 @@ def _pairs(element: Element) -> dict[str, str]:
     return found
 
 
-def _defaults(cib: Cib) -> dict[str, str]:
-    return _pairs(cib.section("rsc_defaults"))
+def _get_defaults(cib: Cib) -> dict[str, str]:
+    return _get_pairs(cib.section("rsc_defaults"))
 
 
-class _Reader:
+class _MetaValidator:
     def __init__(
         self, templates: Mapping[str, Mapping[str, str]], defaults: Mapping[str, str], nodes: int, fencing: bool
     ) -> None:
@@ -66,45 +68,45 @@ class _Reader:
         self.defaults = defaults
         self.nodes = nodes
 
-    def below(self, parent: Element, inherited: Mapping[str, str], instance: str) -> Iterator[Finding]:
+    def check_children(self, parent: Element, inherited: Mapping[str, str], instance: str) -> Iterator[Finding]:
         """The findings about the resources in an element; `instance` is the suffix of an instance, such as ``:0``."""
         for each in parent.children:
             if each.tag in _READ:
-                yield from self._resource(each, inherited, instance)
+                yield from self._check_resource(each, inherited, instance)
             elif each.tag == "bundle":
-                yield from self.below(each, {}, "")
+                yield from self.check_children(each, {}, "")
 
-    def _resource(self, resource: Element, inherited: Mapping[str, str], instance: str) -> Iterator[Finding]:
+    def _check_resource(self, resource: Element, inherited: Mapping[str, str], instance: str) -> Iterator[Finding]:
         template = self.templates.get(resource.get("template") or "", {})
-        meta = {**self.defaults, **inherited, **template, **_pairs(resource)}
+        meta = {**self.defaults, **inherited, **template, **_get_pairs(resource)}
         meta = {name: value for name, value in meta.items() if value != "#default"}
-        yield from _findings(resource.id + instance, meta, self.fencing)
-        passed = {**inherited, **template, **_pairs(resource)}
+        yield from _check_values(resource.id + instance, meta, self.fencing)
+        passed = {**inherited, **template, **_get_pairs(resource)}
         if resource.tag not in ("clone", "master"):
-            yield from self.below(resource, passed, instance)
+            yield from self.check_children(resource, passed, instance)
             return
         for name in _COUNTS:
             if name in meta and not _SCORE.fullmatch(meta[name]):
-                yield from number_findings(meta[name])
+                yield from check_number(meta[name])
         count = meta.get("clone-max", "")
         instances = int(count) if count.isdecimal() else self.nodes
         if instances > MOST_INSTANCES:
             raise CibError(f"clone {resource.id}: clone-max is {instances}, more than {MOST_INSTANCES}")
-        first = list(self.below(resource, passed, ":0"))
+        first = list(self.check_children(resource, passed, ":0"))
         yield from first
         if first:  # if the first instance has no findings, the others have none either
             for number in range(1, instances):
-                yield from self.below(resource, passed, f":{number}")
+                yield from self.check_children(resource, passed, f":{number}")
 
 
-def _findings(id_: str, meta: Mapping[str, str], fencing: bool) -> Iterator[Finding]:
-    yield from _score(meta, "priority")
+def _check_values(id_: str, meta: Mapping[str, str], fencing: bool) -> Iterator[Finding]:
+    yield from _check_score(meta, "priority")
     multiple = meta.get("multiple-active")
     if multiple is not None and multiple not in ("stop_only", "block", "stop_start", "stop_unexpected"):
         text = f'{multiple} is not a valid value for multiple-active, using default of "stop_start"'
         yield "pe__unpack_resource", "warning", text
-    yield from _score(meta, "resource-stickiness")
-    yield from _score(meta, "migration-threshold")
+    yield from _check_score(meta, "resource-stickiness")
+    yield from _check_score(meta, "migration-threshold")
     requires = meta.get("requires")
     if requires is not None and requires not in ("nothing", "quorum", "fencing", "unfencing"):
         text = f"Resetting 'requires' for {id_} to 'quorum' because '{requires}' is not valid"
@@ -112,7 +114,7 @@ def _findings(id_: str, meta: Mapping[str, str], fencing: bool) -> Iterator[Find
     elif requires == "fencing" and not fencing:
         yield "unpack_requires", "warning", f"{id_} requires fencing but fencing is disabled"
     timeout = meta.get("failure-timeout")
-    if timeout is not None and not is_time(timeout):
+    if timeout is not None and not is_duration(timeout):
         yield "crm_parse_interval_spec", "warning", f"Using 0 instead of '{timeout}'"
     role = meta.get("target-role")
     if role is not None and role.lower() not in (*ROLES, "default"):
@@ -120,7 +122,7 @@ def _findings(id_: str, meta: Mapping[str, str], fencing: bool) -> Iterator[Find
         yield "get_target_role", "error", f"Ignoring 'target-role' for {id_} because '{role}' is not valid"
 
 
-def _score(meta: Mapping[str, str], name: str) -> Iterator[Finding]:
+def _check_score(meta: Mapping[str, str], name: str) -> Iterator[Finding]:
     value = meta.get(name)
     if value is not None and not _SCORE.fullmatch(value):
-        yield from number_findings(value)
+        yield from check_number(value)

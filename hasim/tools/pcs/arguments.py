@@ -4,57 +4,67 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from hasim.tools.pcs.errors import UsageFault
+from hasim.tools.pcs.errors import PcsUsageError
 
-__all__ = ["assignments", "groups", "operations", "option_pairs", "split_option", "typed", "within"]
+__all__ = [
+    "group_by_keyword",
+    "parse_allowed_assignments",
+    "parse_assignments",
+    "parse_operations",
+    "parse_option_pairs",
+    "parse_resource_reference",
+    "split_option",
+]
 
 
 def split_option(word: str, *, allow_empty: bool = True) -> tuple[str, str]:
     """Split a word `name=value`; raises UsageFault if it has another form."""
     if "=" not in word:
-        raise UsageFault(f"missing value of '{word}' option")
+        raise PcsUsageError(f"missing value of '{word}' option")
     name, value = word.split("=", 1)
     if not name:
-        raise UsageFault(f"missing key in '{word}' option")
+        raise PcsUsageError(f"missing key in '{word}' option")
     if not value and not allow_empty:
-        raise UsageFault(f"value of '{name}' option is empty")
+        raise PcsUsageError(f"value of '{name}' option is empty")
     return name, value
 
 
-def assignments(words: Sequence[str]) -> dict[str, str]:
+def parse_assignments(words: Sequence[str]) -> dict[str, str]:
     """Words `name=value` as a mapping; UsageFault if a name is given twice with different values."""
     found: dict[str, str] = {}
     for word in words:
         name, value = split_option(word)
         if found.setdefault(name, value) != value:
-            raise UsageFault(f"duplicate option '{name}' with different values '{found[name]}' and '{value}'")
+            raise PcsUsageError(f"duplicate option '{name}' with different values '{found[name]}' and '{value}'")
     return found
 
 
-def option_pairs(words: Sequence[str]) -> list[tuple[str, str]]:
+def parse_option_pairs(words: Sequence[str]) -> list[tuple[str, str]]:
     """Words `name=value` as pairs; other words are ignored."""
     return [(name, value) for word in words if "=" in word for name, value in [word.split("=", 1)]]
 
 
-def within(words: Sequence[str], allowed: Collection[str]) -> dict[str, str]:
-    """Like `assignments`, but UsageFault if a name is not among the allowed ones."""
-    found = assignments(words)
+def parse_allowed_assignments(words: Sequence[str], allowed: Collection[str]) -> dict[str, str]:
+    """Like `parse_assignments`, but UsageFault if a name is not among the allowed ones."""
+    found = parse_assignments(words)
     unknown = sorted(set(found) - set(allowed))
     if unknown:
         plural = "s" if len(unknown) > 1 else ""
         listed = "', '".join(unknown)
-        raise UsageFault(f"Unknown option{plural} '{listed}'")
+        raise PcsUsageError(f"Unknown option{plural} '{listed}'")
     return found
 
 
-def groups(words: Sequence[str], keywords: Collection[str], *, repeat: bool = True) -> dict[str, list[list[str]]]:
+def group_by_keyword(
+    words: Sequence[str], keywords: Collection[str], *, repeat: bool = True
+) -> dict[str, list[list[str]]]:
     """Keyword -> one list of words for each time that it occurs. Words before the first keyword are listed under ""."""
     found: dict[str, list[list[str]]] = {}
     current: list[str] | None = None
     for word in words:
         if word in keywords:
             if word in found and not repeat:
-                raise UsageFault(f"'{word}' cannot be used more than once")
+                raise PcsUsageError(f"'{word}' cannot be used more than once")
             current = []
             found.setdefault(word, []).append(current)
             continue
@@ -65,7 +75,7 @@ def groups(words: Sequence[str], keywords: Collection[str], *, repeat: bool = Tr
     return found
 
 
-def operations(found: Sequence[Sequence[str]]) -> list[dict[str, str]]:
+def parse_operations(found: Sequence[Sequence[str]]) -> list[dict[str, str]]:
     """The operations after the keyword `op`, each as a mapping of its options with its name under `name`.
 
     Several operations may follow a single `op`.
@@ -73,24 +83,24 @@ def operations(found: Sequence[Sequence[str]]) -> list[dict[str, str]]:
     described: list[list[str]] = []
     for words in found:
         if not words:
-            raise UsageFault("When using 'op' you must specify an operation name and at least one option")
+            raise PcsUsageError("When using 'op' you must specify an operation name and at least one option")
         if "=" in words[0]:
-            raise UsageFault("When using 'op' you must specify an operation name after 'op'")
+            raise PcsUsageError("When using 'op' you must specify an operation name after 'op'")
         for word in words:
             if "=" in word:
                 described[-1].append(word)
             else:
                 described.append([f"name={word}"])
     if any(len(each) < 2 for each in described):
-        raise UsageFault("When using 'op' you must specify an operation name and at least one option")
-    return [assignments(each) for each in described]
+        raise PcsUsageError("When using 'op' you must specify an operation name and at least one option")
+    return [parse_assignments(each) for each in described]
 
 
-def typed(word: str) -> tuple[str, str]:
+def parse_resource_reference(word: str) -> tuple[str, str]:
     """Parse a reference to a resource: ("resource", id), or ("regexp", pattern) for `regexp%...`."""
     kind, sign, rest = word.partition("%")
     if not sign or not kind:
         return "resource", rest if sign else word
     if kind not in ("resource", "regexp"):
-        raise UsageFault(f"'{kind}' is not an allowed type for '{word}', use regexp, resource")
+        raise PcsUsageError(f"'{kind}' is not an allowed type for '{word}', use regexp, resource")
     return kind, rest

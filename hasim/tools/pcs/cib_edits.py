@@ -8,9 +8,17 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from hasim.cib import Cib, Element
-from hasim.tools.pcs.ids import child_id, free_id, used_ids
+from hasim.tools.pcs.ids import collect_used_ids, make_child_id, make_unique_id
 
-__all__ = ["find_element", "new_set", "replaced", "set_with", "value_of", "with_values", "with_values_first"]
+__all__ = [
+    "find_element",
+    "get_value",
+    "make_nvset",
+    "replace_child",
+    "set_values",
+    "set_values_in_first_set",
+    "update_nvset",
+]
 
 Pairs = Sequence[tuple[str, str]]
 
@@ -20,20 +28,20 @@ def find_element(cib: Cib, tag: str, id: str) -> Element | None:
     return next((each for each in cib.configuration.walk() if each.tag == tag and each.id == id), None)
 
 
-def replaced(element: Element, old: Element, new: Element | None) -> Element:
+def replace_child(element: Element, old: Element, new: Element | None) -> Element:
     """The element with its child `old` replaced by `new`, or removed if `new` is None."""
     middle = () if new is None else (new,)
     at = next(index for index, child in enumerate(element.children) if child is old)
     return element.with_children((*element.children[:at], *middle, *element.children[at + 1 :]))
 
 
-def value_of(element: Element, tag: str, name: str) -> str:
+def get_value(element: Element, tag: str, name: str) -> str:
     """The value that the element's sets with this tag have for a name; empty if there is none."""
     pairs = (pair for each in element.all(tag) for pair in each.all("nvpair") if pair.get("name") == name)
     return next((text for pair in pairs if (text := pair.get("value"))), "")
 
 
-def with_values(cib: Cib, holder: Element, tag: str, pairs: Pairs, *, set_id: str = "") -> Cib:
+def set_values(cib: Cib, holder: Element, tag: str, pairs: Pairs, *, set_id: str = "") -> Cib:
     """The CIB with these values written to the holder's first set with this tag; an empty value deletes the name.
 
     If the holder has no such set, one is added after its other children, unless there is nothing to write.
@@ -42,7 +50,7 @@ def with_values(cib: Cib, holder: Element, tag: str, pairs: Pairs, *, set_id: st
     if not pairs or (present is None and not any(value for _, value in pairs)):
         return cib
     if present is None:
-        fresh = Element(tag, {"id": free_id(set_id or f"{holder.id}-{tag}", used_ids(cib))})
+        fresh = Element(tag, {"id": make_unique_id(set_id or f"{holder.id}-{tag}", collect_used_ids(cib))})
         return cib.edit(holder, holder.with_child(_set(fresh, pairs)))
     return cib.edit(present, _set(present, pairs))
 
@@ -52,18 +60,22 @@ def _set(attributes: Element, pairs: Pairs) -> Element:
         found = next((each for each in attributes.all("nvpair") if each.get("name") == name), None)
         if found is not None:
             new = found.with_attributes({"value": value}) if value else None
-            attributes = replaced(attributes, found, new)
+            attributes = replace_child(attributes, found, new)
         elif value:
             pair = {"id": f"{attributes.id}-{name}", "name": name, "value": value}
             attributes = attributes.with_child(Element("nvpair", pair))
     return attributes
 
 
-def with_values_first(cib: Cib, holder: Element, tag: str, pairs: Iterable[tuple[str, str]], set_id: str = "") -> Cib:
-    """Like `with_values`, but as newer commands of pcs do it: pairs sorted by name, a new set before other children."""
-    used = used_ids(cib)
+def set_values_in_first_set(
+    cib: Cib, holder: Element, tag: str, pairs: Iterable[tuple[str, str]], set_id: str = ""
+) -> Cib:
+    """Like `set_values`, but as newer commands of pcs do it: pairs sorted by name, a new set before other children."""
+    used = collect_used_ids(cib)
     present = holder.first(tag)
-    attributes = set_with(present or Element(tag, {"id": set_id or child_id(holder, tag, used)}), sorted(pairs), used)
+    attributes = update_nvset(
+        present or Element(tag, {"id": set_id or make_child_id(holder, tag, used)}), sorted(pairs), used
+    )
     if present is not None:
         return cib if attributes is present else cib.edit(present, attributes)
     if not attributes.children:
@@ -71,22 +83,22 @@ def with_values_first(cib: Cib, holder: Element, tag: str, pairs: Iterable[tuple
     return cib.edit(holder, holder.with_children((attributes, *holder.children)))
 
 
-def set_with(attributes: Element, pairs: Iterable[tuple[str, str]], used: set[str]) -> Element:
+def update_nvset(attributes: Element, pairs: Iterable[tuple[str, str]], used: set[str]) -> Element:
     """The set with these pairs written to it; an empty value deletes the name. Ids of new pairs are added to `used`."""
     for name, value in pairs:
         found = next((each for each in attributes.all("nvpair") if each.get("name") == name), None)
         if found is not None:
             new = found.with_attributes({"value": value}) if value else None
-            attributes = replaced(attributes, found, new)
+            attributes = replace_child(attributes, found, new)
         elif value:
-            id = child_id(attributes, name, used)
+            id = make_child_id(attributes, name, used)
             used.add(id)
             attributes = attributes.with_child(Element("nvpair", {"id": id, "name": name, "value": value}))
     return attributes
 
 
-def new_set(tag: str, holder: Element, pairs: Iterable[tuple[str, str]], used: set[str]) -> Element:
+def make_nvset(tag: str, holder: Element, pairs: Iterable[tuple[str, str]], used: set[str]) -> Element:
     """A new set of values for a holder, with the pairs sorted by name. Its ids are added to `used`."""
-    attributes = Element(tag, {"id": child_id(holder, tag, used)})
+    attributes = Element(tag, {"id": make_child_id(holder, tag, used)})
     used.add(attributes.id)
-    return set_with(attributes, sorted(pairs), used)
+    return update_nvset(attributes, sorted(pairs), used)

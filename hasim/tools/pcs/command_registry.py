@@ -10,15 +10,24 @@ from typing import TYPE_CHECKING
 from hasim.cib import Unsupported
 
 if TYPE_CHECKING:
-    from hasim.tools.pcs.invocation import Run
+    from hasim.tools.pcs.invocation import Invocation
 
-__all__ = ["NOUNS", "Command", "command", "commands", "continuations", "find", "older_name", "refused"]
+__all__ = [
+    "NOUNS",
+    "PcsCommand",
+    "command",
+    "find_command",
+    "list_commands",
+    "list_next_words",
+    "register_deprecated",
+    "register_unsupported",
+]
 
-Function = Callable[["Run", list[str]], None]
+Function = Callable[["Invocation", list[str]], None]
 
 
 @dataclass(frozen=True, slots=True)
-class Command:
+class PcsCommand:
     """One command of pcs.
 
     `path` are the words that name it, `arguments` describes what follows them, `options` are the ones that it accepts.
@@ -33,7 +42,7 @@ class Command:
     """False for a command that the real pcs has and that is refused here."""
 
 
-_commands: dict[tuple[str, ...], Command] = {}
+_commands: dict[tuple[str, ...], PcsCommand] = {}
 _defaults: dict[tuple[str, ...], str] = {}
 NOUNS: dict[str, tuple[str, ...]] = {
     "resource": (
@@ -97,7 +106,7 @@ def command(
         for name in last.split("|"):
             whole = (*head, name)
             summary = (function.__doc__ or "").split("\n\n")[0].strip()
-            _commands[whole] = Command(whole, arguments, summary, tuple(options.split()), function)
+            _commands[whole] = PcsCommand(whole, arguments, summary, tuple(options.split()), function)
         if default_of is not None:
             _defaults[tuple(default_of.split())] = last.split("|")[0]
         return function
@@ -105,19 +114,19 @@ def command(
     return register
 
 
-def older_name(path: str, newer: str) -> None:
+def register_deprecated(path: str, newer: str) -> None:
     """Register a deprecated name of a command (`a|b`: alternatives of the last word); using it prints a warning."""
     meant = _commands[tuple(newer.split())]
 
-    def run_it(run: Run, words: list[str]) -> None:
-        run.deprecated(f"This command is deprecated and will be removed. Please use 'pcs {newer}' instead.")
+    def run_it(run: Invocation, words: list[str]) -> None:
+        run.warn_deprecated(f"This command is deprecated and will be removed. Please use 'pcs {newer}' instead.")
         meant.function(run, words)
 
     run_it.__doc__ = f"An older name of `{newer}`."
     command(path, meant.arguments, options=" ".join(meant.options))(run_it)
 
 
-def refused(path: str, help: str, options: str = "") -> None:
+def register_unsupported(path: str, help: str, options: str = "") -> None:
     """Register a command of the real pcs that is not modelled and is refused (`a|b`: alternatives of the last word).
 
     `options` are those that the real pcs accepts for it; any other is rejected with its own message.
@@ -126,10 +135,10 @@ def refused(path: str, help: str, options: str = "") -> None:
     for name in last.split("|"):
         whole = (*head, name)
 
-        def run_it(run: Run, words: list[str], whole: tuple[str, ...] = whole) -> None:
+        def run_it(run: Invocation, words: list[str], whole: tuple[str, ...] = whole) -> None:
             raise Unsupported(f"pcs {' '.join(whole)}")
 
-        _commands[whole] = Command(whole, "...", help, tuple(options.split()), run_it, modelled=False)
+        _commands[whole] = PcsCommand(whole, "...", help, tuple(options.split()), run_it, modelled=False)
 
 
 def _load(noun: str) -> None:
@@ -138,13 +147,13 @@ def _load(noun: str) -> None:
         import_module(f"hasim.tools.pcs.{module}")
 
 
-def commands(noun: str) -> list[Command]:
+def list_commands(noun: str) -> list[PcsCommand]:
     """All commands of a noun, in the order in which they were defined."""
     _load(noun)
     return [each for each in _commands.values() if each.path[0] == noun]
 
 
-def find(words: Sequence[str]) -> tuple[Command | None, list[str]]:
+def find_command(words: Sequence[str]) -> tuple[PcsCommand | None, list[str]]:
     """The command that the words begin with, and the words after it.
 
     If there is no such command: None, and the words from the beginning that do lead to some command.
@@ -165,12 +174,12 @@ def find(words: Sequence[str]) -> tuple[Command | None, list[str]]:
             return None, list(path)
 
 
-def continuations(words: Sequence[str]) -> dict[str, str]:
+def list_next_words(words: Sequence[str]) -> dict[str, str]:
     """The words that can follow these on the way to a command (word -> help); empty if there are none."""
     if not words:
         return dict.fromkeys(NOUNS, "")
     found: dict[str, str] = {}
-    for each in commands(words[0]):
+    for each in list_commands(words[0]):
         at = len(words)
         if each.path[:at] == tuple(words) and len(each.path) > at and each.path[at] != "*":
             found.setdefault(each.path[at], each.help if len(each.path) == at + 1 else "")

@@ -6,14 +6,14 @@ from collections.abc import Callable, Iterable
 
 from hasim.cib import Element
 from hasim.cib.values import is_true
-from hasim.tools.pcs.constraint.rule_text import State, set_rule_lines
-from hasim.tools.pcs.lookup import members
-from hasim.tools.pcs.quoting import pair_texts
-from hasim.tools.pcs.resource.bundle_text import bundle_lines
+from hasim.tools.pcs.constraint.rule_text import State, format_set_rule
+from hasim.tools.pcs.lookup import list_members
+from hasim.tools.pcs.quoting import format_pairs
+from hasim.tools.pcs.resource.bundle_text import format_bundle
 from hasim.tools.pcs.resource.primitive import CHECK_LEVEL
-from hasim.tools.pcs.roles import newer_role
+from hasim.tools.pcs.roles import modernize_role
 
-__all__ = ["indented", "operation_pairs", "pairs_of", "resource_lines", "set_lines"]
+__all__ = ["format_nvset", "format_resource", "get_operation_pairs", "get_pairs", "indent_lines"]
 
 _OPERATION = (
     "interval",
@@ -28,42 +28,42 @@ _OPERATION = (
 )
 
 
-def indented(lines: Iterable[str], step: int = 2) -> list[str]:
+def indent_lines(lines: Iterable[str], step: int = 2) -> list[str]:
     """The lines indented by `step` spaces; empty ones stay empty."""
     return [" " * step + line if line else line for line in lines]
 
 
-def pairs_of(attributes: Element, *, by_id: bool = False) -> list[tuple[str, str]]:
+def get_pairs(attributes: Element, *, by_id: bool = False) -> list[tuple[str, str]]:
     """The (name, value) pairs of a set, in document order or sorted by their ids."""
     found = attributes.all("nvpair")
     found = sorted(found, key=lambda pair: pair.id) if by_id else found
     return [(pair.get("name") or "", pair.get("value") or "") for pair in found]
 
 
-def _unknown(_rule: Element) -> str:
+def _get_no_state(_rule: Element) -> str:
     return ""
 
 
-def set_lines(label: str, attributes: Element, *, with_ids: bool = False, state: State = _unknown) -> list[str]:
+def format_nvset(label: str, attributes: Element, *, with_ids: bool = False, state: State = _get_no_state) -> list[str]:
     """A set of values under its heading; `state` returns a remark on a rule, such as "expired", or ""."""
     rule = attributes.first("rule")
     said = state(rule) if rule is not None else ""
     head = f"{label} ({said}):" if said else f"{label}:"
     head = f"{head} {attributes.id}" if attributes.id else head
     options = {name: value for name, value in attributes.attributes.items() if name != "id"}
-    heading = " ".join([head, *pair_texts(sorted(options.items()))])
-    lines = pair_texts(sorted(pairs_of(attributes)))
-    lines += set_rule_lines(rule, with_ids=with_ids, state=state) if rule is not None else []
-    return [heading, *indented(lines)]
+    heading = " ".join([head, *format_pairs(sorted(options.items()))])
+    lines = format_pairs(sorted(get_pairs(attributes)))
+    lines += format_set_rule(rule, with_ids=with_ids, state=state) if rule is not None else []
+    return [heading, *indent_lines(lines)]
 
 
-def _first_set(element: Element, tag: str, label: str) -> list[str]:
+def _format_first_set(element: Element, tag: str, label: str) -> list[str]:
     """The lines for the element's first set with this tag; none if it has no values."""
     found = element.first(tag)
-    return set_lines(label, found) if found is not None and found.all("nvpair") else []
+    return format_nvset(label, found) if found is not None and found.all("nvpair") else []
 
 
-def _as_clone(master: Element) -> Element:
+def _convert_master(master: Element) -> Element:
     """An element `master`, the older form of a promotable clone, as a clone with `promotable=true`."""
     pair = Element("nvpair", {"name": "promotable", "value": "true"})
     present = master.first("meta_attributes")
@@ -72,27 +72,27 @@ def _as_clone(master: Element) -> Element:
     return master.with_children(each.with_child(pair) if each is present else each for each in master.children)
 
 
-def resource_lines(element: Element) -> list[str]:
+def format_resource(element: Element) -> list[str]:
     """The lines for a resource and everything in it."""
-    element = _as_clone(element) if element.tag == "master" else element
+    element = _convert_master(element) if element.tag == "master" else element
     description = element.get("description")
     output = [f"Description: {description}"] if description else []
-    output += _first_set(element, "instance_attributes", "Attributes")
-    output += _first_set(element, "meta_attributes", "Meta Attributes")
+    output += _format_first_set(element, "instance_attributes", "Attributes")
+    output += _format_first_set(element, "meta_attributes", "Meta Attributes")
     return _KINDS[element.tag](element, output)
 
 
-def _primitive(element: Element, output: list[str]) -> list[str]:
-    output += _first_set(element, "utilization", "Utilization")
+def _format_primitive(element: Element, output: list[str]) -> list[str]:
+    output += _format_first_set(element, "utilization", "Utilization")
     operations = [each for holder in element.all("operations") for each in holder.all("op")]
     if operations:
-        output += ["Operations:", *indented(line for each in operations for line in _operation(each))]
+        output += ["Operations:", *indent_lines(line for each in operations for line in _format_operation(each))]
     provider = f" provider={element.get('provider')}" if element.get("provider") else ""
     agent = f"class={element.get('class')}{provider} type={element.get('type')}"
-    return [f"Resource: {element.id} ({agent})", *indented(output)]
+    return [f"Resource: {element.id} ({agent})", *indent_lines(output)]
 
 
-def operation_pairs(element: Element, *, with_id: bool = False) -> list[tuple[str, str]]:
+def get_operation_pairs(element: Element, *, with_id: bool = False) -> list[tuple[str, str]]:
     """The options of an operation as (name, value) pairs, in the order in which pcs prints them."""
     pairs: list[tuple[str, str]] = []
     for name in _OPERATION:
@@ -103,34 +103,34 @@ def operation_pairs(element: Element, *, with_id: bool = False) -> list[tuple[st
             continue
         if name in ("enabled", "record-pending"):
             value = "1" if is_true(value) else "0"
-        pairs.append((name, newer_role(value) if name == "role" else value))
+        pairs.append((name, modernize_role(value) if name == "role" else value))
     levels = [pair for each in element.all("instance_attributes") for pair in each.all("nvpair")]
     return pairs + [(CHECK_LEVEL, pair.get("value") or "") for pair in levels if pair.get("name") == CHECK_LEVEL][:1]
 
 
-def _operation(element: Element) -> list[str]:
-    return [f"{element.get('name')}: {element.id}", *indented(pair_texts(operation_pairs(element)))]
+def _format_operation(element: Element) -> list[str]:
+    return [f"{element.get('name')}: {element.id}", *indent_lines(format_pairs(get_operation_pairs(element)))]
 
 
-def _container(label: str) -> Callable[[Element, list[str]], list[str]]:
+def _format_container(label: str) -> Callable[[Element, list[str]], list[str]]:
     def lines(element: Element, output: list[str]) -> list[str]:
-        inner = [line for each in members(element) for line in resource_lines(each)]
-        return [f"{label}: {element.id}", *indented([*output, *inner])]
+        inner = [line for each in list_members(element) for line in format_resource(each)]
+        return [f"{label}: {element.id}", *indent_lines([*output, *inner])]
 
     return lines
 
 
-def _bundle(element: Element, output: list[str]) -> list[str]:
+def _format_bundle(element: Element, output: list[str]) -> list[str]:
     description = element.get("description")
     lines = [f"Description: {description}"] if description else []
-    lines += [*bundle_lines(element, pair_texts), *_first_set(element, "meta_attributes", "Meta Attributes")]
-    inner = [line for each in members(element) for line in resource_lines(each)]
-    return [f"Bundle: {element.id}", *indented([*lines, *inner])]
+    lines += [*format_bundle(element, format_pairs), *_format_first_set(element, "meta_attributes", "Meta Attributes")]
+    inner = [line for each in list_members(element) for line in format_resource(each)]
+    return [f"Bundle: {element.id}", *indent_lines([*lines, *inner])]
 
 
 _KINDS: dict[str, Callable[[Element, list[str]], list[str]]] = {
-    "primitive": _primitive,
-    "group": _container("Group"),
-    "clone": _container("Clone"),
-    "bundle": _bundle,
+    "primitive": _format_primitive,
+    "group": _format_container("Group"),
+    "clone": _format_container("Clone"),
+    "bundle": _format_bundle,
 }

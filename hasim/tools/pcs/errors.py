@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-__all__ = ["CANNOT_CONTINUE", "Failure", "Stop", "UsageFault"]
+__all__ = ["CANNOT_CONTINUE", "PcsError", "PcsExit", "PcsUsageError"]
 
 CANNOT_CONTINUE = "Errors have occurred, therefore pcs is unable to continue"
 
 
-class Failure(Exception):
+class PcsError(Exception):
     """The command fails with this message, which is printed after `Error: `; the exit status is 1."""
 
 
-class Stop(Exception):
+class PcsExit(Exception):
     """The command ends here, after all its messages were written. `status` is its exit status."""
 
     def __init__(self, status: int = 1) -> None:
@@ -19,7 +19,7 @@ class Stop(Exception):
         self.status = status
 
 
-class UsageFault(Exception):
+class PcsUsageError(Exception):
     """The words of a command are wrong.
 
     Without a message, the usage of the command is printed; with one, the message (and a hint) instead, or `both`.

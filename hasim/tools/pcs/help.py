@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from textwrap import wrap
 
-from hasim.tools.pcs.command_registry import NOUNS, Command, commands
+from hasim.tools.pcs.command_registry import NOUNS, PcsCommand, list_commands
 from hasim.tools.pcs.options import OPTIONS
 
-__all__ = ["main_usage", "usage"]
+__all__ = ["format_main_usage", "format_usage"]
 
 _ABOUT = {
     "resource": "resources: create, change, move, start and stop them",
@@ -28,7 +28,7 @@ _ABOUT = {
 }
 
 
-def main_usage() -> str:
+def format_main_usage() -> str:
     """The usage of pcs itself."""
     lines = ["", "Usage: pcs [-f file] [-h] [commands]...", "Controls and configures a Pacemaker cluster.", ""]
     lines += ["Commands:", *(f"    {noun:<12}{_ABOUT[noun]}" for noun in NOUNS), "", "Options:"]
@@ -38,17 +38,19 @@ def main_usage() -> str:
     return "\n".join(lines)
 
 
-def usage(path: Sequence[str]) -> str:
+def format_usage(path: Sequence[str]) -> str:
     """The usage of all commands that begin with these words; if there are none, of all commands of the noun."""
-    chosen = [each for each in commands(path[0]) if each.path[: len(path)] == tuple(path)] or commands(path[0])
-    title = " ".join(path) if len(path) > 1 and chosen and len(chosen) < len(commands(path[0])) else path[0]
+    chosen = [each for each in list_commands(path[0]) if each.path[: len(path)] == tuple(path)] or list_commands(
+        path[0]
+    )
+    title = " ".join(path) if len(path) > 1 and chosen and len(chosen) < len(list_commands(path[0])) else path[0]
     lines = ["", f"Usage: pcs {title}..."]
     for each in chosen:
-        lines += [*_described(each), ""]
+        lines += [*_describe_command(each), ""]
     return "\n".join(lines)
 
 
-def _described(each: Command) -> list[str]:
+def _describe_command(each: PcsCommand) -> list[str]:
     head = " ".join([*(word for word in each.path[1:] if word != "*"), each.arguments])
     options = " ".join(f"[{name}]" for name in each.options if name not in ("-f", "--wait") and name not in head)
     text = wrap(f"{head} {options}".strip(), 76, initial_indent="    ", subsequent_indent="            ")

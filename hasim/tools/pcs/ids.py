@@ -7,25 +7,27 @@ from collections.abc import Collection
 
 from hasim.cib import Cib, Element
 
-__all__ = ["child_id", "free_id", "id_problem", "safe_id", "used_ids"]
+__all__ = ["collect_used_ids", "find_id_error", "make_child_id", "make_unique_id", "sanitize_id"]
 
 _NOT_FIRST = re.compile(r"[^a-zA-Z_]")
 _NOT_OTHER = re.compile(r"[^a-zA-Z0-9_.-]")
 _UNCOUNTED = ("acl_target", "obj_ref", "resource_ref", "role")
 
 
-def used_ids(cib: Cib) -> set[str]:
+def collect_used_ids(cib: Cib) -> set[str]:
     """All ids that a new element cannot have, including the names of guest nodes, which identify their connections."""
-    return {each.id for each in cib.configuration.walk() if each.id and each.tag not in _UNCOUNTED} | _guests(cib)
+    return {each.id for each in cib.configuration.walk() if each.id and each.tag not in _UNCOUNTED} | _list_guest_names(
+        cib
+    )
 
 
-def _guests(cib: Cib) -> set[str]:
+def _list_guest_names(cib: Cib) -> set[str]:
     """The names of guest nodes (meta-attribute `remote-node`)."""
     pairs = (pair for each in cib.resources.walk() if each.tag == "meta_attributes" for pair in each.all("nvpair"))
     return {pair.get("value") or "" for pair in pairs if pair.get("name") == "remote-node"} - {""}
 
 
-def free_id(wanted: str, used: Collection[str]) -> str:
+def make_unique_id(wanted: str, used: Collection[str]) -> str:
     """The wanted id; with a number appended if it is taken."""
     found, number = wanted, 1
     while found in used:
@@ -34,7 +36,7 @@ def free_id(wanted: str, used: Collection[str]) -> str:
     return found
 
 
-def id_problem(text: str, description: str = "id") -> str:
+def find_id_error(text: str, description: str = "id") -> str:
     """Why a text is not a valid id; empty if it is one."""
     if not text:
         return f"{description} cannot be empty"
@@ -44,12 +46,12 @@ def id_problem(text: str, description: str = "id") -> str:
     return f"invalid {description} '{text}', '{bad[0]}' is not a valid character for a {description}" if bad else ""
 
 
-def safe_id(text: str) -> str:
+def sanitize_id(text: str) -> str:
     """The text without the characters that an id cannot contain."""
     first = "" if _NOT_FIRST.match(text[:1]) else text[:1]
     return first + _NOT_OTHER.sub("", text[1:])
 
 
-def child_id(parent: Element, name: str, used: Collection[str]) -> str:
+def make_child_id(parent: Element, name: str, used: Collection[str]) -> str:
     """A free id for a child of an element."""
-    return free_id(safe_id(f"{parent.id or parent.tag}-{name}"), used)
+    return make_unique_id(sanitize_id(f"{parent.id or parent.tag}-{name}"), used)

@@ -9,14 +9,14 @@ from dataclasses import dataclass, field
 from typing import NoReturn
 
 from hasim.cib import Cib, Dialect
-from hasim.cib.connection import NotConnected
-from hasim.cib.schema.integrity import problems
-from hasim.linux.programs.context import Context
+from hasim.cib.connection import NotConnectedError
+from hasim.cib.schema.integrity import find_schema_violations
+from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import run_program
-from hasim.tools.cib_file import next_version
-from hasim.tools.pcs.errors import CANNOT_CONTINUE, Failure, Stop
+from hasim.tools.cib_file import bump_version
+from hasim.tools.pcs.errors import CANNOT_CONTINUE, PcsError, PcsExit
 
-__all__ = ["FORCE", "Run", "accepted_elsewhere", "quoted_list"]
+__all__ = ["FORCE", "Invocation", "format_quoted_list", "tolerate_unknown_agents"]
 
 _REFUSED = "Call failed: Update does not conform to the configured schema"
 _ATTRIBUTES = {
@@ -36,7 +36,7 @@ _elsewhere: ContextVar[bool] = ContextVar("elsewhere", default=False)
 
 
 @contextmanager
-def accepted_elsewhere() -> Iterator[None]:
+def tolerate_unknown_agents() -> Iterator[None]:
     """For commands that a real cluster has accepted: agents and options that only it knew are no errors here."""
     token = _elsewhere.set(True)
     try:
@@ -45,19 +45,19 @@ def accepted_elsewhere() -> Iterator[None]:
         _elsewhere.reset(token)
 
 
-def quoted_list(words: Collection[str], separator: str = ", ") -> str:
+def format_quoted_list(words: Collection[str], separator: str = ", ") -> str:
     """The words sorted, each in single quotes."""
     return separator.join(f"'{word}'" for word in sorted(words))
 
 
 @dataclass
-class Run:
+class Invocation:
     """One run of pcs, which every command function receives.
 
     `options` maps the name of each given option to its value. `failed` tells whether an error was reported.
     """
 
-    context: Context
+    context: ProgramContext
     options: Mapping[str, str]
     failed: bool = field(default=False, init=False)
 
@@ -81,44 +81,44 @@ class Run:
         """The present CIB; raises Failure if the cluster does not answer."""
         try:
             return self.context.cluster.query()
-        except NotConnected as error:
-            raise Failure(_no_cib(error)) from error
+        except NotConnectedError as error:
+            raise PcsError(_format_cib_error(error)) from error
 
     def store(self, cib: Cib) -> None:
         """Store a changed CIB; raises Failure if it violates the schema or the cluster does not answer."""
-        if problems(cib) or strange_attributes(cib):
-            raise Failure(f"Unable to update cib\n{_numbered(next_version(self.cib, cib))}\n{_REFUSED}\n\n")
+        if find_schema_violations(cib) or has_unknown_attributes(cib):
+            raise PcsError(f"Unable to update cib\n{_number_lines(bump_version(self.cib, cib))}\n{_REFUSED}\n\n")
         try:
             self.context.cluster.replace(cib, client="cibadmin", user=self.context.user)
-        except NotConnected as error:
-            raise Failure(_no_cib(error)) from error
+        except NotConnectedError as error:
+            raise PcsError(_format_cib_error(error)) from error
 
     def out(self, text: str) -> None:
         """Write a line (or lines) to standard output."""
         self.context.out(text + "\n")
 
-    def say(self, text: str) -> None:
+    def err(self, text: str) -> None:
         """Write a line to standard error, where pcs writes everything except requested data."""
         self.context.err(text + "\n")
 
     def warn(self, text: str) -> None:
         """Write a warning."""
-        self.say(f"Warning: {text}")
+        self.err(f"Warning: {text}")
 
-    def deprecated(self, text: str) -> None:
+    def warn_deprecated(self, text: str) -> None:
         """Write a deprecation warning."""
-        self.say(f"Deprecation Warning: {text}")
+        self.err(f"Deprecation Warning: {text}")
 
     def error(self, text: str) -> None:
         """Report an error and go on; `check` or `end_if_failed` ends the run later."""
-        self.say(f"Error: {text}")
+        self.err(f"Error: {text}")
         self.failed = True
 
-    def plain_error(self, text: str) -> NoReturn:
+    def abort(self, text: str) -> NoReturn:
         """Report an error and end the run immediately."""
-        raise Failure(text)
+        raise PcsError(text)
 
-    def forceable(self, text: str) -> None:
+    def error_unless_forced(self, text: str) -> None:
         """Report an error, or with `--force` only a warning."""
         if self.force:
             self.warn(text)
@@ -126,50 +126,50 @@ class Run:
             self.error(text + FORCE)
 
     @property
-    def elsewhere(self) -> bool:
-        """Whether the commands are repeated from a real cluster; see `accepted_elsewhere`."""
+    def is_tolerant(self) -> bool:
+        """Whether the commands are repeated from a real cluster; see `tolerate_unknown_agents`."""
         return _elsewhere.get()
 
-    def unknown(self, text: str) -> None:
+    def report_unknown(self, text: str) -> None:
         """Report something that the software installed here does not know, unless a real cluster has accepted it."""
-        if not self.elsewhere:
-            self.forceable(text)
+        if not self.is_tolerant:
+            self.error_unless_forced(text)
 
-    def end_if_failed(self) -> None:
+    def exit_if_failed(self) -> None:
         """End the run if an error was reported, without a further message."""
         if self.failed:
-            raise Stop
+            raise PcsExit
 
-    def forceable_now(self, text: str) -> None:
+    def abort_unless_forced(self, text: str) -> None:
         """Report an error and end the run immediately; with `--force`, only write a warning."""
-        self.forceable(text)
-        self.end_if_failed()
+        self.error_unless_forced(text)
+        self.exit_if_failed()
 
-    def check(self) -> None:
+    def raise_if_failed(self) -> None:
         """End the run if an error was reported, with pcs's closing message."""
         if self.failed:
-            self.say(f"Error: {CANNOT_CONTINUE}")
-            raise Stop
+            self.err(f"Error: {CANNOT_CONTINUE}")
+            raise PcsExit
 
-    def program(self, *words: str) -> tuple[int, str]:
+    def run_program(self, *words: str) -> tuple[int, str]:
         """Run another program on this node; return its exit status and all its output."""
         pieces: list[str] = []
-        quiet, _, _ = self.context.quiet()
+        quiet, _, _ = self.context.capture_output()
         quiet.out = quiet.err = pieces.append
         status = run_program(quiet, words[0], list(words[1:]))
         return status, "".join(pieces)
 
 
-def _numbered(cib: Cib) -> str:
+def _number_lines(cib: Cib) -> str:
     """The CIB with numbered lines, as cibadmin prints it when it is rejected."""
     return "".join(f"{number:4} {line}\n" for number, line in enumerate(cib.text().split("\n"), 1)).rstrip("\n")
 
 
-def strange_attributes(cib: Cib) -> bool:
+def has_unknown_attributes(cib: Cib) -> bool:
     """Whether any constraint has an attribute that the schema does not allow."""
     return any(set(each.attributes) - _ATTRIBUTES[each.tag] for each in cib.constraints.all(*_ATTRIBUTES))
 
 
-def _no_cib(error: NotConnected) -> str:
+def _format_cib_error(error: NotConnectedError) -> str:
     """The message for a CIB that cannot be read."""
     return f"unable to get cib\n{error.reason}" if error.service not in ("pacemakerd", "cib") else "unable to get cib"

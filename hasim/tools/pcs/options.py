@@ -5,12 +5,12 @@ from __future__ import annotations
 import getopt
 from collections.abc import Sequence
 
-from hasim.tools.options import Option, Takes
-from hasim.tools.pcs.errors import Failure
+from hasim.tools.options import Option, OptionArity
+from hasim.tools.pcs.errors import PcsError
 
-__all__ = ["OPTIONS", "negative_numbers", "read_options"]
+__all__ = ["OPTIONS", "find_negative_numbers", "split_options"]
 
-_VALUE = Takes.VALUE
+_VALUE = OptionArity.VALUE
 OPTIONS = (
     Option("-f", "f", "", _VALUE, help="work on the CIB in this file"),
     Option("--help", "h", "help", help="show help"),
@@ -75,7 +75,7 @@ _LONG = [option.long + ("=" if option.takes is _VALUE else "") for option in OPT
 _WITH_VALUE = {spelling for spelling, name in _NAMES.items() if name in {o.name for o in OPTIONS if o.takes is _VALUE}}
 
 
-def read_options(arguments: Sequence[str]) -> tuple[dict[str, str], list[str]]:
+def split_options(arguments: Sequence[str]) -> tuple[dict[str, str], list[str]]:
     """Split the arguments into options (name -> value) and all other words.
 
     Raises getopt.GetoptError for an unknown option, and Failure for one that is given twice. A negative number counts
@@ -83,13 +83,13 @@ def read_options(arguments: Sequence[str]) -> tuple[dict[str, str], list[str]]:
     """
     given = [each if not each.startswith("--wait=") else "--wait" for each in arguments]
     seconds = [each.removeprefix("--wait=") for each in arguments if each.startswith("--wait=")]
-    numbers = [] if "--" in given else _numbers_at(given)
+    numbers = [] if "--" in given else _find_number_positions(given)
     pairs, words = getopt.gnu_getopt([f"\0{each}" if at in numbers else each for at, each in enumerate(given)], *_SPEC)
     options: dict[str, str] = {}
     for spelling, value in pairs:
         name = _NAMES[spelling]
         if name in options:
-            raise Failure(f"{spelling} can only be used once")
+            raise PcsError(f"{spelling} can only be used once")
         options[name] = seconds[-1] if name == "--wait" and seconds else value
     return options, [each.removeprefix("\0") for each in words]
 
@@ -97,12 +97,12 @@ def read_options(arguments: Sequence[str]) -> tuple[dict[str, str], list[str]]:
 _SPEC = (_SHORT, _LONG)
 
 
-def negative_numbers(arguments: Sequence[str]) -> list[str]:
+def find_negative_numbers(arguments: Sequence[str]) -> list[str]:
     """The words that are negative numbers and look like options; none if the line contains `--`."""
-    return [] if "--" in arguments else [arguments[at] for at in _numbers_at(arguments)]
+    return [] if "--" in arguments else [arguments[at] for at in _find_number_positions(arguments)]
 
 
-def _numbers_at(arguments: Sequence[str]) -> list[int]:
+def _find_number_positions(arguments: Sequence[str]) -> list[int]:
     """The positions of negative numbers that are not the value of an option."""
     return [
         at

@@ -6,14 +6,14 @@ import getopt
 from dataclasses import replace
 
 from hasim.cib import Unsupported
-from hasim.linux.programs.context import Context
+from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
 from hasim.tools.cib_file import CibFile
-from hasim.tools.pcs.command_registry import NOT_MODELLED, NOUNS, Command, find
-from hasim.tools.pcs.errors import Failure, Stop, UsageFault
-from hasim.tools.pcs.help import main_usage, usage
-from hasim.tools.pcs.invocation import Run
-from hasim.tools.pcs.options import negative_numbers, read_options
+from hasim.tools.pcs.command_registry import NOT_MODELLED, NOUNS, PcsCommand, find_command
+from hasim.tools.pcs.errors import PcsError, PcsExit, PcsUsageError
+from hasim.tools.pcs.help import format_main_usage, format_usage
+from hasim.tools.pcs.invocation import Invocation
+from hasim.tools.pcs.options import find_negative_numbers, split_options
 
 __all__ = ["pcs"]
 
@@ -21,9 +21,9 @@ VERSION = "0.11.5"
 
 
 @program("pcs")
-def pcs(context: Context, arguments: list[str]) -> int:
+def pcs(context: ProgramContext, arguments: list[str]) -> int:
     """Run pcs with these arguments; return the exit status."""
-    numbers = negative_numbers(arguments)
+    numbers = find_negative_numbers(arguments)
     if numbers:
         listed = "', '".join(numbers)
         context.err(
@@ -31,88 +31,88 @@ def pcs(context: Context, arguments: list[str]) -> int:
             "position independent options in future pcs versions\n"
         )
     try:
-        options, words = read_options(arguments)
+        options, words = split_options(arguments)
     except getopt.GetoptError as error:
-        context.err(f"Error: {error}\n{main_usage()}\n")
+        context.err(f"Error: {error}\n{format_main_usage()}\n")
         return 1
-    except Failure as failure:
+    except PcsError as failure:
         return context.fail(f"Error: {failure}")
     if "--version" in options:
         context.out(VERSION + "\n")
         return 0
     if "--help" in options or "--fullhelp" in options or words[:1] == ["help"]:
-        return _help(context, [] if "--fullhelp" in options else words)
-    return _on(context, options, words)
+        return _show_help(context, [] if "--fullhelp" in options else words)
+    return _run_on_target(context, options, words)
 
 
-def _help(context: Context, words: list[str]) -> int:
+def _show_help(context: ProgramContext, words: list[str]) -> int:
     if words and words[0] in NOUNS:
-        context.out(usage([word for word in words if word != "help"]) + "\n")
+        context.out(format_usage([word for word in words if word != "help"]) + "\n")
     else:
-        context.out(main_usage() + "\n")
+        context.out(format_main_usage() + "\n")
     return 0
 
 
-def _on(context: Context, options: dict[str, str], words: list[str]) -> int:
+def _run_on_target(context: ProgramContext, options: dict[str, str], words: list[str]) -> int:
     """Run a command on the cluster, or on the CIB file that `-f` names."""
     name = options.get("-f")
     if name is None or not words or words[0] not in NOUNS:
-        return _command(context, options, words)
-    path = context.path(name)
+        return _dispatch(context, options, words)
+    path = context.resolve_path(name)
     try:
         text = context.files.read(path)
     except OSError:
         return context.fail(f"Error: Cannot read file '{name}': No such file or directory")
     cluster = CibFile(text)
-    status = _command(replace(context, cluster=cluster), options, words)
+    status = _dispatch(replace(context, cluster=cluster), options, words)
     if cluster.changed:
         context.files.write(path, cluster.text)
     return status
 
 
-def _command(context: Context, options: dict[str, str], words: list[str]) -> int:
+def _dispatch(context: ProgramContext, options: dict[str, str], words: list[str]) -> int:
     """Find and run the command, and print the error that ends it."""
     if words and words[0] in NOT_MODELLED:
         raise Unsupported(f"pcs {words[0]}")
-    command, rest = find(words)
+    command, rest = find_command(words)
     if command is None:
-        text = usage(rest) if rest else main_usage()
+        text = format_usage(rest) if rest else format_main_usage()
         return context.fail(text)
     if rest[:1] == ["help"]:
-        return _help(context, list(command.path))
-    run = Run(context, options)
+        return _show_help(context, list(command.path))
+    run = Invocation(context, options)
     try:
-        _only_supported(command, options)
+        _check_options(command, options)
         if "--wait" in options and run.on_file:
-            raise Failure("Cannot use '-f' together with '--wait'")
+            raise PcsError("Cannot use '-f' together with '--wait'")
         command.function(run, rest)
-    except Failure as failure:
+    except PcsError as failure:
         return context.fail(f"Error: {failure}")
-    except UsageFault as fault:
-        return _misused(context, command, fault)
-    except Stop as stop:
+    except PcsUsageError as fault:
+        return _report_usage_error(context, command, fault)
+    except PcsExit as stop:
         return stop.status
     return 0
 
 
-def _only_supported(command: Command, options: dict[str, str]) -> None:
+def _check_options(command: PcsCommand, options: dict[str, str]) -> None:
     """Raise Failure if an option was given that the command does not accept."""
     always = ("--debug", "--request-timeout", "--corosync_conf")
     strange = sorted(name for name in options if name not in (*command.options, *always))
     if strange:
         listed = "', '".join(strange)
-        raise Failure(
+        raise PcsError(
             f"Specified option{'s' * (len(strange) > 1)} '{listed}' "
             f"{'are' if len(strange) > 1 else 'is'} not supported in this command"
         )
 
 
-def _misused(context: Context, command: Command, fault: UsageFault) -> int:
+def _report_usage_error(context: ProgramContext, command: PcsCommand, fault: PcsUsageError) -> int:
     """Print why the words of a command are wrong, or its usage; return the exit status."""
     if fault.message:
         context.err(f"Error: {fault.message}\n")
     if fault.hint:
         context.err(f"Hint: {fault.hint}\n")
     if not fault.message or fault.both:
-        context.err(usage([word for word in command.path if word != "*"]) + "\n")
+        context.err(format_usage([word for word in command.path if word != "*"]) + "\n")
     return 1

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-__all__ = ["pair_texts", "quoted"]
+__all__ = ["format_pairs", "quote_if_needed"]
 
 
-def quoted(text: str, characters: str) -> str:
+def quote_if_needed(text: str, characters: str) -> str:
     """The text in quotes if it contains any of the characters; in single quotes if it contains double ones."""
     if not set(characters) & set(text):
         return text
@@ -18,6 +18,6 @@ def quoted(text: str, characters: str) -> str:
     return '"' + text.replace('"', '\\"') + '"'
 
 
-def pair_texts(pairs: Iterable[tuple[str, str]]) -> list[str]:
+def format_pairs(pairs: Iterable[tuple[str, str]]) -> list[str]:
     """`name=value` texts, quoted where they contain a space or an equals sign."""
-    return [f"{quoted(name, '= ')}={quoted(value, '= ')}" for name, value in pairs]
+    return [f"{quote_if_needed(name, '= ')}={quote_if_needed(value, '= ')}" for name, value in pairs]

@@ -4,29 +4,29 @@ from __future__ import annotations
 
 from hasim.cib import Cib
 
-__all__ = ["ROLES", "newer_role", "schema_version", "shown", "stored_role"]
+__all__ = ["ROLES", "format_attribute_value", "get_schema_role", "get_schema_version", "modernize_role"]
 
 ROLES = ("Master", "Promoted", "Slave", "Started", "Stopped", "Unpromoted")
 _NEWER = {"Master": "Promoted", "Slave": "Unpromoted"}
 _OLDER = {newer: older for older, newer in _NEWER.items()}
 
 
-def newer_role(role: str) -> str:
+def modernize_role(role: str) -> str:
     """The newer name of a role."""
     return _NEWER.get(role, role)
 
 
-def shown(name: str, value: str) -> str:
+def format_attribute_value(name: str, value: str) -> str:
     """The value of an attribute as pcs prints it: a role under its newer name, anything else unchanged."""
-    return newer_role(value) if name in ("role", "rsc-role", "with-rsc-role") else value
+    return modernize_role(value) if name in ("role", "rsc-role", "with-rsc-role") else value
 
 
-def stored_role(cib: Cib, role: str) -> str:
+def get_schema_role(cib: Cib, role: str) -> str:
     """The name of a role that the schema of this CIB has."""
-    return newer_role(role) if schema_version(cib) >= (3, 7) else _OLDER.get(role, role)
+    return modernize_role(role) if get_schema_version(cib) >= (3, 7) else _OLDER.get(role, role)
 
 
-def schema_version(cib: Cib) -> tuple[int, int]:
+def get_schema_version(cib: Cib) -> tuple[int, int]:
     """The version of the schema that a CIB names; (0, 0) if it names none with a number."""
     major, _, minor = (cib.root.get("validate-with") or "").removeprefix("pacemaker-").partition(".")
     return (int(major), int(minor)) if major.isdigit() and minor.isdigit() else (0, 0)

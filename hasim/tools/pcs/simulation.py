@@ -7,15 +7,15 @@ from dataclasses import dataclass, replace
 from hasim.cib import Cib, Element, parse_xml
 from hasim.linux.programs.registry import run_program
 from hasim.tools.cib_file import MemoryFiles
-from hasim.tools.pcs.invocation import Run
+from hasim.tools.pcs.invocation import Invocation
 
-__all__ = ["Operation", "Rehearsal", "rehearse"]
+__all__ = ["SimulatedOperation", "SimulationResult", "simulate_transition"]
 
 _WATCHED = ("start", "stop", "promote", "demote", "migrate_from", "migrate_to")
 
 
 @dataclass(frozen=True, slots=True)
-class Operation:
+class SimulatedOperation:
     """An operation that the simulated cluster executes.
 
     `name` is the name of the resource's instance, `resource` that of the primitive.
@@ -28,31 +28,31 @@ class Operation:
 
 
 @dataclass(frozen=True, slots=True)
-class Rehearsal:
+class SimulationResult:
     """The result of a simulation: crm_simulate's output, the operations, and the CIB with the status afterwards."""
 
     text: str
-    operations: tuple[Operation, ...]
+    operations: tuple[SimulatedOperation, ...]
     after: Cib
 
 
-def rehearse(run: Run, cib: Cib) -> Rehearsal:
+def simulate_transition(run: Invocation, cib: Cib) -> SimulationResult:
     """Simulate the transition that this CIB would cause."""
     pieces: list[str] = []
     files = MemoryFiles({"/in.xml": cib.text()})
-    context = replace(run.context.quiet()[0], files=files, cwd="/", out=pieces.append, err=pieces.append)
+    context = replace(run.context.capture_output()[0], files=files, cwd="/", out=pieces.append, err=pieces.append)
     run_program(context, "crm_simulate", ["-x", "/in.xml", "-S", "-O", "/out.xml", "-G", "/graph.xml"])
     graph, after = parse_xml(files.read("/graph.xml")), Cib.parse(files.read("/out.xml"))
-    return Rehearsal("".join(pieces), _operations(graph), after)
+    return SimulationResult("".join(pieces), _parse_operations(graph), after)
 
 
-def _operations(graph: Element) -> tuple[Operation, ...]:
+def _parse_operations(graph: Element) -> tuple[SimulatedOperation, ...]:
     """The operations in a transition graph that change where or in which role a resource runs."""
-    found: list[tuple[int, Operation]] = []
+    found: list[tuple[int, SimulatedOperation]] = []
     for each in graph.walk():
         kind = (each.get("operation") or "").lower()
         if each.tag == "rsc_op" and kind in _WATCHED:
             number, node = int(each.get("id") or 0), each.get("on_node") or ""
             inside = [(part.id, part.get("long-id") or part.id) for part in each.all("primitive")]
-            found += [(number, Operation(id, name, kind, node)) for id, name in inside]
+            found += [(number, SimulatedOperation(id, name, kind, node)) for id, name in inside]
     return tuple(operation for _, operation in sorted(found, key=lambda pair: pair[0]))

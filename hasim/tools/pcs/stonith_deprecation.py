@@ -4,28 +4,28 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from hasim.tools.pcs.invocation import Run
-from hasim.tools.pcs.lookup import RESOURCE_TAGS, resource
+from hasim.tools.pcs.invocation import Invocation
+from hasim.tools.pcs.lookup import RESOURCE_TAGS, find_resource
 
 __all__ = ["warn_about_resource", "warn_about_stonith"]
 
 
-def warn_about_stonith(run: Run, ids: Sequence[str], instead: str = "") -> None:
+def warn_about_stonith(run: Invocation, ids: Sequence[str], instead: str = "") -> None:
     """Write a deprecation warning if one of the ids belongs to a fence device; `instead` is the right command."""
-    found = [resource(run.cib, id, "primitive") for id in ids]
+    found = [find_resource(run.cib, id, "primitive") for id in ids]
     if any(each is not None and each.get("class") == "stonith" for each in found):
         more = f" Please use '{instead}' instead." if instead else ""
-        run.deprecated(
+        run.warn_deprecated(
             "Ability of this command to accept stonith resources is deprecated and will be removed in a future release."
             + more
         )
 
 
-def warn_about_resource(run: Run, ids: Sequence[str], instead: str = "") -> None:
+def warn_about_resource(run: Invocation, ids: Sequence[str], instead: str = "") -> None:
     """Write a deprecation warning if one of the ids belongs to a resource that is no fence device."""
-    found = [resource(run.cib, id, *RESOURCE_TAGS) for id in ids]
+    found = [find_resource(run.cib, id, *RESOURCE_TAGS) for id in ids]
     if any(each is not None and each.get("class") != "stonith" for each in found):
         more = f" Please use '{instead}' instead." if instead else ""
-        run.deprecated(
+        run.warn_deprecated(
             "Ability of this command to accept resources is deprecated and will be removed in a future release." + more
         )

@@ -7,12 +7,12 @@ from dataclasses import dataclass
 
 from hasim.cib import INFINITY
 from hasim.cib.values import parse_integer
-from hasim.pacemaker.scheduler.model import Cluster, Location, Node, NodeScore, Role, Ticket
-from hasim.tools.hash_order import hash_order
-from hasim.tools.status_format.display_options import Style
-from hasim.tools.status_format.nodes import display_name
+from hasim.pacemaker.scheduler.model import Location, Node, NodeScore, Role, Ticket, WorkingSet
+from hasim.tools.hash_order import sort_in_hash_order
+from hasim.tools.status_format.display_options import DisplayOptions
+from hasim.tools.status_format.nodes import format_node_name
 
-__all__ = ["Ban", "ban_lines", "bans", "granted_at", "in_table_order", "ticket_lines"]
+__all__ = ["Ban", "format_bans", "format_tickets", "get_grant_time", "list_bans", "sort_tickets"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,57 +27,59 @@ class Ban:
     """Whether it applies to the promoted role only."""
 
 
-def bans(cluster: Cluster, style: Style, prefix: str = "") -> Iterator[Ban]:
+def list_bans(cluster: WorkingSet, style: DisplayOptions, prefix: str = "") -> Iterator[Ban]:
     """The bans of all location constraints whose id begins with `prefix`, one for each resource and node.
 
     The last constraint comes first. The constraints must have been unpacked before.
     """
     for location in reversed(cluster.locations):
         resource = location.resource
-        if not style.shows_resource(resource.id, resource.top.id):
+        if not style.is_resource_visible(resource.id, resource.top.id):
             continue
         name = (resource.in_clone or resource).id
-        for entry in _in_order(location, cluster):
+        for entry in _sort_entries(location, cluster):
             id = entry.rule or location.id
             if entry.score < 0 and id.startswith(prefix):
                 yield Ban(id, name, entry.node, entry.score, location.role is Role.PROMOTED)
 
 
-def _in_order(location: Location, cluster: Cluster) -> list[NodeScore]:
+def _sort_entries(location: Location, cluster: WorkingSet) -> list[NodeScore]:
     """The entries of a constraint with the last node first, except for a rule with ``boolean-op="or"``."""
     rule = cluster.cib.by_id(next((entry.rule for entry in location.entries if entry.rule), ""))
     alternatives = rule is not None and rule.get("boolean-op") == "or"
     return list(location.entries) if alternatives else list(reversed(location.entries))
 
 
-def ban_lines(cluster: Cluster, style: Style, prefix: str = "") -> list[str]:
-    """One line per ban; see `bans`."""
+def format_bans(cluster: WorkingSet, style: DisplayOptions, prefix: str = "") -> list[str]:
+    """One line per ban; see `list_bans`."""
     role = "as master " if style.dialect.has_master_role_names else "in Promoted role "
     return [
-        f"{ban.id}\tprevents {ban.resource} from running {role * ban.promoted}on {display_name(ban.node, style)}"
-        for ban in bans(cluster, style, prefix)
+        f"{ban.id}\tprevents {ban.resource} from running {role * ban.promoted}on {format_node_name(ban.node, style)}"
+        for ban in list_bans(cluster, style, prefix)
     ]
 
 
-def in_table_order(cluster: Cluster) -> list[Ticket]:
+def sort_tickets(cluster: WorkingSet) -> list[Ticket]:
     """The tickets in the order in which the real tools list them, which is that of a hash table."""
-    return hash_order(cluster.tickets.values(), lambda ticket: ticket.id)
+    return sort_in_hash_order(cluster.tickets.values(), lambda ticket: ticket.id)
 
 
-def ticket_lines(cluster: Cluster, calendar: Callable[[float], str], style: Style, *, gap: str = " ") -> list[str]:
+def format_tickets(
+    cluster: WorkingSet, calendar: Callable[[float], str], style: DisplayOptions, *, gap: str = " "
+) -> list[str]:
     """One line per ticket: granted or revoked, and when it was last granted."""
     found = []
-    for ticket in in_table_order(cluster):
+    for ticket in sort_tickets(cluster):
         text = f"{ticket.id}{'' if style.dialect.has_plain_lists else ':'}"
         text += f"{chr(9) if style.dialect.has_plain_lists else gap}{'granted' if ticket.granted else 'revoked'}"
         text += " [standby]" if ticket.standby else ""
-        granted = granted_at(ticket.attributes)
+        granted = get_grant_time(ticket.attributes)
         text += f' last-granted="{calendar(granted)}"' if granted >= 0 else ""
         found.append(text)
     return found
 
 
-def granted_at(attributes: dict[str, str]) -> int:
+def get_grant_time(attributes: dict[str, str]) -> int:
     """When a ticket was last granted, in epoch seconds; -1 for never, 0 for an invalid value."""
     text = attributes.get("last-granted")
     return -1 if text is None else min(parse_integer(text) or 0, INFINITY**2)

@@ -5,53 +5,59 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.pacemaker.scheduler.model import Bundle, Primitive, Replica
-from hasim.tools.status_format.display_options import Style
-from hasim.tools.status_format.list_entry import Entry
-from hasim.tools.status_format.primitive import css_class, primitive_entry, primitive_line
+from hasim.tools.status_format.display_options import DisplayOptions
+from hasim.tools.status_format.list_entry import ListEntry
+from hasim.tools.status_format.primitive import build_primitive_entry, format_primitive, get_css_class
 
-__all__ = ["bundle_entry", "replica_parts", "shown_replicas"]
+__all__ = ["build_bundle_entry", "list_replica_parts", "list_visible_replicas"]
 
 
-def bundle_entry(bundle: Bundle, style: Style, *, chosen: bool = True) -> Entry | None:
+def build_bundle_entry(bundle: Bundle, style: DisplayOptions, *, chosen: bool = True) -> ListEntry | None:
     """The entry of a bundle with its replicas; None if no replica is shown.
 
     Each replica is one line, or with details a line for each of its parts. Unless the bundle itself is `chosen`, only
     chosen parts are shown.
     """
-    if not shown_replicas(bundle, style):
+    if not list_visible_replicas(bundle, style):
         return None
     if (style.detail or not chosen) and not style.dialect.has_plain_lists:
-        return Entry(_heading(bundle, style), tuple(_in_detail(bundle, style, chosen)), heading=True)
-    below = tuple(_replica_entry(replica, style) for replica in shown_replicas(bundle, style))
-    return Entry(_heading(bundle, style), below, heading=True)
+        return ListEntry(
+            _format_heading(bundle, style), tuple(_build_detailed_entries(bundle, style, chosen)), heading=True
+        )
+    below = tuple(_build_replica_entry(replica, style) for replica in list_visible_replicas(bundle, style))
+    return ListEntry(_format_heading(bundle, style), below, heading=True)
 
 
-def _in_detail(bundle: Bundle, style: Style, chosen: bool) -> Iterator[Entry]:
+def _build_detailed_entries(bundle: Bundle, style: DisplayOptions, chosen: bool) -> Iterator[ListEntry]:
     """The parts of each replica; if there are several replicas, below a line with the number."""
-    for replica in shown_replicas(bundle, style):
-        shown = (part for part in replica_parts(replica) if chosen or style.shows_resource(part.id, part.configured_id))
-        parts = tuple(primitive_entry(part, style) for part in shown)
+    for replica in list_visible_replicas(bundle, style):
+        shown = (
+            part
+            for part in list_replica_parts(replica)
+            if chosen or style.is_resource_visible(part.id, part.configured_id)
+        )
+        parts = tuple(build_primitive_entry(part, style) for part in shown)
         if parts:
-            yield Entry(f"Replica[{replica.number}]" if len(bundle.replicas) > 1 else "", parts)
+            yield ListEntry(f"Replica[{replica.number}]" if len(bundle.replicas) > 1 else "", parts)
 
 
-def shown_replicas(bundle: Bundle, style: Style) -> list[Replica]:
+def list_visible_replicas(bundle: Bundle, style: DisplayOptions) -> list[Replica]:
     """The replicas whose container is inactive or on a node that is shown."""
     if style.nodes is None:
         return bundle.replicas
-    return [each for each in bundle.replicas if not each.container.is_active() or _on_shown(each, style)]
+    return [each for each in bundle.replicas if not each.container.is_active() or _is_on_visible_node(each, style)]
 
 
-def _on_shown(replica: Replica, style: Style) -> bool:
-    return any(style.shows_node(node.name) for node in replica.container.active_on)
+def _is_on_visible_node(replica: Replica, style: DisplayOptions) -> bool:
+    return any(style.is_node_visible(node.name) for node in replica.container.active_on)
 
 
-def replica_parts(replica: Replica) -> Iterator[Primitive]:
+def list_replica_parts(replica: Replica) -> Iterator[Primitive]:
     """The resources of a replica in the order in which the tools list them."""
     yield from (each for each in (replica.ip, replica.child, replica.container, replica.connection) if each is not None)
 
 
-def _heading(bundle: Bundle, style: Style) -> str:
+def _format_heading(bundle: Bundle, style: DisplayOptions) -> str:
     kind = f"{bundle.agent.capitalize()} container" if style.dialect.has_plain_lists else "Container bundle"
     several = " set" if len(bundle.replicas) > 1 else ""
     flags = " (unique)" if bundle.unique else ""
@@ -62,11 +68,11 @@ def _heading(bundle: Bundle, style: Style) -> str:
     return f"{kind}{several}: {bundle.id} [{bundle.image}]{flags}"
 
 
-def _replica_entry(replica: Replica, style: Style) -> Entry:
+def _build_replica_entry(replica: Replica, style: DisplayOptions) -> ListEntry:
     """The line for the resource in the container (or the container itself), with the container's node."""
     shown = replica.child or replica.container
     name = (replica.connection or replica.container).name
     if replica.address:
         name += f" ({replica.address})"
-    text = primitive_line(shown, style, name, replica.container.current_node, whole=False)
-    return Entry(text, css=css_class(shown))
+    text = format_primitive(shown, style, name, replica.container.current_node, whole=False)
+    return ListEntry(text, css=get_css_class(shown))

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from hasim.pacemaker.scheduler.model import Cluster, Primitive, Resource, Role
-from hasim.tools.status_format.display_options import Style
+from hasim.pacemaker.scheduler.model import Primitive, Resource, Role, WorkingSet
+from hasim.tools.status_format.display_options import DisplayOptions
 
-__all__ = ["Counts", "count", "node_count_text", "resource_count_text"]
+__all__ = ["ResourceCounts", "count_resources", "format_node_count", "format_resource_count"]
 
 
 @dataclass(frozen=True, slots=True)
-class Counts:
+class ResourceCounts:
     """The numbers of all resource instances, of disabled ones, and of those blocked by a failure."""
 
     instances: int
@@ -20,13 +20,13 @@ class Counts:
     blocked: int
 
 
-def count(cluster: Cluster) -> Counts:
+def count_resources(cluster: WorkingSet) -> ResourceCounts:
     """Count resource instances, without inactive ones that were removed from the configuration."""
-    counted = list(_counted(cluster))
-    return Counts(len(counted), sum(map(_disabled, counted)), sum(leaf.blocked for leaf in counted))
+    counted = list(_iter_leaves(cluster))
+    return ResourceCounts(len(counted), sum(map(_is_disabled, counted)), sum(leaf.blocked for leaf in counted))
 
 
-def _counted(cluster: Cluster) -> Iterator[Resource]:
+def _iter_leaves(cluster: WorkingSet) -> Iterator[Resource]:
     """The primitives, and other resources without members."""
     for top in cluster.resources:
         for part in top.walk():
@@ -37,18 +37,18 @@ def _counted(cluster: Cluster) -> Iterator[Resource]:
                 yield part
 
 
-def _disabled(leaf: Resource) -> bool:
+def _is_disabled(leaf: Resource) -> bool:
     role = Role.parse(leaf.meta.get("target-role", ""))
     return role is Role.STOPPED or (role is Role.UNPROMOTED and leaf.top.promotable)
 
 
-def node_count_text(cluster: Cluster) -> str:
+def format_node_count(cluster: WorkingSet) -> str:
     """The text for the number of nodes, such as `2 nodes configured`."""
     number = len(cluster.nodes)
     return f"{number} node{'' if number == 1 else 's'} configured"
 
 
-def resource_count_text(counts: Counts, style: Style) -> str:
+def format_resource_count(counts: ResourceCounts, style: DisplayOptions) -> str:
     """The text for the numbers of resources, such as `4 resource instances configured (1 DISABLED)`."""
     plain = style.dialect.has_plain_lists
     noun = "resource" if plain else "resource instance"

@@ -6,11 +6,11 @@ from dataclasses import dataclass
 
 from hasim.cib import Dialect
 
-__all__ = ["Style"]
+__all__ = ["DisplayOptions"]
 
 
 @dataclass(frozen=True, slots=True)
-class Style:
+class DisplayOptions:
     """What a listing shows, in which dialect; options of crm_mon and similar tools select it."""
 
     dialect: Dialect = Dialect.V2_1
@@ -33,10 +33,10 @@ class Style:
     resources: frozenset[str] | None = None
     """Show only these resources; None for all."""
 
-    def shows_node(self, name: str) -> bool:
+    def is_node_visible(self, name: str) -> bool:
         """Whether a node is shown."""
         return self.nodes is None or name in self.nodes
 
-    def shows_resource(self, *names: str) -> bool:
+    def is_resource_visible(self, *names: str) -> bool:
         """Whether a resource with any of these names is shown."""
         return self.resources is None or not self.resources.isdisjoint(names)

@@ -5,55 +5,55 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 
 from hasim.pacemaker.scheduler.model import Bundle, Clone, Group, Node, Primitive, Resource, Role
-from hasim.tools.status_format.brief import brief_entries
-from hasim.tools.status_format.bundle import bundle_entry, replica_parts
-from hasim.tools.status_format.display_options import Style
-from hasim.tools.status_format.labels import probe_text, role_text
-from hasim.tools.status_format.list_entry import Entry
-from hasim.tools.status_format.primitive import failed_probe, primitive_entry
+from hasim.tools.status_format.brief import build_brief_entries
+from hasim.tools.status_format.bundle import build_bundle_entry, list_replica_parts
+from hasim.tools.status_format.display_options import DisplayOptions
+from hasim.tools.status_format.labels import describe_probe_result, format_role
+from hasim.tools.status_format.list_entry import ListEntry
+from hasim.tools.status_format.primitive import build_primitive_entry, find_failed_probe
 
-__all__ = ["asked_for", "known_places", "resource_entry"]
+__all__ = ["build_resource_entry", "is_selected", "list_active_nodes"]
 
 
-def resource_entry(resource: Resource, style: Style, *, chosen: bool = False) -> Entry | None:
+def build_resource_entry(resource: Resource, style: DisplayOptions, *, chosen: bool = False) -> ListEntry | None:
     """The entry of a resource with everything in it; None if nothing of it is shown.
 
     `chosen` means that a parent was selected by name, so that all its parts are shown.
     """
     if isinstance(resource, Primitive):
-        return primitive_entry(resource, style) if chosen or asked_for(resource, style) else None
+        return build_primitive_entry(resource, style) if chosen or is_selected(resource, style) else None
     if isinstance(resource, Group):
-        return _group_entry(resource, style, chosen or _named(resource, style))
+        return _build_group_entry(resource, style, chosen or _is_named(resource, style))
     if isinstance(resource, Clone):
-        return _Summary(resource, style, chosen or _named(resource, style)).entry()
+        return _CloneSummary(resource, style, chosen or _is_named(resource, style)).build_entry()
     if isinstance(resource, Bundle):
         return (
-            bundle_entry(resource, style, chosen=chosen or _named(resource, style))
-            if chosen or asked_for(resource, style)
+            build_bundle_entry(resource, style, chosen=chosen or _is_named(resource, style))
+            if chosen or is_selected(resource, style)
             else None
         )
     return None
 
 
-def _named(resource: Resource, style: Style) -> bool:
-    return style.shows_resource(resource.id, resource.configured_id)
+def _is_named(resource: Resource, style: DisplayOptions) -> bool:
+    return style.is_resource_visible(resource.id, resource.configured_id)
 
 
-def asked_for(resource: Resource, style: Style) -> bool:
+def is_selected(resource: Resource, style: DisplayOptions) -> bool:
     """Whether the style selects a resource or anything in it by name; for a bundle also parts of its replicas."""
     parts = list(resource.walk())
     if isinstance(resource, Bundle):
-        parts += [part for replica in resource.replicas for part in replica_parts(replica)]
-    return any(_named(part, style) for part in parts)
+        parts += [part for replica in resource.replicas for part in list_replica_parts(replica)]
+    return any(_is_named(part, style) for part in parts)
 
 
-def _disabled(resource: Resource) -> bool:
+def _is_disabled(resource: Resource) -> bool:
     role = Role.parse(resource.meta.get("target-role", ""))
     return role is Role.STOPPED or (role is Role.UNPROMOTED and resource.top.promotable)
 
 
-def _state_flags(resource: Resource, style: Style) -> list[str]:
-    disabled = ["disabled"] if _disabled(resource) else []
+def _list_state_flags(resource: Resource, style: DisplayOptions) -> list[str]:
+    disabled = ["disabled"] if _is_disabled(resource) else []
     if style.dialect.has_fuller_lists:
         unmanaged = ["maintenance"] if resource.maintenance else [] if resource.managed else ["unmanaged"]
         return disabled + unmanaged
@@ -61,36 +61,38 @@ def _state_flags(resource: Resource, style: Style) -> list[str]:
     return unmanaged if style.dialect.has_plain_lists else unmanaged + disabled
 
 
-def _in_parentheses(flags: list[str], style: Style) -> str:
+def _parenthesize(flags: list[str], style: DisplayOptions) -> str:
     if style.dialect.has_plain_lists:
         return "".join(f" ({flag})" for flag in flags)
     return f" ({', '.join(flags)})" if flags else ""
 
 
-def _group_entry(group: Group, style: Style, chosen: bool) -> Entry | None:
+def _build_group_entry(group: Group, style: DisplayOptions, chosen: bool) -> ListEntry | None:
     if style.brief:
-        shown = [child for child in group.children if chosen or _named(child, style)]
+        shown = [child for child in group.children if chosen or _is_named(child, style)]
     else:
-        shown = [child for child in group.children if _member_shown(child, style, chosen)]
+        shown = [child for child in group.children if _is_member_visible(child, style, chosen)]
     if not shown:
         return None
-    flags = [] if style.dialect.has_plain_lists else _inactive_flag(group, style) + _state_flags(group, style)
+    flags = (
+        [] if style.dialect.has_plain_lists else _format_inactive_flag(group, style) + _list_state_flags(group, style)
+    )
     if style.brief:
-        below = brief_entries((leaf for child in shown for leaf in child.leaves()), style, totals=True)
+        below = build_brief_entries((leaf for child in shown for leaf in child.leaves()), style, totals=True)
     else:
-        below = [entry for child in shown if (entry := resource_entry(child, style, chosen=chosen)) is not None]
-    return Entry(f"Resource Group: {group.id}{_in_parentheses(flags, style)}", tuple(below), heading=True)
+        below = [entry for child in shown if (entry := build_resource_entry(child, style, chosen=chosen)) is not None]
+    return ListEntry(f"Resource Group: {group.id}{_parenthesize(flags, style)}", tuple(below), heading=True)
 
 
-def _member_shown(child: Resource, style: Style, chosen: bool) -> bool:
-    if style.resources is not None and _named(child, style):
+def _is_member_visible(child: Resource, style: DisplayOptions, chosen: bool) -> bool:
+    if style.resources is not None and _is_named(child, style):
         return True
-    if not chosen and not _named(child, style):
+    if not chosen and not _is_named(child, style):
         return False
     return style.dialect.has_plain_lists or style.inactive or child.is_active()
 
 
-def _inactive_flag(group: Group, style: Style) -> list[str]:
+def _format_inactive_flag(group: Group, style: DisplayOptions) -> list[str]:
     if style.inactive or group.is_active(fully=True) or not group.is_active():
         return []
     count = sum(not child.is_active(fully=True) for child in group.children)
@@ -98,44 +100,44 @@ def _inactive_flag(group: Group, style: Style) -> list[str]:
 
 
 @dataclass
-class _Summary:
+class _CloneSummary:
     """The data for the entry of a clone: instances with lines of their own, and the nodes of the others by state."""
 
     clone: Clone
-    style: Style
+    style: DisplayOptions
     chosen: bool
-    lines: list[Entry] = field(default_factory=list)
+    lines: list[ListEntry] = field(default_factory=list)
     promoted: list[Node] = field(default_factory=list)
     started: list[Node] = field(default_factory=list)
     stopped: dict[str, list[str]] = field(default_factory=dict)
 
-    def entry(self) -> Entry | None:
-        if self.chosen or asked_for(self.clone, self.style):
+    def build_entry(self) -> ListEntry | None:
+        if self.chosen or is_selected(self.clone, self.style):
             for instance in self.clone.children:
-                if self.chosen or asked_for(instance, self.style):
+                if self.chosen or is_selected(instance, self.style):
                     self._add(instance)
         else:
             return None
         below = list(self.lines)
         if not self.style.detail:
-            below += self._by_state()
+            below += self._build_state_entries()
         if not below and not self.style.inactive:
             return None
-        return Entry(self._heading(), tuple(below), heading=True)
+        return ListEntry(self._format_heading(), tuple(below), heading=True)
 
-    def _heading(self) -> str:
+    def _format_heading(self) -> str:
         clone, old = self.clone, self.style.dialect.has_plain_lists
         child = next((element.id for element in clone.element.all("primitive", "group")), "")
         kind = "Master/Slave Set" if old and clone.promotable else "Clone Set"
         flags = ["promotable"] if clone.promotable and not old else []
         flags += ["unique"] if _is_unique(clone) else []
-        return f"{kind}: {clone.id} [{child}]{_in_parentheses(flags + _state_flags(clone, self.style), self.style)}"
+        return f"{kind}: {clone.id} [{child}]{_parenthesize(flags + _list_state_flags(clone, self.style), self.style)}"
 
     def _add(self, instance: Resource) -> None:
-        if instance.is_active() and not any(self.style.shows_node(node.name) for node in instance.active_on):
+        if instance.is_active() and not any(self.style.is_node_visible(node.name) for node in instance.active_on):
             return
-        if self._full_line(instance):
-            entry = resource_entry(instance, replace(self.style, resources=None), chosen=True)
+        if self._needs_own_line(instance):
+            entry = build_resource_entry(instance, replace(self.style, resources=None), chosen=True)
             if entry is not None:
                 self.lines.append(entry)
         elif instance.is_active():
@@ -143,7 +145,7 @@ class _Summary:
             promoted = instance.current_role is Role.PROMOTED
             (self.promoted if promoted else self.started).append(location)
 
-    def _full_line(self, instance: Resource) -> bool:
+    def _needs_own_line(self, instance: Resource) -> bool:
         active = instance.is_active()
         if self.style.detail:
             return True
@@ -151,25 +153,25 @@ class _Summary:
             return active or not self.clone.removed
         if self.style.pending and instance.pending_task:
             return True
-        return active and (_odd(instance) or not _on_one_clean_node(instance))
+        return active and (_is_irregular(instance) or not _is_on_one_clean_node(instance))
 
-    def _by_state(self) -> list[Entry]:
+    def _build_state_entries(self) -> list[ListEntry]:
         dialect = self.style.dialect
         found = []
         plural = "s" if dialect.has_master_role_names else ""
-        promoted_word = role_text(Role.PROMOTED, dialect) + plural
-        started_word = role_text(Role.STARTED, dialect)
+        promoted_word = format_role(Role.PROMOTED, dialect) + plural
+        started_word = format_role(Role.STARTED, dialect)
         if self.clone.promotable:
-            started_word = role_text(Role.UNPROMOTED, dialect) + plural
-            if _configured_role(self.clone) is Role.UNPROMOTED:
+            started_word = format_role(Role.UNPROMOTED, dialect) + plural
+            if _get_target_role(self.clone) is Role.UNPROMOTED:
                 started_word += " (target-role)"
         for word, nodes in ((promoted_word, self.promoted), (started_word, self.started)):
-            names = _names(nodes, self.style)
+            names = _format_names(nodes, self.style)
             if names:
-                found.append(Entry(f"{word}: [ {' '.join(names)} ]"))
+                found.append(ListEntry(f"{word}: [ {' '.join(names)} ]"))
         if self.style.inactive:
-            self._find_stopped(sum(len(_names(nodes, self.style)) for nodes in (self.promoted, self.started)))
-            found += [Entry(f"{state}: [ {' '.join(self.stopped[state])} ]") for state in sorted(self.stopped)]
+            self._find_stopped(sum(len(_format_names(nodes, self.style)) for nodes in (self.promoted, self.started)))
+            found += [ListEntry(f"{state}: [ {' '.join(self.stopped[state])} ]") for state in sorted(self.stopped)]
         return found
 
     def _find_stopped(self, active: int) -> None:
@@ -178,24 +180,24 @@ class _Summary:
             return
         candidates = [entry.node for entry in clone.scores.values()] or list(clone.known_on)
         for node in sorted(candidates, key=lambda node: node.position):
-            if node in known_places(clone, self.style) or not self.style.shows_node(node.name):
+            if node in list_active_nodes(clone, self.style) or not self.style.is_node_visible(node.name):
                 continue
-            self.stopped.setdefault(self._stopped_state(node), []).append(node.name)
+            self.stopped.setdefault(self._get_stopped_label(node), []).append(node.name)
 
-    def _stopped_state(self, node: Node) -> str:
-        rc = None if self.style.dialect.has_plain_lists else failed_probe(self.clone, self.clone.cluster, node)
+    def _get_stopped_label(self, node: Node) -> str:
+        rc = None if self.style.dialect.has_plain_lists else find_failed_probe(self.clone, self.clone.cluster, node)
         if rc is not None:
-            return f"Stopped ({probe_text(rc, self.style.dialect)})"
-        return "Stopped (disabled)" if _configured_role(self.clone) is Role.STOPPED else "Stopped"
+            return f"Stopped ({describe_probe_result(rc, self.style.dialect)})"
+        return "Stopped (disabled)" if _get_target_role(self.clone) is Role.STOPPED else "Stopped"
 
 
-def _configured_role(clone: Clone) -> Role:
+def _get_target_role(clone: Clone) -> Role:
     """The target-role of a clone, or else of its first instance."""
     owners = [clone, *clone.children[:1]]
     return Role.parse(next((each.meta["target-role"] for each in owners if "target-role" in each.meta), ""))
 
 
-def known_places(resource: Resource, style: Style) -> list[Node]:
+def list_active_nodes(resource: Resource, style: DisplayOptions) -> list[Node]:
     """The nodes where a resource counts as active.
 
     Up to 2.1 a group, clone or bundle ignores parts that are unmanaged or blocked on an offline node.
@@ -210,17 +212,17 @@ def _is_unique(clone: Clone) -> bool:
     return any(child.unique for child in clone.children) if clone.children else clone.unique
 
 
-def _odd(instance: Resource) -> bool:
+def _is_irregular(instance: Resource) -> bool:
     parts = list(instance.walk())
     removed = any(part.removed for part in parts)
     return removed or instance.is_failed or not all(part.managed for part in parts)
 
 
-def _on_one_clean_node(instance: Resource) -> bool:
+def _is_on_one_clean_node(instance: Resource) -> bool:
     nodes = instance.current_nodes
     return instance.is_active(fully=True) and len(nodes) == 1 and (nodes[0].online or not nodes[0].unclean)
 
 
-def _names(nodes: list[Node], style: Style) -> list[str]:
+def _format_names(nodes: list[Node], style: DisplayOptions) -> list[str]:
     ordered = sorted(nodes, key=lambda node: node.position)
-    return [node.name for node in ordered if style.shows_node(node.name)]
+    return [node.name for node in ordered if style.is_node_visible(node.name)]

@@ -1,4 +1,4 @@
-"""Lists as trees of lines (`Entry`), and their indentation in each dialect."""
+"""Lists as trees of lines (`ListEntry`), and their indentation in each dialect."""
 
 from __future__ import annotations
 
@@ -7,11 +7,11 @@ from dataclasses import dataclass
 
 from hasim.cib import Dialect
 
-__all__ = ["Entry", "render"]
+__all__ = ["ListEntry", "render_entries"]
 
 
 @dataclass(frozen=True, slots=True)
-class Entry:
+class ListEntry:
     """One line of a list without its indentation, and the entries below it.
 
     `heading` marks a line that gets a colon at its end since 2.0, even if nothing is below. An entry without a text
@@ -19,13 +19,13 @@ class Entry:
     """
 
     text: str
-    below: tuple[Entry, ...] = ()
+    below: tuple[ListEntry, ...] = ()
     heading: bool = False
     css: str = ""
     """The CSS class of the line in HTML output."""
 
 
-def render(entries: Iterable[Entry], dialect: Dialect, depth: int = 0) -> list[str]:
+def render_entries(entries: Iterable[ListEntry], dialect: Dialect, depth: int = 0) -> list[str]:
     """The entries as indented lines.
 
     Since 2.0 every line begins with `* ` and is indented by two blanks per level. In 1.1 it is indented by one blank,
@@ -39,5 +39,5 @@ def render(entries: Iterable[Entry], dialect: Dialect, depth: int = 0) -> list[s
             lines.append(" " + "    " * depth + entry.text)
         else:
             lines.append("  " * (depth + 1) + "* " + entry.text + (":" if entry.heading else ""))
-        lines += render(entry.below, dialect, depth + 1)
+        lines += render_entries(entry.below, dialect, depth + 1)
     return lines

@@ -4,66 +4,72 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.pacemaker.scheduler.model import Cluster, Node, Primitive
+from hasim.pacemaker.scheduler.model import Node, Primitive, WorkingSet
 from hasim.pacemaker.scheduler.parameters import parameters
-from hasim.tools.status_format.display_options import Style
+from hasim.tools.status_format.display_options import DisplayOptions
 
-__all__ = ["attribute_lines", "attribute_nodes", "expected_score", "leading_number", "shown_attributes"]
+__all__ = [
+    "compute_expected_score",
+    "format_attributes",
+    "list_attribute_nodes",
+    "list_visible_attributes",
+    "parse_leading_int",
+]
 
 _HIDDEN = ("shutdown", "terminate", "standby", "fail-count", "last-failure", "probe_complete", "#")
 _HIDDEN_SINCE_2 = ("shutdown", "terminate", "standby", "fail-count", "last-failure", "#")
 
 
-def attribute_nodes(cluster: Cluster, style: Style) -> list[Node]:
+def list_attribute_nodes(cluster: WorkingSet, style: DisplayOptions) -> list[Node]:
     """The nodes whose attributes are listed: the online ones; since 2.0 only those with attributes to show."""
-    online = [node for node in cluster.nodes if node.online and style.shows_node(node.name)]
-    return [node for node in online if style.dialect.has_plain_lists or shown_attributes(node, style)]
+    online = [node for node in cluster.nodes if node.online and style.is_node_visible(node.name)]
+    return [node for node in online if style.dialect.has_plain_lists or list_visible_attributes(node, style)]
 
 
-def shown_attributes(node: Node, style: Style) -> list[tuple[str, str]]:
+def list_visible_attributes(node: Node, style: DisplayOptions) -> list[tuple[str, str]]:
     """The attributes of a node, sorted by name, without internal ones such as fail counts."""
     hidden = _HIDDEN if style.dialect.has_plain_lists else _HIDDEN_SINCE_2
     return sorted((name, value) for name, value in node.attributes.items() if not name.startswith(hidden))
 
 
-def attribute_lines(node: Node, style: Style) -> list[str]:
+def format_attributes(node: Node, style: DisplayOptions) -> list[str]:
     """One line per attribute, with name and value in columns."""
-    pairs = shown_attributes(node, style)
-    return [f"{_column(name, 32)}\t: {_column(value, 10)}{_remark(name, value, node)}" for name, value in pairs]
+    pairs = list_visible_attributes(node, style)
+    return [f"{_pad(name, 32)}\t: {_pad(value, 10)}{_format_connectivity(name, value, node)}" for name, value in pairs]
 
 
-def _column(text: str, width: int) -> str:
+def _pad(text: str, width: int) -> str:
     """The text padded with blanks to a width in bytes, as the real tools do it."""
     return text + " " * (width - len(text.encode()))
 
 
-def _remark(name: str, value: str, node: Node) -> str:
-    expected = expected_score(name, node)
+def _format_connectivity(name: str, value: str, node: Node) -> str:
+    expected = compute_expected_score(name, node)
     if expected is None:
         return ""
-    score = leading_number(value)
+    score = parse_leading_int(value)
     if score <= 0:
         return "\t: Connectivity is lost"
     return f"\t: Connectivity is degraded (Expected={expected})" if score < expected else ""
 
 
-def expected_score(name: str, node: Node) -> int | None:
+def compute_expected_score(name: str, node: Node) -> int | None:
     """The value of an attribute if all pinged hosts are reachable; None unless a ping resource on this node sets it."""
-    for resource in _primitives(node):
+    for resource in _iter_primitives(node):
         if resource.type.lower() in ("ping", "pingd"):
             values = parameters(resource, node)
             if values.get("name", "pingd") == name:
                 hosts = values.get("host_list", "").split()
-                return len(hosts) * leading_number(values.get("multiplier", "1"))
+                return len(hosts) * parse_leading_int(values.get("multiplier", "1"))
     return None
 
 
-def _primitives(node: Node) -> Iterator[Primitive]:
+def _iter_primitives(node: Node) -> Iterator[Primitive]:
     for resource in node.running:
         yield from resource.leaves()
 
 
-def leading_number(text: str) -> int:
+def parse_leading_int(text: str) -> int:
     """The integer at the beginning of a text; 0 if there is none."""
     digits = text.strip()
     end = 1 if digits[:1] in ("-", "+") else 0

@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from hasim.cib import INFINITY
 from hasim.cib.score import parse_score
-from hasim.pacemaker.scheduler.model import Cluster, Node, NodeKind
-from hasim.tools.status_format.display_options import Style
-from hasim.tools.status_format.list_entry import Entry
+from hasim.pacemaker.scheduler.model import Node, NodeKind, WorkingSet
+from hasim.tools.status_format.display_options import DisplayOptions
+from hasim.tools.status_format.list_entry import ListEntry
 
 __all__ = [
-    "display_name",
-    "feature_set",
-    "feature_set_text",
-    "mixed_versions",
-    "node_entries",
-    "node_heading",
-    "node_line",
-    "node_status",
+    "build_node_entries",
+    "format_feature_set",
+    "format_node_heading",
+    "format_node_line",
+    "format_node_name",
+    "format_node_status",
+    "get_node_feature_set",
+    "has_mixed_versions",
 ]
 
 _PREFIX = {NodeKind.CLUSTER: "", NodeKind.REMOTE: "Remote", NodeKind.GUEST: "Guest"}
@@ -29,28 +29,34 @@ _LISTS = (
 )
 
 
-def node_entries(cluster: Cluster, style: Style) -> list[Entry]:
+def build_node_entries(cluster: WorkingSet, style: DisplayOptions) -> list[ListEntry]:
     """The node list: a line for each node in an unusual state, then a line per state for the rest."""
-    shown = [node for node in cluster.nodes if style.shows_node(node.name)]
-    single = [Entry(node_line(node, cluster, style)) for node in shown if _stands_alone(node, cluster, style)]
-    grouped = [node for node in shown if not _stands_alone(node, cluster, style)]
-    return single + [entry for title, kind, online in _LISTS for entry in _group(grouped, title, kind, online, style)]
+    shown = [node for node in cluster.nodes if style.is_node_visible(node.name)]
+    single = [
+        ListEntry(format_node_line(node, cluster, style)) for node in shown if _needs_own_line(node, cluster, style)
+    ]
+    grouped = [node for node in shown if not _needs_own_line(node, cluster, style)]
+    return single + [
+        entry for title, kind, online in _LISTS for entry in _get_group_label(grouped, title, kind, online, style)
+    ]
 
 
-def _group(nodes: list[Node], title: str, kind: NodeKind, online: bool, style: Style) -> list[Entry]:
-    names = [display_name(node, style) for node in nodes if node.kind is kind and node.online is online]
-    return [Entry(f"{title}: [ {' '.join(names)} ]")] if names else []
+def _get_group_label(
+    nodes: list[Node], title: str, kind: NodeKind, online: bool, style: DisplayOptions
+) -> list[ListEntry]:
+    names = [format_node_name(node, style) for node in nodes if node.kind is kind and node.online is online]
+    return [ListEntry(f"{title}: [ {' '.join(names)} ]")] if names else []
 
 
-def _stands_alone(node: Node, cluster: Cluster, style: Style) -> bool:
+def _needs_own_line(node: Node, cluster: WorkingSet, style: DisplayOptions) -> bool:
     unusual = node.unclean or node.pending or node.standby or node.maintenance
     unusual = unusual or (node.standby_on_fail and node.online)
     if style.dialect.has_plain_lists:
         return unusual or style.by_node
-    return unusual or style.by_node or style.detail or node_health(node, cluster) <= 0
+    return unusual or style.by_node or style.detail or get_node_health(node, cluster) <= 0
 
 
-def node_health(node: Node, cluster: Cluster) -> int:
+def get_node_health(node: Node, cluster: WorkingSet) -> int:
     """The node's worst health attribute: 1 for green (or none), 0 for yellow, -1 for red.
 
     Always 1 if no node-health-strategy is set.
@@ -58,10 +64,10 @@ def node_health(node: Node, cluster: Cluster) -> int:
     if cluster.options.health_strategy == "none":
         return 1
     values = [value for name, value in node.attributes.items() if name.startswith("#health")]
-    return min((_health_sign(value) for value in values), default=1)
+    return min((_get_health_sign(value) for value in values), default=1)
 
 
-def _health_sign(value: str) -> int:
+def _get_health_sign(value: str) -> int:
     """The sign of a health value. A score counts as red if it is -INFINITY, else as green."""
     colours = {"red": -1, "yellow": 0, "green": 1}
     if value.lower() in colours:
@@ -69,7 +75,7 @@ def _health_sign(value: str) -> int:
     return -1 if parse_score(value) <= -INFINITY else 1
 
 
-def node_status(node: Node) -> str:
+def format_node_status(node: Node) -> str:
     """The text for a node's state, which is shown after its name."""
     if node.unclean:
         return f"UNCLEAN ({'online' if node.online else 'pending' if node.pending else 'offline'})"
@@ -85,7 +91,7 @@ def node_status(node: Node) -> str:
     return "online" if node.online else "OFFLINE"
 
 
-def display_name(node: Node, style: Style) -> str:
+def format_node_name(node: Node, style: DisplayOptions) -> str:
     """A node's name; with details also its id, and for a guest node its host."""
     if not style.detail:
         return node.name
@@ -96,34 +102,34 @@ def display_name(node: Node, style: Style) -> str:
     return f"{name} ({node.id})" if node.id != node.name else name
 
 
-def node_heading(node: Node, style: Style) -> str:
+def format_node_heading(node: Node, style: DisplayOptions) -> str:
     """The heading of a node's section: `Node: node1`, in 1.1 `Node node1`."""
-    return f"Node{'' if style.dialect.has_plain_lists else ':'} {display_name(node, style)}"
+    return f"Node{'' if style.dialect.has_plain_lists else ':'} {format_node_name(node, style)}"
 
 
-def node_line(node: Node, cluster: Cluster, style: Style) -> str:
+def format_node_line(node: Node, cluster: WorkingSet, style: DisplayOptions) -> str:
     """A node's name and state, with its health if it is not green, and with details its feature set."""
-    status = node_status(node)
+    status = format_node_status(node)
     if not style.dialect.has_plain_lists:
-        health = node_health(node, cluster)
+        health = get_node_health(node, cluster)
         if health <= 0:
             status += " (health is RED)" if health < 0 else " (health is YELLOW)"
-        status += feature_set_text(node, style)
-    return f"{_PREFIX[node.kind]}Node {display_name(node, style)}: {status}"
+        status += format_feature_set(node, style)
+    return f"{_PREFIX[node.kind]}Node {format_node_name(node, style)}: {status}"
 
 
-def feature_set_text(node: Node, style: Style) -> str:
+def format_feature_set(node: Node, style: DisplayOptions) -> str:
     """The text for the feature set of an online cluster node, if details are shown; else empty."""
     shown = style.detail and node.kind is NodeKind.CLUSTER and node.online
-    return f", feature set {feature_set(node)}" if shown else ""
+    return f", feature set {get_node_feature_set(node)}" if shown else ""
 
 
-def feature_set(node: Node) -> str:
+def get_node_feature_set(node: Node) -> str:
     """The feature set that the node's controller reported; nodes older than 3.15.1 report none."""
     return node.attributes.get("#feature-set", "<3.15.1")
 
 
-def mixed_versions(cluster: Cluster) -> bool:
+def has_mixed_versions(cluster: WorkingSet) -> bool:
     """Whether the online cluster nodes have different feature sets."""
-    found = {feature_set(node) for node in cluster.nodes if node.online and node.kind is NodeKind.CLUSTER}
+    found = {get_node_feature_set(node) for node in cluster.nodes if node.online and node.kind is NodeKind.CLUSTER}
     return len(found) > 1

@@ -2,13 +2,20 @@
 
 from __future__ import annotations
 
-from hasim.pacemaker.scheduler.model import Clone, Cluster, Node, Primitive, Resource, Role
-from hasim.tools.status_format.display_options import Style
-from hasim.tools.status_format.failures import masked_probe, recorded
-from hasim.tools.status_format.labels import agent_text, probe_text, role_text
-from hasim.tools.status_format.list_entry import Entry
+from hasim.pacemaker.scheduler.model import Clone, Node, Primitive, Resource, Role, WorkingSet
+from hasim.tools.status_format.display_options import DisplayOptions
+from hasim.tools.status_format.failures import get_recorded_value, is_masked_probe
+from hasim.tools.status_format.labels import describe_probe_result, format_agent, format_role
+from hasim.tools.status_format.list_entry import ListEntry
 
-__all__ = ["PENDING_STATES", "css_class", "displayed_role", "failed_probe", "primitive_entry", "primitive_line"]
+__all__ = [
+    "PENDING_STATES",
+    "build_primitive_entry",
+    "find_failed_probe",
+    "format_primitive",
+    "get_css_class",
+    "get_displayed_role",
+]
 
 PENDING_STATES = {
     "start": "Starting",
@@ -20,12 +27,12 @@ PENDING_STATES = {
 }
 
 
-def primitive_entry(resource: Primitive, style: Style) -> Entry:
+def build_primitive_entry(resource: Primitive, style: DisplayOptions) -> ListEntry:
     """The entry of a primitive that is not a replica's part."""
-    return Entry(primitive_line(resource, style), css=css_class(resource))
+    return ListEntry(format_primitive(resource, style), css=get_css_class(resource))
 
 
-def css_class(resource: Primitive) -> str:
+def get_css_class(resource: Primitive) -> str:
     """The CSS class of a primitive's line in HTML output."""
     if not resource.managed:
         return "rsc-managed"
@@ -36,8 +43,8 @@ def css_class(resource: Primitive) -> str:
     return "rsc-failure-ignored" if resource.failure_ignored else "rsc-ok"
 
 
-def primitive_line(
-    resource: Primitive, style: Style, name: str = "", node: Node | None = None, *, whole: bool = True
+def format_primitive(
+    resource: Primitive, style: DisplayOptions, name: str = "", node: Node | None = None, *, whole: bool = True
 ) -> str:
     """The line of a primitive; `name` replaces its own name.
 
@@ -49,10 +56,10 @@ def primitive_line(
         node = resource.current_node or resource.pending_node or locked
     several = whole and len(places) > 1
     shown = node if style.node_names and not several else None
-    text = f"{name or resource.name}\t{agent_text(resource, style.dialect)}:\t{_state(resource, style)}"
+    text = f"{name or resource.name}\t{format_agent(resource, style.dialect)}:\t{_format_state(resource, style)}"
     if shown is not None:
         text += f" {shown.name}"
-    text += _probe_remark(resource, style, shown) + _flags(resource, style, shown)
+    text += _format_probe_note(resource, style, shown) + _list_flags(resource, style, shown)
     description = resource.element.get("description")
     if description and (several or not style.node_names):
         text += f" {description}"  # only if no single node is named
@@ -61,45 +68,45 @@ def primitive_line(
     return text
 
 
-def _state(resource: Primitive, style: Style) -> str:
-    role = displayed_role(resource)
+def _format_state(resource: Primitive, style: DisplayOptions) -> str:
+    role = get_displayed_role(resource)
     if resource.failed:
-        text = "FAILED" + (f" {role_text(role, style.dialect)}" if role > Role.UNPROMOTED else "")
+        text = "FAILED" + (f" {format_role(role, style.dialect)}" if role > Role.UNPROMOTED else "")
     else:
         pending = PENDING_STATES.get(resource.pending_task) if style.pending else None
-        text = pending or role_text(role, style.dialect)
+        text = pending or format_role(role, style.dialect)
     if style.dialect.has_plain_lists:
         return f" ORPHANED {text}" if resource.removed else text
     return f" ORPHANED {text}" if resource.removed else f" {text}"
 
 
-def displayed_role(resource: Primitive) -> Role:
+def get_displayed_role(resource: Primitive) -> Role:
     """The role to show; for a started instance of a promotable clone that is Unpromoted."""
     if resource.role is Role.STARTED and resource.top.promotable:
         return Role.UNPROMOTED
     return resource.role
 
 
-def failed_probe(resource: Resource, cluster: Cluster, node: Node | None) -> int | None:
+def find_failed_probe(resource: Resource, cluster: WorkingSet, node: Node | None) -> int | None:
     """The exit status of a failed probe (on `node`) that is not listed as a failed action; None if there is none."""
     top = resource.top
     name = top.children[0].configured_id if isinstance(top, Clone) and top.children else resource.id
     for failure in cluster.failures:
-        on_node = recorded(failure, "on_node")
-        ours = masked_probe(failure.operation) and failure.operation.operation_key == f"{name}_monitor_0"
+        on_node = get_recorded_value(failure, "on_node")
+        ours = is_masked_probe(failure.operation) and failure.operation.operation_key == f"{name}_monitor_0"
         if ours and on_node is not None and (node is None or on_node.lower() == node.name.lower()):
             return failure.operation.rc
     return None
 
 
-def _probe_remark(resource: Primitive, style: Style, node: Node | None) -> str:
-    if style.dialect.has_plain_lists or displayed_role(resource) is not Role.STOPPED:
+def _format_probe_note(resource: Primitive, style: DisplayOptions, node: Node | None) -> str:
+    if style.dialect.has_plain_lists or get_displayed_role(resource) is not Role.STOPPED:
         return ""
-    rc = failed_probe(resource, resource.cluster, node)
-    return f" ({probe_text(rc, style.dialect)}) " if rc is not None else ""
+    rc = find_failed_probe(resource, resource.cluster, node)
+    return f" ({describe_probe_result(rc, style.dialect)}) " if rc is not None else ""
 
 
-def _flags(resource: Primitive, style: Style, node: Node | None) -> str:
+def _list_flags(resource: Primitive, style: DisplayOptions, node: Node | None) -> str:
     flags = []
     if node is not None and not node.online and node.unclean:
         flags.append("UNCLEAN")
@@ -107,7 +114,7 @@ def _flags(resource: Primitive, style: Style, node: Node | None) -> str:
         flags.append("LOCKED")
     if style.pending and resource.pending_task == "monitor":
         flags.append("Monitoring")
-    flags += _role_flags(resource)
+    flags += _list_role_flags(resource)
     if resource.blocked:
         flags.append("blocked")
     elif resource.maintenance and style.dialect.has_fuller_lists:
@@ -119,7 +126,7 @@ def _flags(resource: Primitive, style: Style, node: Node | None) -> str:
     return f" ({', '.join(flags)})" if flags else ""
 
 
-def _role_flags(resource: Primitive) -> list[str]:
+def _list_role_flags(resource: Primitive) -> list[str]:
     wanted = resource.meta.get("target-role", "")
     role = Role.parse(wanted)
     if role is Role.STOPPED:

@@ -4,35 +4,35 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from hasim.pacemaker.scheduler.model import Cluster, Node, Primitive, Resource
-from hasim.tools.status_format.brief import brief_entries
-from hasim.tools.status_format.display_options import Style
-from hasim.tools.status_format.groups_and_clones import asked_for, known_places, resource_entry
-from hasim.tools.status_format.list_entry import Entry
-from hasim.tools.status_format.primitive import css_class, primitive_line
+from hasim.pacemaker.scheduler.model import Node, Primitive, Resource, WorkingSet
+from hasim.tools.status_format.brief import build_brief_entries
+from hasim.tools.status_format.display_options import DisplayOptions
+from hasim.tools.status_format.groups_and_clones import build_resource_entry, is_selected, list_active_nodes
+from hasim.tools.status_format.list_entry import ListEntry
+from hasim.tools.status_format.primitive import format_primitive, get_css_class
 
-__all__ = ["node_resources", "resource_entries", "shown_resources"]
+__all__ = ["build_node_resource_entries", "build_resource_entries", "list_visible_resources"]
 
 
-def resource_entries(cluster: Cluster, style: Style) -> list[Entry]:
+def build_resource_entries(cluster: WorkingSet, style: DisplayOptions) -> list[ListEntry]:
     """The entries of all top-level resources that the style selects, in their order in the working set."""
     found = []
     if style.brief and not style.by_node:
         primitives = (each for each in cluster.resources if isinstance(each, Primitive))
-        found += brief_entries((each for each in primitives if asked_for(each, style)), style)
-    for resource in shown_resources(cluster, style):
-        entry = resource_entry(resource, style)
+        found += build_brief_entries((each for each in primitives if is_selected(each, style)), style)
+    for resource in list_visible_resources(cluster, style):
+        entry = build_resource_entry(resource, style)
         if entry is not None:
             found.append(entry)
     return found
 
 
-def shown_resources(cluster: Cluster, style: Style) -> list[Resource]:
+def list_visible_resources(cluster: WorkingSet, style: DisplayOptions) -> list[Resource]:
     """The top-level resources that the style selects by their state."""
-    return [resource for resource in cluster.resources if _shown(resource, style)]
+    return [resource for resource in cluster.resources if _is_visible(resource, style)]
 
 
-def _shown(resource: Resource, style: Style) -> bool:
+def _is_visible(resource: Resource, style: DisplayOptions) -> bool:
     if resource.implied and not style.detail:
         return False
     active, fully = resource.is_active(), resource.is_active(fully=True)
@@ -44,16 +44,18 @@ def _shown(resource: Resource, style: Style) -> bool:
         return False
     if not active:
         return style.inactive
-    return any(style.shows_node(node.name) for node in known_places(resource, style))
+    return any(style.is_node_visible(node.name) for node in list_active_nodes(resource, style))
 
 
-def node_resources(node: Node, style: Style) -> list[Entry]:
+def build_node_resource_entries(node: Node, style: DisplayOptions) -> list[ListEntry]:
     """The entries of the resources on a node, without the node's name in each line."""
     bare = replace(style, node_names=False)
     running = [leaf for resource in node.running for leaf in resource.leaves()]
-    shown = [leaf for leaf in running if asked_for(leaf.bundle or leaf.top, style)]
+    shown = [leaf for leaf in running if is_selected(leaf.bundle or leaf.top, style)]
     if style.brief and not style.dialect.has_plain_lists:
-        return brief_entries(shown, bare)
+        return build_brief_entries(shown, bare)
     return [
-        Entry(primitive_line(leaf, bare), css=css_class(leaf)) for leaf in shown if style.detail or not leaf.implied
+        ListEntry(format_primitive(leaf, bare), css=get_css_class(leaf))
+        for leaf in shown
+        if style.detail or not leaf.implied
     ]

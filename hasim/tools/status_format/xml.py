@@ -6,7 +6,6 @@ from hasim.cib import Element
 from hasim.pacemaker.scheduler.model import (
     Bundle,
     Clone,
-    Cluster,
     Group,
     Node,
     NodeKind,
@@ -14,109 +13,113 @@ from hasim.pacemaker.scheduler.model import (
     Replica,
     Resource,
     Role,
+    WorkingSet,
 )
-from hasim.tools.status_format.bundle import replica_parts, shown_replicas
-from hasim.tools.status_format.display_options import Style
-from hasim.tools.status_format.groups_and_clones import asked_for
-from hasim.tools.status_format.labels import agent_text, role_text
-from hasim.tools.status_format.nodes import feature_set, node_health
-from hasim.tools.status_format.primitive import PENDING_STATES, displayed_role
-from hasim.tools.xml_output import truth
+from hasim.tools.status_format.bundle import list_replica_parts, list_visible_replicas
+from hasim.tools.status_format.display_options import DisplayOptions
+from hasim.tools.status_format.groups_and_clones import is_selected
+from hasim.tools.status_format.labels import format_agent, format_role
+from hasim.tools.status_format.nodes import get_node_feature_set, get_node_health
+from hasim.tools.status_format.primitive import PENDING_STATES, get_displayed_role
+from hasim.tools.xml_output import format_boolean
 
-__all__ = ["node_element", "primitive_element", "resource_element"]
+__all__ = ["build_node_element", "build_primitive_element", "build_resource_element"]
 
 _HEALTH = {1: "green", 0: "yellow", -1: "red"}
 
 
-def resource_element(resource: Resource, style: Style, *, chosen: bool = False) -> Element | None:
+def build_resource_element(resource: Resource, style: DisplayOptions, *, chosen: bool = False) -> Element | None:
     """The element of a resource with everything in it; None if nothing of it is shown."""
-    chosen = chosen or style.shows_resource(resource.id, resource.configured_id)
+    chosen = chosen or style.is_resource_visible(resource.id, resource.configured_id)
     if isinstance(resource, Primitive):
-        return primitive_element(resource, style) if chosen else None
+        return build_primitive_element(resource, style) if chosen else None
     if isinstance(resource, Bundle):
-        return _bundle(resource, style, chosen)
-    shown = [child for child in resource.children if _is_shown(child, style, chosen)]
+        return _build_bundle(resource, style, chosen)
+    shown = [child for child in resource.children if _is_visible(child, style, chosen)]
     chosen = chosen or isinstance(resource, Clone)
-    found = (resource_element(child, style, chosen=chosen) for child in shown)
+    found = (build_resource_element(child, style, chosen=chosen) for child in shown)
     below = tuple(each for each in found if each is not None)
     if isinstance(resource, Group):
-        return Element("group", _group(resource), below) if below else None
-    return Element("clone", _clone(resource, style), below) if shown else None
+        return Element("group", _build_group(resource), below) if below else None
+    return Element("clone", _build_clone(resource, style), below) if shown else None
 
 
-def _is_shown(child: Resource, style: Style, chosen: bool) -> bool:
+def _is_visible(child: Resource, style: DisplayOptions, chosen: bool) -> bool:
     """Whether a child is shown, according to its state, its nodes and the selected names."""
     active = child.is_active()
     if not active and not style.inactive:
         return False
     if not isinstance(child.parent, Clone):
         return True
-    if active and not any(style.shows_node(node.name) for node in child.active_on):
+    if active and not any(style.is_node_visible(node.name) for node in child.active_on):
         return False
-    return chosen or asked_for(child, style)
+    return chosen or is_selected(child, style)
 
 
-def primitive_element(resource: Primitive, style: Style) -> Element:
+def build_primitive_element(resource: Primitive, style: DisplayOptions) -> Element:
     """The element of a primitive, with the nodes where it is active."""
     target = resource.meta.get("target-role")
     pending = PENDING_STATES.get(resource.pending_task) if style.pending else None
     attributes = {
         "id": resource.name,
-        "resource_agent": agent_text(resource, style.dialect).strip("()"),
-        "role": pending or role_text(displayed_role(resource), style.dialect),
+        "resource_agent": format_agent(resource, style.dialect).strip("()"),
+        "role": pending or format_role(get_displayed_role(resource), style.dialect),
         **({"target_role": target} if target is not None else {}),
-        "active": truth(resource.is_active(fully=True)),
-        "orphaned": truth(resource.removed),
-        "blocked": truth(resource.blocked),
-        "managed": truth(resource.managed),
-        "failed": truth(resource.failed),
-        "failure_ignored": truth(resource.failure_ignored),
+        "active": format_boolean(resource.is_active(fully=True)),
+        "orphaned": format_boolean(resource.removed),
+        "blocked": format_boolean(resource.blocked),
+        "managed": format_boolean(resource.managed),
+        "failed": format_boolean(resource.failed),
+        "failure_ignored": format_boolean(resource.failure_ignored),
         "nodes_running_on": str(len(resource.active_on)),
     }
     if style.pending and resource.pending_task == "monitor":
         attributes["pending"] = "Monitoring"
     places = (
-        Element("node", {"name": node.name, "id": node.id, "cached": truth(node.online)}) for node in resource.active_on
+        Element("node", {"name": node.name, "id": node.id, "cached": format_boolean(node.online)})
+        for node in resource.active_on
     )
     return Element("resource", attributes, tuple(places))
 
 
-def _group(group: Resource) -> dict[str, str]:
+def _build_group(group: Resource) -> dict[str, str]:
     return {
         "id": group.id,
         "number_resources": str(len(group.children)),
-        "managed": truth(group.managed),
-        "disabled": truth(_disabled(group)),
+        "managed": format_boolean(group.managed),
+        "disabled": format_boolean(_is_disabled(group)),
     }
 
 
-def _disabled(resource: Resource) -> bool:
+def _is_disabled(resource: Resource) -> bool:
     role = Role.parse(resource.meta.get("target-role", ""))
     return role is Role.STOPPED or (role is Role.UNPROMOTED and resource.top.promotable)
 
 
-def _clone(clone: Resource, style: Style) -> dict[str, str]:
-    target = _configured_target(clone)
+def _build_clone(clone: Resource, style: DisplayOptions) -> dict[str, str]:
+    target = _get_target_role(clone)
     return {
         "id": clone.id,
-        "multi_state": truth(clone.promotable),
-        "unique": truth(clone.unique),
-        "managed": truth(clone.managed),
-        "disabled": truth(_disabled(clone)),
-        "failed": truth(clone.failed),
-        "failure_ignored": truth(clone.failure_ignored),
+        "multi_state": format_boolean(clone.promotable),
+        "unique": format_boolean(clone.unique),
+        "managed": format_boolean(clone.managed),
+        "disabled": format_boolean(_is_disabled(clone)),
+        "failed": format_boolean(clone.failed),
+        "failure_ignored": format_boolean(clone.failure_ignored),
         **({"target_role": target} if target else {}),
     }
 
 
-def _configured_target(clone: Resource) -> str:
+def _get_target_role(clone: Resource) -> str:
     owners = [clone, *clone.children[:1]]
     return next((each.meta["target-role"] for each in owners if "target-role" in each.meta), "")
 
 
-def _bundle(bundle: Bundle, style: Style, chosen: bool) -> Element | None:
+def _build_bundle(bundle: Bundle, style: DisplayOptions, chosen: bool) -> Element | None:
     below = [
-        each for replica in shown_replicas(bundle, style) if (each := _replica(replica, style, chosen)) is not None
+        each
+        for replica in list_visible_replicas(bundle, style)
+        if (each := _build_replica(replica, style, chosen)) is not None
     ]
     if not below:
         return None
@@ -124,40 +127,42 @@ def _bundle(bundle: Bundle, style: Style, chosen: bool) -> Element | None:
         "id": bundle.id,
         "type": bundle.agent,
         "image": bundle.image,
-        "unique": truth(bundle.unique),
-        "managed": truth(bundle.managed),
-        "failed": truth(bundle.failed),
+        "unique": format_boolean(bundle.unique),
+        "managed": format_boolean(bundle.managed),
+        "failed": format_boolean(bundle.failed),
     }
     return Element("bundle", attributes, tuple(below))
 
 
-def _replica(replica: Replica, style: Style, chosen: bool) -> Element | None:
-    parts = [part for part in replica_parts(replica) if chosen or style.shows_resource(part.id, part.configured_id)]
+def _build_replica(replica: Replica, style: DisplayOptions, chosen: bool) -> Element | None:
+    parts = [
+        part for part in list_replica_parts(replica) if chosen or style.is_resource_visible(part.id, part.configured_id)
+    ]
     if not parts:
         return None
-    below = tuple(primitive_element(part, style) for part in parts)
+    below = tuple(build_primitive_element(part, style) for part in parts)
     return Element("replica", {"id": str(replica.number)}, below)
 
 
-def node_element(node: Node, cluster: Cluster, style: Style) -> Element:
+def build_node_element(node: Node, cluster: WorkingSet, style: DisplayOptions) -> Element:
     """The element of a node; when grouped by node, with its resources."""
     attributes = {
         "name": node.name,
         "id": node.id,
-        "online": truth(node.online),
-        "standby": truth(node.standby),
-        "standby_onfail": truth(node.standby_on_fail),
-        "maintenance": truth(node.maintenance),
-        "pending": truth(node.pending),
-        "unclean": truth(node.unclean),
-        "health": _HEALTH[node_health(node, cluster)],
+        "online": format_boolean(node.online),
+        "standby": format_boolean(node.standby),
+        "standby_onfail": format_boolean(node.standby_on_fail),
+        "maintenance": format_boolean(node.maintenance),
+        "pending": format_boolean(node.pending),
+        "unclean": format_boolean(node.unclean),
+        "health": _HEALTH[get_node_health(node, cluster)],
     }
     if node.kind is NodeKind.CLUSTER and node.online:
-        attributes["feature_set"] = feature_set(node)
+        attributes["feature_set"] = get_node_feature_set(node)
     attributes |= {
-        "shutdown": truth(node.shutting_down),
-        "expected_up": truth(_expected(node, cluster)),
-        "is_dc": truth(node.is_dc),
+        "shutdown": format_boolean(node.shutting_down),
+        "expected_up": format_boolean(_is_expected_up(node, cluster)),
+        "is_dc": format_boolean(node.is_dc),
         "resources_running": str(len(node.running)),
         "type": "member" if node.kind is NodeKind.CLUSTER else "remote",
     }
@@ -166,16 +171,16 @@ def node_element(node: Node, cluster: Cluster, style: Style) -> Element:
     below: tuple[Element, ...] = ()
     if style.by_node:
         leaves = [leaf for part in node.running for leaf in part.leaves()]
-        below = tuple(primitive_element(leaf, style) for leaf in leaves if _in_chosen(leaf, style))
+        below = tuple(build_primitive_element(leaf, style) for leaf in leaves if _is_selected(leaf, style))
     return Element("node", attributes, below)
 
 
-def _in_chosen(leaf: Primitive, style: Style) -> bool:
+def _is_selected(leaf: Primitive, style: DisplayOptions) -> bool:
     """Whether the style selects a resource, or anything in the container that it belongs to."""
-    return asked_for(leaf.bundle or leaf.top, style)
+    return is_selected(leaf.bundle or leaf.top, style)
 
 
-def _expected(node: Node, cluster: Cluster) -> bool:
+def _is_expected_up(node: Node, cluster: WorkingSet) -> bool:
     """Whether a cluster node's controller is expected to be running."""
     state = next((each for each in cluster.cib.status.all("node_state") if each.id == node.id), None)
     if node.shutting_down:

@@ -1,5 +1,11 @@
 """Animations of a session: the cluster views at its notable moments, each with a caption."""
 
-from hasim.views.animation.frames import Film, Frame, film, films, still
+from hasim.views.animation.frames import (
+    AnimationFrame,
+    ClusterAnimation,
+    build_animation,
+    build_animations,
+    build_still,
+)
 
-__all__ = ["Film", "Frame", "film", "films", "still"]
+__all__ = ["AnimationFrame", "ClusterAnimation", "build_animation", "build_animations", "build_still"]

@@ -1,6 +1,6 @@
 """Describes each event of a film so that somebody who has never seen a cluster understands it.
 
-Most events are left out: transitions, probes, healthy monitors, elections. Each of the others becomes a `Line`: the key
+Most events are left out: transitions, probes, healthy monitors, elections. Each of the others becomes a `Caption`: the key
 of a message and its values. Lines are put into words last, so that lines that say the same of several things can be
 joined.
 """
@@ -12,20 +12,20 @@ from dataclasses import dataclass, field, replace
 from typing import Any, Final
 
 from hasim.cib import INFINITY
-from hasim.i18n import say
-from hasim.linux.world import Record
+from hasim.i18n import translate
+from hasim.linux.world import EventRecord
 from hasim.pacemaker import World
 from hasim.pacemaker.http_client import OK
-from hasim.views.animation.caption_context import Cast, apart, nodes
-from hasim.views.animation.membership import TOGETHER, Members
+from hasim.views.animation.caption_context import CaptionContext, format_distinct_nodes, format_nodes
+from hasim.views.animation.membership import SAME_CHANGE_MS, MembershipTracker
 
-CAUSE, RESULT, STEP, HINT, SLIGHT = 9, 7, 5, 3, 1
+CAUSE, RESULT, STEP, HINT, MINOR = 9, 7, 5, 3, 1
 """Weights of lines: causes, results, steps between them, hints, and what the picture shows anyway."""
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
-    """Something that happened. The message `film.KEY` says it of the resources `what` and the `nodes`, with `values`.
+class Caption:
+    """Something that happened. The message `film.KEY` says it of the resources `what` and the `format_nodes`, with `values`.
 
     A value that is a tuple names nodes.
 
@@ -47,16 +47,18 @@ class Line:
         """All names in it, which keep their first letter at the beginning of a sentence."""
         return {*self.what, *self.nodes, *(each for each in self.values.values() if isinstance(each, str))}
 
-    def words(self, known: Cast, lang: str) -> str:
+    def format(self, known: CaptionContext, lang: str) -> str:
         """The line as a clause (see `hasim.views.animation.sentences`), "" for one that only its picture shows."""
         if not self.key:
             return ""
-        values = {name: nodes(each, lang) if isinstance(each, tuple) else each for name, each in self.values.items()}
-        where = (apart if self.key == "spread" else nodes)(self.nodes, lang)
-        given = {"what": known.names(self.what, lang), "node": where, **values}
-        return say(f"film.{self.key}", lang, **given)
+        values = {
+            name: format_nodes(each, lang) if isinstance(each, tuple) else each for name, each in self.values.items()
+        }
+        where = (format_distinct_nodes if self.key == "spread" else format_nodes)(self.nodes, lang)
+        given = {"what": known.format_resources(self.what, lang), "node": where, **values}
+        return translate(f"film.{self.key}", lang, **given)
 
-    def joined(self, other: Line) -> Line | None:
+    def merge(self, other: Caption) -> Caption | None:
         """One line for this and a later one, if they say the same of different things; else None."""
         if not self.key or self.key == "promoted" or (self.key, self.values) != (other.key, other.values):
             return None
@@ -66,23 +68,23 @@ class Line:
         return replace(other, what=tuple(what), nodes=tuple(sorted(where)))
 
 
-class Reader:
+class EventCaptioner:
     """Converts records to lines, in their order, and keeps track of what happened before."""
 
-    def __init__(self, before: World, known: Cast, places: Mapping[str, frozenset[str]], led: bool) -> None:
+    def __init__(self, before: World, known: CaptionContext, places: Mapping[str, frozenset[str]], led: bool) -> None:
         """`places` are the nodes where each resource was last seen before the film; `led` is whether there is a DC."""
-        self.known = known
-        self.members = Members(before)
+        self.context = known
+        self.membership = MembershipTracker(before)
         self.running = {name: set(where) for name, where in places.items()}
-        self.last = {name: where for name, where in places.items() if where}
-        self.led = led
-        self.death: tuple[int, str, str] | None = None
+        self.last_nodes = {name: where for name, where in places.items() if where}
+        self.has_dc = led
+        self.last_kill: tuple[int, str, str] | None = None
         self.leaving: set[str] = set()
-        self.dead: set[str] = set()
-        self.forced: set[str] = set()  # machines that were made to restart, and have not been heard of since
+        self.fenced_nodes: set[str] = set()
+        self.rebooting: set[str] = set()  # machines that were made to restart, and have not been heard of since
         self.stopping: set[tuple[str, str]] = set()
 
-    def lines(self, records: Sequence[Record], step: int) -> Iterator[Line]:
+    def caption_events(self, records: Sequence[EventRecord], step: int) -> Iterator[Caption]:
         """The lines of the records of a step."""
         read = 0
         for index, record in enumerate(records):
@@ -90,214 +92,216 @@ class Reader:
             if record.kind == "membership":
                 if index < read:
                     continue
-                last = self._together(records, index)
+                last = self._find_membership_end(records, index)
                 read = last + 1
-                found: Line | None = self._members([r for r in records[index:read] if r.kind == "membership"])
+                found: Caption | None = self._caption_membership(
+                    [r for r in records[index:read] if r.kind == "membership"]
+                )
             else:
-                make = _KINDS.get(record.kind)
+                make = _HANDLERS.get(record.kind)
                 found = make(self, record) if make is not None else None
             if found is not None:
                 yield replace(found, time=record.time, step=step, seen=last + 1)
 
-    def _together(self, records: Sequence[Record], first: int) -> int:
+    def _find_membership_end(self, records: Sequence[EventRecord], first: int) -> int:
         """The index of the last membership record that belongs to the same change as the first one."""
         last = first
         for index in range(first, len(records)):
-            if records[index].time > records[first].time + TOGETHER:
+            if records[index].time > records[first].time + SAME_CHANGE_MS:
                 break
             if records[index].kind == "membership":
                 last = index
         return last
 
-    def _members(self, records: Sequence[Record]) -> Line | None:
-        key, about, parts = self.members.change(records, self.leaving)
-        if not key or (key == "left" and set(about) <= self.dead):
+    def _caption_membership(self, records: Sequence[EventRecord]) -> Caption | None:
+        key, about, parts = self.membership.classify_change(records, self.leaving)
+        if not key or (key == "left" and set(about) <= self.fenced_nodes):
             return None
         if key == "split":
-            return _split(parts)
+            return _caption_split(parts)
         values: dict[str, Any] = {}
         if key == "left":
             values = {"others": about}
             about = tuple(sorted({record.node for record in records}))
         self.leaving -= set(about)
-        self.dead -= set(about)
-        self.forced -= set(about) if key in ("joined", "met") else set()
-        return Line(key, HINT if key == "leaves" else STEP, (), about, values)
+        self.fenced_nodes -= set(about)
+        self.rebooting -= set(about) if key in ("joined", "met") else set()
+        return Caption(key, HINT if key == "leaves" else STEP, (), about, values)
 
-    def killed(self, record: Record) -> Line | None:
+    def on_killed(self, record: EventRecord) -> Caption | None:
         """A process died. Processes that an agent ends while it stops its resource are left out."""
         server = "pid" in record.details
         once = (record.time, record.node, record.details["process"])  # a server has several processes
-        if once == self.death or (server and any(node == record.node for _, node in self.stopping)):
+        if once == self.last_kill or (server and any(node == record.node for _, node in self.stopping)):
             return None
-        self.death = once
+        self.last_kill = once
         values = {"process": record.details["process"]}
-        return Line("killed" if server else "killed.daemon", CAUSE, (), (record.node,), values)
+        return Caption("killed" if server else "killed.daemon", CAUSE, (), (record.node,), values)
 
-    def fault(self, record: Record) -> None:
+    def on_fault(self, record: EventRecord) -> None:
         """Note a power failure. The fault itself is described from the input, see `hasim.views.animation.input_captions`."""
         if record.details["fault"] in ("power-off", "broken"):
-            self._off(record.node)
+            self._mark_off(record.node)
 
-    def reset(self, record: Record) -> Line:
+    def on_reset(self, record: EventRecord) -> Caption:
         """A machine resets itself."""
-        self._off(record.node)
-        self.forced.add(record.node)
-        why = "message" if "message" in record.details else RESETS.get(str(record.details.get("why")))
-        return Line(f"reset.{why}" if why else "reset", RESULT, (), (record.node,))
+        self._mark_off(record.node)
+        self.rebooting.add(record.node)
+        why = "message" if "message" in record.details else RESET_REASONS.get(str(record.details.get("why")))
+        return Caption(f"reset.{why}" if why else "reset", RESULT, (), (record.node,))
 
-    def fatal(self, record: Record) -> Line:
+    def on_fatal(self, record: EventRecord) -> Caption:
         """Pacemaker has ended because its node does not fit the configuration."""
-        return Line("fatal", RESULT, (), (record.node,))
+        return Caption("fatal", RESULT, (), (record.node,))
 
-    def counted(self, record: Record) -> Line | None:
+    def on_fail_count(self, record: EventRecord) -> Caption | None:
         """A monitor found a failure. If the fail count is INFINITY at once, the failed operation has a line instead."""
         count, name = record.details["value"], record.details["resource"]
         if record.details.get("cause") != "failure" or not 0 < count < INFINITY:
             return None
-        limit = self.known.limits.get(name)
+        limit = self.context.thresholds.get(name)
         values = {"count": count, "limit": limit} if limit else {"count": count}
-        return Line("noticed" if limit else "noticed.any", RESULT, (name,), (record.node,), values)
+        return Caption("noticed" if limit else "noticed.any", RESULT, (name,), (record.node,), values)
 
-    def attribute(self, record: Record) -> Line | None:
+    def on_attribute(self, record: EventRecord) -> Caption | None:
         """A node attribute was set; it has a line only if a rule of the configuration refers to it."""
         name, value = record.details["name"], record.details["value"]
         if name == "shutdown" and value is not None:
             self.leaving.add(record.node)
-        if value is None or name not in self.known.attributes:
+        if value is None or name not in self.context.attributes:
             return None
-        return Line("attribute", HINT, (), (record.node,), {"name": name, "value": value})
+        return Caption("attribute", HINT, (), (record.node,), {"name": name, "value": value})
 
-    def leader(self, record: Record) -> Line | None:
+    def on_dc_elected(self, record: EventRecord) -> Caption | None:
         """An election has ended. The first DC always has a line, a new one only if no node is leaving.
 
         A machine that was made to restart, and leads before it has met another node, is back and alone.
         """
-        first, self.led = not self.led, True
-        if record.node in self.forced:
-            self.forced.remove(record.node)
-            return Line("up", STEP, (), (record.node,))
-        return Line("leader", STEP if first else HINT, (), (record.node,)) if first or not self.leaving else None
+        first, self.has_dc = not self.has_dc, True
+        if record.node in self.rebooting:
+            self.rebooting.remove(record.node)
+            return Caption("up", STEP, (), (record.node,))
+        return Caption("leader", STEP if first else HINT, (), (record.node,)) if first or not self.leaving else None
 
-    def fencing(self, record: Record) -> Line:
+    def on_fencing(self, record: EventRecord) -> Caption:
         """The fencing of a node has begun."""
-        return Line("fencing", STEP, (), (record.details["target"],), {"by": record.details["asker"]})
+        return Caption("fencing", STEP, (), (record.details["target"],), {"by": record.details["asker"]})
 
-    def fenced(self, record: Record) -> Line:
+    def on_fenced(self, record: EventRecord) -> Caption:
         """A node was fenced, or its fencing failed."""
         target = record.details["target"]
         if record.kind != "fenced":
-            return Line("fencing.failed", RESULT, (), (target,))
-        self.dead.add(target)
-        self._off(target)
+            return Caption("fencing.failed", RESULT, (), (target,))
+        self.fenced_nodes.add(target)
+        self._mark_off(target)
         if not record.details["devices"]:
-            return Line("fenced.said", RESULT, (), (target,))
-        self.forced.add(target)
-        return Line("fenced", RESULT, (), (target,))
+            return Caption("fenced.said", RESULT, (), (target,))
+        self.rebooting.add(target)
+        return Caption("fenced", RESULT, (), (target,))
 
-    def alive(self, record: Record) -> Line:
+    def on_fenced_alive(self, record: EventRecord) -> Caption:
         """A running node is told that it was fenced."""
-        return Line("fenced.alive", RESULT, (), (record.node,))
+        return Caption("fenced.alive", RESULT, (), (record.node,))
 
-    def visitor(self, record: Record) -> Line | None:
+    def on_client(self, record: EventRecord) -> Caption | None:
         """The client is not served; the picture shows why. What ends that has a line of its own."""
-        return Line("", SLIGHT) if record.details["seen"] != OK else None
+        return Caption("", MINOR) if record.details["seen"] != OK else None
 
-    def begun(self, record: Record) -> Line | None:
+    def on_operation_begin(self, record: EventRecord) -> Caption | None:
         """An operation begins. Only stops have a line here; starts have one when they have succeeded."""
         name, task = record.details["resource"], record.details["operation"]
         if task != "stop":
             return None
         self.stopping.add((name, record.node))
-        return None if self.known.quiet(name) else Line("stops", SLIGHT, (name,), (record.node,))
+        return None if self.context.is_background(name) else Caption("stops", MINOR, (name,), (record.node,))
 
-    def ended(self, record: Record) -> Line | None:
+    def on_operation_end(self, record: EventRecord) -> Caption | None:
         """An operation has ended."""
         name, task = record.details["resource"], record.details["operation"]
         if task == "stop":
             self.stopping.discard((name, record.node))
             self.running.get(name, set()).discard(record.node)
         if record.details["failed"]:
-            if task not in FAILING:
+            if task not in REPORTED_OPERATIONS:
                 return None
             own = task in ("start", "stop")
             key, values = (f"failed.{task}", {}) if own else ("failed.other", {"task": task})
-            return Line(key, RESULT, (name,), (record.node,), values)
+            return Caption(key, RESULT, (name,), (record.node,), values)
         if task in ("start", "migrate_from"):
-            key = "live" if task == "migrate_from" else self._start(name, record.node)
-            return Line(key, HINT if self.known.quiet(name) else RESULT, (name,), (record.node,))
-        return Line("promoted", RESULT, (name,), (record.node,)) if task == "promote" else None
+            key = "live" if task == "migrate_from" else self._classify_start(name, record.node)
+            return Caption(key, HINT if self.context.is_background(name) else RESULT, (name,), (record.node,))
+        return Caption("promoted", RESULT, (name,), (record.node,)) if task == "promote" else None
 
-    def _start(self, name: str, node: str) -> str:
+    def _classify_start(self, name: str, node: str) -> str:
         """The key of the message for a resource that has started on a node."""
         elsewhere = self.running.get(name, set()) - {node}
-        before = self.last.get(name, frozenset())
+        before = self.last_nodes.get(name, frozenset())
         self.running.setdefault(name, set()).add(node)
-        self.last[name] = frozenset((node,))
+        self.last_nodes[name] = frozenset((node,))
         if node in before:
             return "again"
-        if not before or self.known.quiet(name):
+        if not before or self.context.is_background(name):
             return "started"
         return "too" if elsewhere else "over"
 
-    def _off(self, node: str) -> None:
+    def _mark_off(self, node: str) -> None:
         """Note that a machine is off, so that nothing runs there."""
-        self.members.lose(node)
+        self.membership.remove(node)
         for where in self.running.values():
             where.discard(node)
 
-    def cleaned(self, record: Record) -> Line:
+    def on_cleanup(self, record: EventRecord) -> Caption:
         """The failures on a node were cleaned up."""
-        return Line("cleaned.on", CAUSE, (record.details["resource"],), (record.node,))
+        return Caption("cleaned.on", CAUSE, (record.details["resource"],), (record.node,))
 
-    def mounted(self, record: Record) -> Line:
+    def on_double_mount(self, record: EventRecord) -> Caption:
         """A file system is mounted on two machines."""
-        return Line("mounted", RESULT, (), tuple(record.details["nodes"]), {"device": record.details["device"]})
+        return Caption("mounted", RESULT, (), tuple(record.details["nodes"]), {"device": record.details["device"]})
 
-    def torn(self, record: Record) -> Line:
+    def on_split_brain(self, record: EventRecord) -> Caption:
         """Split brain: two copies of the same data have changed in different ways."""
-        return Line("torn", RESULT, (record.details["resource"],), tuple(sorted(record.details["nodes"])))
+        return Caption("torn", RESULT, (record.details["resource"],), tuple(sorted(record.details["nodes"])))
 
 
-def _split(parts: Sequence[tuple[str, ...]]) -> Line:
+def _caption_split(parts: Sequence[tuple[str, ...]]) -> Caption:
     """The line about a cluster that has fallen into parts, which cannot reach each other."""
     if len(parts) > 2:
-        return Line("split.parts", STEP, values={"count": len(parts)})
+        return Caption("split.parts", STEP, values={"count": len(parts)})
     one, other = parts
     if len(one) == len(other) == 1:
-        return Line("split", STEP, nodes=(*one, *other))
-    return Line("split.sides", STEP, values={"one": one, "other": other})
+        return Caption("split", STEP, nodes=(*one, *other))
+    return Caption("split.sides", STEP, values={"one": one, "other": other})
 
 
-LEAVING: Final = ("software.stopped", "software.restarted", "machine.off", "machine.restarted")
+SHUTDOWN_KEYS: Final = ("software.stopped", "software.restarted", "machine.off", "machine.restarted")
 """Keys of lines after which a node leaves the cluster in an orderly way."""
-FAILING: Final = ("start", "stop", "promote", "demote", "migrate_to", "migrate_from")
+REPORTED_OPERATIONS: Final = ("start", "stop", "promote", "demote", "migrate_to", "migrate_from")
 """Operations whose failure has a line; a failed probe or monitor shows in the fail count."""
 
-RESETS: Final[Mapping[str, str]] = {
+RESET_REASONS: Final[Mapping[str, str]] = {
     **dict.fromkeys(("quorum", "alone"), "quorum"),
     "disks": "disks",
     **dict.fromkeys(("corosync", "pacemaker", "killed"), "software"),
 }
 """Why sbd let the watchdog reset a machine, and the end of the key of its line."""
 
-_KINDS: Mapping[str, Callable[[Reader, Record], Line | None]] = {
-    "killed": Reader.killed,
-    "fault": Reader.fault,
-    "panic": Reader.reset,
-    "watchdog": Reader.reset,
-    "fatal": Reader.fatal,
-    "fail-count": Reader.counted,
-    "attribute": Reader.attribute,
-    "dc": Reader.leader,
-    "fencing": Reader.fencing,
-    "fenced": Reader.fenced,
-    "fencing-failed": Reader.fenced,
-    "fenced-alive": Reader.alive,
-    "client": Reader.visitor,
-    "operation-begin": Reader.begun,
-    "operation": Reader.ended,
-    "cleanup": Reader.cleaned,
-    "double-mount": Reader.mounted,
-    "split-brain": Reader.torn,
+_HANDLERS: Mapping[str, Callable[[EventCaptioner, EventRecord], Caption | None]] = {
+    "killed": EventCaptioner.on_killed,
+    "fault": EventCaptioner.on_fault,
+    "panic": EventCaptioner.on_reset,
+    "watchdog": EventCaptioner.on_reset,
+    "fatal": EventCaptioner.on_fatal,
+    "fail-count": EventCaptioner.on_fail_count,
+    "attribute": EventCaptioner.on_attribute,
+    "dc": EventCaptioner.on_dc_elected,
+    "fencing": EventCaptioner.on_fencing,
+    "fenced": EventCaptioner.on_fenced,
+    "fencing-failed": EventCaptioner.on_fenced,
+    "fenced-alive": EventCaptioner.on_fenced_alive,
+    "client": EventCaptioner.on_client,
+    "operation-begin": EventCaptioner.on_operation_begin,
+    "operation": EventCaptioner.on_operation_end,
+    "cleanup": EventCaptioner.on_cleanup,
+    "double-mount": EventCaptioner.on_double_mount,
+    "split-brain": EventCaptioner.on_split_brain,
 }

@@ -6,35 +6,35 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Final
 
-from hasim.i18n import say
+from hasim.i18n import translate
 from hasim.pacemaker import World
-from hasim.pacemaker.http_client import outages
-from hasim.session.steps import Step, moments
-from hasim.views.animation.caption_context import Cast, cast, nodes
-from hasim.views.animation.captions import CAUSE, LEAVING, STEP, Line, Reader
-from hasim.views.animation.keyframes import Shot, shots
-from hasim.views.animation.sentences import sentences, text
+from hasim.pacemaker.http_client import find_client_outages
+from hasim.session.steps import Step, replay_snapshots
+from hasim.views.animation.caption_context import CaptionContext, build_caption_context, format_nodes
+from hasim.views.animation.captions import CAUSE, SHUTDOWN_KEYS, STEP, Caption, EventCaptioner
+from hasim.views.animation.keyframes import Keyframe, select_keyframes
+from hasim.views.animation.sentences import join_clauses, join_sentences
 from hasim.views.animation.serialize import serialize_view
-from hasim.views.animation.summary import Ends, places, seen_in, tale
+from hasim.views.animation.summary import EndpointViews, locate_resources, reconcile_start, summarize
 from hasim.views.cluster import ClusterView, InstanceView
 from hasim.views.collect import build_cluster_view
 
-NEAR: Final = 300
+STEP_END_MS: Final = 300
 """If the last shot of a step is less than this (in simulated ms) before the end, it shows the end of the step."""
-SAID: Final = 1500
+MIN_REPORTED_GAP_MS: Final = 1500
 """Simulated ms from which a frame's text mentions the time since the one before; the film does not wait for it."""
-LETTER: Final = {"en": 30, "ja": 50}
+MS_PER_CHARACTER: Final = {"en": 30, "ja": 50}
 """Ms for which a frame is shown for each letter of its text."""
-SHORTEST, LONGEST, BACK = 800, 2000, 1500
+MIN_FRAME_MS, MAX_FRAME_MS, MIN_RECOVERY_FRAME_MS = 800, 2000, 1500
 """The least and greatest ms for which a frame is shown, and the least if clients are served again."""
-FAR: Final = 600
+MAX_REPLAYED_EVENTS: Final = 600
 """The greatest number of records that are replayed for a film; with 16 nodes, this takes less than a second."""
-WHOLE: Final = 10_000
+MAX_ANIMATION_MS: Final = 10_000
 """The greatest length of a film, in ms."""
 
 
 @dataclass(frozen=True, slots=True)
-class Frame:
+class AnimationFrame:
     """A picture with its sentence, shown for `pause` ms. The `stopped` instances are grayed out."""
 
     view: ClusterView
@@ -48,122 +48,145 @@ class Frame:
 
 
 @dataclass(frozen=True, slots=True)
-class Film:
+class ClusterAnimation:
     """The frames of some steps, the last of which is the present, and the `sentence` that summarises them."""
 
-    frames: tuple[Frame, ...]
-    sentence: str = ""
+    frames: tuple[AnimationFrame, ...]
+    summary: str = ""
 
 
-def still(world: World, words: str = "") -> Film:
+def build_still(world: World, words: str = "") -> ClusterAnimation:
     """A film of one frame: the present state of the world."""
-    return Film((Frame(build_cluster_view(world), words),), words)
+    return ClusterAnimation((AnimationFrame(build_cluster_view(world), words),), words)
 
 
-def film(before: World, steps: Sequence[Step], lang: str) -> Film:
+def build_animation(before: World, steps: Sequence[Step], lang: str) -> ClusterAnimation:
     """The film of successive steps; `before` is the world before the first one."""
     if not steps:
-        return still(before)
+        return build_still(before)
     end = steps[-1].world
-    known = cast(before, end)
-    ends = Ends(build_cluster_view(before), build_cluster_view(end))
-    lines = _lines(before, steps, known, ends.first, lang)
-    missed = outages(record for step in steps for record in step.records)
-    sentence = tale(lines, ends, missed, known, lang)
-    kept = _near(shots(lines))
-    seen = [build_cluster_view(world) for world in _worlds(before, steps, kept)]
-    made = list(_frames(_telling(kept, seen, ends), ends.first, known, lang))
+    known = build_caption_context(before, end)
+    ends = EndpointViews(build_cluster_view(before), build_cluster_view(end))
+    lines = _collect_captions(before, steps, known, ends.first, lang)
+    missed = find_client_outages(record for step in steps for record in step.records)
+    sentence = summarize(lines, ends, missed, known, lang)
+    kept = _limit_replay(select_keyframes(lines))
+    seen = [build_cluster_view(world) for world in _replay_worlds(before, steps, kept)]
+    made = list(_build_frames(_drop_unchanged(kept, seen, ends), ends.first, known, lang))
     if not made:
-        return still(end, sentence)
-    return Film(tuple(_timed(_waiting(made), lang)), sentence or text((frame.text for frame in made), lang))
+        return build_still(end, sentence)
+    return ClusterAnimation(
+        tuple(_assign_durations(_add_stopped_instances(made), lang)),
+        sentence or join_sentences((frame.text for frame in made), lang),
+    )
 
 
-def _lines(before: World, steps: Sequence[Step], known: Cast, first: ClusterView, lang: str) -> list[Line]:
+def _collect_captions(
+    before: World, steps: Sequence[Step], known: CaptionContext, first: ClusterView, lang: str
+) -> list[Caption]:
     """All lines about the steps, in order of time."""
-    from hasim.views.animation.input_captions import deeds  # loads much, which a cluster's first picture does not need
+    from hasim.views.animation.input_captions import (
+        caption_input,  # loads much, which a cluster's first picture does not need
+    )
 
     led = any(node.dc for node in first.nodes)
-    reader, world = Reader(before, known, places(first, seen=True), led), before
-    told: list[Line] = []
-    going: dict[str, Line] = {}
+    reader, world = EventCaptioner(before, known, locate_resources(first, seen=True), led), before
+    told: list[Caption] = []
+    going: dict[str, Caption] = {}
     for number, step in enumerate(steps):
-        found = list(deeds(world, step, known, number, lang))
-        reader.leaving |= {node for line in found if line.key in LEAVING for node in line.nodes}
+        found = list(caption_input(world, step, known, number, lang))
+        reader.leaving |= {node for line in found if line.key in SHUTDOWN_KEYS for node in line.nodes}
         told += found
-        told += reader.lines(step.records, number)
+        told += reader.caption_events(step.records, number)
         for seen, record in enumerate(step.records, 1):
             if record.kind == "attribute" and record.details["name"] == "shutdown" and record.details["value"]:
-                going.setdefault(record.node, Line("", CAUSE, time=record.time, step=number, seen=seen))
+                going.setdefault(record.node, Caption("", CAUSE, time=record.time, step=number, seen=seen))
         world = step.world
-    up = tuple(sorted(name for name in reader.forced if world.machines[name].on))
+    up = tuple(sorted(name for name in reader.rebooting if world.machines[name].on))
     if up:  # without its cluster software, which would have been heard of
-        told.append(Line("up", STEP, (), up, time=world.time, step=len(steps) - 1))
-    return sorted((_begun(line, going) for line in told), key=lambda line: line.time)
+        told.append(Caption("up", STEP, (), up, time=world.time, step=len(steps) - 1))
+    return sorted((_move_to_shutdown(line, going) for line in told), key=lambda line: line.time)
 
 
-def _begun(line: Line, going: Mapping[str, Line]) -> Line:
+def _move_to_shutdown(line: Caption, going: Mapping[str, Caption]) -> Caption:
     """Move the line about a machine's restart to its beginning, when the cluster software announces that it leaves."""
     begin = going.get(line.nodes[0]) if line.key in ("machine.restarted", "machine.off") else None
     return line if begin is None else replace(line, time=begin.time, step=begin.step, seen=begin.seen)
 
 
-def _near(kept: Sequence[Shot]) -> list[Shot]:
+def _limit_replay(kept: Sequence[Keyframe]) -> list[Keyframe]:
     """The shots, without those in the middle for which too many records would have to be replayed."""
-    found: list[Shot] = []
+    found: list[Keyframe] = []
     far: dict[int, int] = {}
     for shot in kept[:-1]:
         reach = far | {shot.step: shot.seen or 0}
-        if sum(reach.values()) <= FAR:
+        if sum(reach.values()) <= MAX_REPLAYED_EVENTS:
             far = reach
             found.append(shot)
     return [*found, *kept[-1:]]
 
 
-def _worlds(before: World, steps: Sequence[Step], kept: Sequence[Shot]) -> list[World]:
+def _replay_worlds(before: World, steps: Sequence[Step], kept: Sequence[Keyframe]) -> list[World]:
     """The world at each shot."""
     found: list[World] = []
     starts = [before, *(step.world for step in steps)]
     for number, step in enumerate(steps):
         here = [shot for shot in kept if shot.step == number]
         ends = {
-            shot.seen for shot in here if shot is kept[-1] or (shot is here[-1] and step.world.time - shot.time < NEAR)
+            shot.seen
+            for shot in here
+            if shot is kept[-1] or (shot is here[-1] and step.world.time - shot.time < STEP_END_MS)
         }
         wanted = {shot.seen for shot in here if shot.seen is not None} - ends
-        seen = moments(starts[number], step.input, wanted) if wanted else {}
+        seen = replay_snapshots(starts[number], step.input, wanted) if wanted else {}
         found += [seen.get(shot.seen or 0, step.world) for shot in here]
     return found
 
 
-def _telling(kept: Sequence[Shot], seen: Sequence[ClusterView], ends: Ends) -> list[tuple[Shot, ClusterView]]:
+def _drop_unchanged(
+    kept: Sequence[Keyframe], seen: Sequence[ClusterView], ends: EndpointViews
+) -> list[tuple[Keyframe, ClusterView]]:
     """The shots with their views, without those that show nothing new; the last view is the present."""
-    found: list[tuple[Shot, ClusterView]] = []
+    found: list[tuple[Keyframe, ClusterView]] = []
     for shot, new in zip(kept, seen, strict=True):
         old = found[-1][1] if found else ends.first
-        if any(line.key for line in shot.lines) or _served(old) != _served(new):
+        if any(line.key for line in shot.captions) or _is_served(old) != _is_served(new):
             found.append((shot, new))
     return [*found[:-1], (found[-1][0], ends.last)] if found else []
 
 
-def _served(seen: ClusterView) -> bool:
+def _is_served(seen: ClusterView) -> bool:
     """Whether there is no client that misses the page."""
     return seen.client is None or seen.client.served
 
 
-def _frames(kept: Sequence[tuple[Shot, ClusterView]], first: ClusterView, known: Cast, lang: str) -> Iterator[Frame]:
+def _build_frames(
+    kept: Sequence[tuple[Keyframe, ClusterView]], first: ClusterView, known: CaptionContext, lang: str
+) -> Iterator[AnimationFrame]:
     """A frame for each shot. Its text also mentions what the view newly shows of the client and of quorum."""
     old, earlier = first, None
     for shot, new in kept:
-        names = {name for line in shot.lines for name in line.names}
-        where = places(new)
-        told = dict.fromkeys(each.words(known, lang) for line in shot.lines for each in seen_in(line, where))
-        fresh = {node for line in shot.lines if line.key in ("joined", "met") for node in line.nodes}
-        words = text([*(sentences([each], lang, names) for each in told), *_shown(old, new, fresh, lang)], lang)
+        names = {name for line in shot.captions for name in line.names}
+        where = locate_resources(new)
+        told = dict.fromkeys(
+            each.format(known, lang) for line in shot.captions for each in reconcile_start(line, where)
+        )
+        fresh = {node for line in shot.captions if line.key in ("joined", "met") for node in line.nodes}
+        words = join_sentences(
+            [*(join_clauses([each], lang, names) for each in told), *_describe_view_changes(old, new, fresh, lang)],
+            lang,
+        )
         wait = shot.time - earlier if earlier is not None else 0
-        yield Frame(new, say("film.later", lang, seconds=round(wait / 1000), text=words) if wait >= SAID else words)
+        yield AnimationFrame(
+            new,
+            translate("film.later", lang, seconds=round(wait / 1000), text=words)
+            if wait >= MIN_REPORTED_GAP_MS
+            else words,
+        )
         old, earlier = new, shot.time
 
 
-def _shown(old: ClusterView, new: ClusterView, fresh: Collection[str], lang: str) -> Iterator[str]:
+def _describe_view_changes(old: ClusterView, new: ClusterView, fresh: Collection[str], lang: str) -> Iterator[str]:
     """Sentences about what a view shows and the one before it did not.
 
     The votes of nodes that are `fresh` in the cluster count a moment later, so nothing is said of their quorum.
@@ -171,17 +194,17 @@ def _shown(old: ClusterView, new: ClusterView, fresh: Collection[str], lang: str
     dead = [{(i.node.name, i.resource.id) for i in each.instances if i.state == "dead"} for each in (old, new)]
     up = {node.name for node in new.nodes if node.display_state in ("online", "standby", "maintenance")}
     if any(node in up for node, _ in dead[1] - dead[0]):
-        yield say("film.unnoticed", lang)
+        yield translate("film.unnoticed", lang)
     without, lost = ([node.name for node in each.nodes if node.quorate is False] for each in (old, new))
     if lost := [name for name in lost if name not in without and name not in fresh]:
-        yield say("film.quorum.lost", lang, node=nodes(lost, lang))
-    if _served(old) and new.client is not None and not new.client.served:
-        yield say(f"film.visitors.{new.client.result}", lang)
-    elif _served(new) and not _served(old) and new.client is not None:
-        yield say("film.visitors.back", lang)
+        yield translate("film.quorum.lost", lang, node=format_nodes(lost, lang))
+    if _is_served(old) and new.client is not None and not new.client.served:
+        yield translate(f"film.visitors.{new.client.result}", lang)
+    elif _is_served(new) and not _is_served(old) and new.client is not None:
+        yield translate("film.visitors.back", lang)
 
 
-def _waiting(frames: list[Frame]) -> list[Frame]:
+def _add_stopped_instances(frames: list[AnimationFrame]) -> list[AnimationFrame]:
     """Add to each frame the resources that run nowhere at that moment, greyed out where they ran before."""
     made = frames[:1]
     for frame in frames[1:-1]:
@@ -193,30 +216,30 @@ def _waiting(frames: list[Frame]) -> list[Frame]:
     return [*made, *frames[1:][-1:]]
 
 
-def _timed(frames: Sequence[Frame], lang: str) -> Iterator[Frame]:
+def _assign_durations(frames: Sequence[AnimationFrame], lang: str) -> Iterator[AnimationFrame]:
     """Set how long each frame is shown: the time to read it, within the limit for the whole film."""
     served, pauses = True, []
     for frame in frames:
-        now = _served(frame.view)
-        least = BACK if now and not served else SHORTEST
+        now = _is_served(frame.view)
+        least = MIN_RECOVERY_FRAME_MS if now and not served else MIN_FRAME_MS
         served = now
-        pauses.append(min(LONGEST, max(least, LETTER[lang] * len(frame.text))))
-    share = min(1, WHOLE / sum(pauses))
+        pauses.append(min(MAX_FRAME_MS, max(least, MS_PER_CHARACTER[lang] * len(frame.text))))
+    share = min(1, MAX_ANIMATION_MS / sum(pauses))
     for frame, pause in zip(frames, pauses, strict=True):
         yield replace(frame, pause=int(pause * share))
 
 
-def films(before: World, steps: Sequence[Step], lang: str) -> list[Film]:
+def build_animations(before: World, steps: Sequence[Step], lang: str) -> list[ClusterAnimation]:
     """One film for each unit of steps, such as those of one click; units in which nothing happened are left out."""
     units: list[list[Step]] = []
     for step in steps:
-        if step.input.joined and units:
+        if step.input.is_joined and units:
             units[-1].append(step)
         else:
             units.append([step])
     found = []
     for unit in units:
-        made = film(before, unit, lang)
-        found += [made] if made.sentence else []
+        made = build_animation(before, unit, lang)
+        found += [made] if made.summary else []
         before = unit[-1].world
     return found

@@ -12,40 +12,51 @@ from typing import Final
 from hasim.cib import Cib, Element
 from hasim.linux.machine import Machine
 from hasim.pacemaker import World
-from hasim.pacemaker.cluster_status import configuration
-from hasim.session.inputs import Fault, Run
+from hasim.pacemaker.cluster_status import get_current_cib
+from hasim.session.inputs import FaultAction, RunAction
 from hasim.session.steps import Step
-from hasim.tools.equivalents.changes import Change, Cleared, Created, Deleted, Kind, Replaced, ValueChange, Wrapped
-from hasim.tools.equivalents.diff import changes, is_made_by_hand
-from hasim.views.animation.caption_context import Cast
-from hasim.views.animation.captions import CAUSE, Line
+from hasim.tools.equivalents.changes import (
+    Change,
+    ConstraintClearing,
+    ContainerCreation,
+    ObjectCreation,
+    ObjectDeletion,
+    ObjectReplacement,
+    ValueChange,
+    ValueKind,
+)
+from hasim.tools.equivalents.diff import diff_configurations, is_cli_constraint
+from hasim.views.animation.caption_context import CaptionContext
+from hasim.views.animation.captions import CAUSE, Caption
 from hasim.views.configuration import CONTAINERS
 
-TOLD: Final = 3
+MAX_DESCRIBED_CHANGES: Final = 3
 """The greatest number of configuration changes that are described one by one; of more, only the number is given."""
-OWN: Final = frozenset({"have-watchdog", "dc-version", "cluster-infrastructure", "cluster-name", "last-lrm-refresh"})
+AUTOMATIC_PROPERTIES: Final = frozenset(
+    {"have-watchdog", "dc-version", "cluster-infrastructure", "cluster-name", "last-lrm-refresh"}
+)
 """Properties that the cluster sets itself."""
 SERVICES: Final = {"httpd.service": "httpd", "firewalld.service": "firewalld"}
 """Units outside the cluster software that a learner starts and stops, with the names for the film."""
-ON: Final = frozenset({"true", "on", "yes", "y", "1"})
+TRUE_VALUES: Final = frozenset({"true", "on", "yes", "y", "1"})
 
 
-def deeds(before: World, step: Step, known: Cast, number: int, lang: str) -> Iterator[Line]:
+def caption_input(before: World, step: Step, known: CaptionContext, number: int, lang: str) -> Iterator[Caption]:
     """The lines about what an input did to the cluster. `number` is the index of the step in the film."""
-    make = partial(Line, weight=CAUSE, time=before.time, step=number, seen=1 if step.records else None)
+    make = partial(Caption, weight=CAUSE, time=before.time, step=number, seen=1 if step.records else None)
     action, after = step.input.action, step.world
-    if isinstance(action, Fault) and _felt(before, action, after):
+    if isinstance(action, FaultAction) and _has_effect(before, action, after):
         where = action.where
-        values = {"host": known.host(str(where["host"]), lang)} if "host" in where else {}
+        values = {"host": known.format_host(str(where["host"]), lang)} if "host" in where else {}
         names = where.get("between") or ([where["node"]] if "node" in where else [])
-        yield make(f"fault.{action.fault}", nodes=tuple(names), values=values)
-    yield from _restarts(before, step, make)
-    if not isinstance(action, Run):
+        yield make(f"fault.{action.kind}", nodes=tuple(names), values=values)
+    yield from _caption_restarts(before, step, make)
+    if not isinstance(action, RunAction):
         return
     died = {record.node for record in step.records if record.kind == "killed" and "pid" not in record.details}
     for name in after.nodes:
         if before.machines[name] is not after.machines[name]:
-            yield from _machine(name, before.machines[name], after.machines[name], make)
+            yield from _caption_machine(name, before.machines[name], after.machines[name], make)
         old, new = before.stacks[name].launcher, after.stacks[name].launcher
         if name in died:  # which has a line of its own; systemd may start it again
             continue
@@ -53,28 +64,30 @@ def deeds(before: World, step: Step, known: Cast, number: int, lang: str) -> Ite
             yield make("software.started" if old is None else "software.stopped", nodes=(name,))
         elif old is not None and new is not None and old.pid != new.pid:
             yield make("software.restarted", nodes=(name,))
-    old_cib, new_cib = configuration(before), configuration(after)
+    old_cib, new_cib = get_current_cib(before), get_current_cib(after)
     if new_cib is not None and old_cib is not None and old_cib.configuration is not new_cib.configuration:
-        yield from configured(old_cib, new_cib, make)
+        yield from caption_config_changes(old_cib, new_cib, make)
 
 
-def configured(before: Cib, after: Cib, make: Callable[..., Line]) -> list[Line]:
+def caption_config_changes(before: Cib, after: Cib, make: Callable[..., Caption]) -> list[Caption]:
     """What somebody changed in a configuration, each change as `make` makes it; one line with their number for many."""
     names = {each.id: each.get("uname") or each.id for each in after.nodes.children}
-    found = [line for each in changes(before, after) if (line := _changed(each, names, make)) is not None]
-    return [make("changed", values={"count": len(found)})] if len(found) > TOLD else found
+    found = [
+        line for each in diff_configurations(before, after) if (line := _caption_change(each, names, make)) is not None
+    ]
+    return [make("changed", values={"count": len(found)})] if len(found) > MAX_DESCRIBED_CHANGES else found
 
 
-def _felt(before: World, fault: Fault, after: World) -> bool:
+def _has_effect(before: World, fault: FaultAction, after: World) -> bool:
     """Whether a fault changed anything: plugging in a cable that is plugged in does not."""
-    if fault.fault not in ("power-off", "power-on", "broken"):
+    if fault.kind not in ("power-off", "power-on", "broken"):
         return before.network != after.network
-    if fault.fault == "broken":
+    if fault.kind == "broken":
         return not before.machines[fault.where["node"]].broken
-    return (before.machines[fault.where["node"]].power == "off") != (fault.fault == "power-off")
+    return (before.machines[fault.where["node"]].power == "off") != (fault.kind == "power-off")
 
 
-def _restarts(before: World, step: Step, make: Callable[..., Line]) -> Iterator[Line]:
+def _caption_restarts(before: World, step: Step, make: Callable[..., Caption]) -> Iterator[Caption]:
     """Lines about machines that a user restarted or shut down, which happens some time after the command."""
     forced = {each.node for each in step.records if each.kind in ("fault", "fenced", "panic", "watchdog")}
     for name, new in step.world.machines.items():
@@ -89,7 +102,7 @@ def _restarts(before: World, step: Step, make: Callable[..., Line]) -> Iterator[
             yield make(key, nodes=(name,), time=step.records[gone].time, seen=gone + 1)
 
 
-def _machine(name: str, old: Machine, new: Machine, make: Callable[..., Line]) -> Iterator[Line]:
+def _caption_machine(name: str, old: Machine, new: Machine, make: Callable[..., Caption]) -> Iterator[Caption]:
     """Lines about software and services that were changed on a machine."""
     if new.packages.keys() - old.packages.keys():
         yield make("packages", nodes=(name,))
@@ -99,31 +112,33 @@ def _machine(name: str, old: Machine, new: Machine, make: Callable[..., Line]) -
             yield make(f"service.{'started' if now else 'stopped'}", nodes=(name,), values={"service": service})
 
 
-def _changed(change: Change, names: Mapping[str, str], make: Callable[..., Line]) -> Line | None:
+def _caption_change(change: Change, names: Mapping[str, str], make: Callable[..., Caption]) -> Caption | None:
     """The line about one change of the configuration, if any; `names` are the names of the nodes by their ids."""
     match change:
         case ValueChange():
-            return _value(change, names, make)
-        case Created("constraints" | "resources", element) | Deleted("constraints" | "resources", element):
-            return _element(element, make, new=isinstance(change, Created))
-        case Wrapped(element):
+            return _caption_option(change, names, make)
+        case ObjectCreation("constraints" | "resources", element) | ObjectDeletion(
+            "constraints" | "resources", element
+        ):
+            return _caption_element(element, make, new=isinstance(change, ObjectCreation))
+        case ContainerCreation(element):
             members = tuple(each.id for each in element.children if each.tag in ("primitive", "group"))
             return make("wrapped", what=members, values={"id": element.id})
-        case Replaced("constraints", _, element) if is_made_by_hand(element):
-            return _element(element, make, new=True)
-        case Cleared(resource):
+        case ObjectReplacement("constraints", _, element) if is_cli_constraint(element):
+            return _caption_element(element, make, new=True)
+        case ConstraintClearing(resource):
             return make("cleared", what=(resource,))
-        case Created("nodes") | Deleted("nodes"):
+        case ObjectCreation("nodes") | ObjectDeletion("nodes"):
             return None
     return make("changed", values={"count": 1})
 
 
-def _element(element: Element, make: Callable[..., Line], *, new: bool) -> Line:
+def _caption_element(element: Element, make: Callable[..., Caption], *, new: bool) -> Caption:
     """The line about a resource or constraint that was added or removed."""
     if element.tag not in ("primitive", *CONTAINERS):
         named = (each.get("value") for each in element.walk() if each.get("attribute") == "#uname")
         resource, node = element.get("rsc") or "", element.get("node") or next(named, None) or ""
-        if is_made_by_hand(element) and node:
+        if is_cli_constraint(element) and node:
             key = ("ban" if new else "allowed") if element.id.startswith("cli-ban") else "prefer" if new else "cleared"
             return make(key, what=(resource,), nodes=(node,))
         kind = element.tag.removeprefix("rsc_")
@@ -132,20 +147,20 @@ def _element(element: Element, make: Callable[..., Line], *, new: bool) -> Line:
     return make("added" if new else "removed", what=inside)
 
 
-def _value(change: ValueChange, names: Mapping[str, str], make: Callable[..., Line]) -> Line | None:
+def _caption_option(change: ValueChange, names: Mapping[str, str], make: Callable[..., Caption]) -> Caption | None:
     """The line about an option with a new value; None if it is not worth mentioning."""
-    on = (change.new or "").lower() in ON
-    if change.name in OWN:
+    on = (change.new or "").lower() in TRUE_VALUES
+    if change.name in AUTOMATIC_PROPERTIES:
         return None
-    if change.kind is Kind.NODE_ATTRIBUTE and change.name in ("standby", "maintenance"):
+    if change.kind is ValueKind.NODE_ATTRIBUTE and change.name in ("standby", "maintenance"):
         return make(f"node.{change.name}.{'on' if on else 'off'}", nodes=(names.get(change.owner, change.owner),))
     if change.name == "maintenance-mode":
         return make(f"maintenance.{'on' if on else 'off'}")
-    if change.kind is Kind.META and change.name == "target-role":
+    if change.kind is ValueKind.META and change.name == "target-role":
         if change.new is None and change.old != "Stopped":
             return None  # the container's value applies, and has a line of its own
         return make("role.stopped" if change.new == "Stopped" else "role.started", what=(change.owner,))
-    if change.kind is Kind.META and change.name == "is-managed":
+    if change.kind is ValueKind.META and change.name == "is-managed":
         return make("managed" if change.new is None or on else "unmanaged.now", what=(change.owner,))
     about = "of." if change.owner and change.kind.section == "resources" else ""
     what = (change.owner,) if about else ()

@@ -7,89 +7,89 @@ from dataclasses import dataclass, replace
 from itertools import pairwise
 from typing import Final
 
-from hasim.views.animation.captions import HINT, RESULT, SLIGHT, STEP, Line
+from hasim.views.animation.captions import HINT, MINOR, RESULT, STEP, Caption
 
-MOST: Final = 8
+MAX_KEYFRAMES: Final = 8
 """The greatest number of pictures in a film."""
-NEAR: Final = 300
+MINOR_MERGE_MS: Final = 300
 """Simulated ms within which a slight event shares the picture of its neighbour."""
-LONG: Final = 1000
+LONG_GAP_MS: Final = 1000
 """Simulated ms from which a stop has a picture of its own, and within which something must follow a hint."""
-SAME: Final = 3000
+MERGE_WINDOW_MS: Final = 3000
 """Simulated ms within which the same action on several nodes or resources counts as one event."""
-CROWD: Final = 3
+MAX_SEPARATE_STARTS: Final = 3
 """The greatest number of successive starts that are shown one by one."""
-STARTS: Final = ("started", "again", "over", "too", "live")
+START_KEYS: Final = ("started", "again", "over", "too", "live")
 
 
 @dataclass(frozen=True, slots=True)
-class Shot:
+class Keyframe:
     """Lines that share one picture, which shows the world at the last of them."""
 
-    lines: tuple[Line, ...]
+    captions: tuple[Caption, ...]
 
     @property
     def time(self) -> int:
         """The time of the picture, in ms since the start."""
-        return self.lines[-1].time
+        return self.captions[-1].time
 
     @property
     def step(self) -> int:
         """The index of its step."""
-        return self.lines[-1].step
+        return self.captions[-1].step
 
     @property
     def seen(self) -> int | None:
         """The number of the step's records before the picture; None for its end."""
-        return self.lines[-1].seen
+        return self.captions[-1].seen
 
     @property
     def weight(self) -> int:
         """The greatest weight of its lines."""
-        return max(line.weight for line in self.lines)
+        return max(line.weight for line in self.captions)
 
 
-def shots(lines: Sequence[Line]) -> list[Shot]:
+def select_keyframes(lines: Sequence[Caption]) -> list[Keyframe]:
     """The pictures of a film, in their order."""
-    return _fewer(_grouped(list(_explaining(_crowds(lines)))))
+    return _limit_keyframes(_group_by_time(list(_drop_isolated_hints(_merge_similar(lines)))))
 
 
-def _crowds(lines: Sequence[Line]) -> list[Line]:
+def _merge_similar(lines: Sequence[Caption]) -> list[Caption]:
     """Join lines that say the same of several things; a few starts stay separate, so that they can be watched."""
-    found: list[Line] = []
-    run: list[Line] = []
+    found: list[Caption] = []
+    run: list[Caption] = []
     for line in lines:
-        if line.key in STARTS and line.weight == RESULT:
+        if line.key in START_KEYS and line.weight == RESULT:
             run.append(line)
             found.append(line)
             continue
-        if line.weight > SLIGHT:
-            found, run = _crowd(found, run), []
-        within = NEAR if line.weight <= SLIGHT else SAME
+        if line.weight > MINOR:
+            found, run = _merge_starts(found, run), []
+        within = MINOR_MERGE_MS if line.weight <= MINOR else MERGE_WINDOW_MS
         near = [other for other in found if line.time - other.time < within or other is found[-1]]
-        same = next((other for other in reversed(near) if other.joined(line)), None)
+        same = next((other for other in reversed(near) if other.merge(line)), None)
         if same is not None:
             found = [other for other in found if other is not same]
-        found.append((same.joined(line) if same is not None else None) or line)
-    return _crowd(found, run)
+        found.append((same.merge(line) if same is not None else None) or line)
+    return _merge_starts(found, run)
 
 
-def _crowd(found: list[Line], run: Sequence[Line]) -> list[Line]:
-    """Replace more than `CROWD` starts in a row by one line for each node, in the place of the last start."""
-    if len(run) <= CROWD:
+def _merge_starts(found: list[Caption], run: Sequence[Caption]) -> list[Caption]:
+    """Replace more than `MAX_SEPARATE_STARTS` starts in a row by one line for each node, in the place of the last start."""
+    if len(run) <= MAX_SEPARATE_STARTS:
         return found
-    merged: dict[tuple[str, ...], Line] = {}
+    merged: dict[tuple[str, ...], Caption] = {}
     for line in run:
         old = merged.get((line.key, *line.nodes))
-        merged[line.key, *line.nodes] = (old.joined(line) if old is not None else None) or line
+        merged[line.key, *line.nodes] = (old.merge(line) if old is not None else None) or line
     together = [replace(line, time=run[-1].time, step=run[-1].step, seen=run[-1].seen) for line in merged.values()]
-    if len(together) > CROWD:
+    if len(together) > MAX_SEPARATE_STARTS:
         names = dict.fromkeys(name for line in run for name in line.what)
         where = sorted({node for line in run for node in line.nodes})
         together = [
             replace(run[-1], key="spread" if len(where) > 1 else "started", what=tuple(names), nodes=tuple(where))
         ]
-    made: list[Line] = []
+    made: list[Caption] = []
     for line in found:
         if line is run[-1]:
             made += together
@@ -98,51 +98,51 @@ def _crowd(found: list[Line], run: Sequence[Line]) -> list[Line]:
     return made
 
 
-def _explaining(lines: Sequence[Line]) -> Iterator[Line]:
+def _drop_isolated_hints(lines: Sequence[Caption]) -> Iterator[Caption]:
     """Leave out hints that nothing follows soon, unless there are only hints and causes."""
     plain = not any(line.weight in (STEP, RESULT) for line in lines)
     for index, line in enumerate(lines):
         after = next((other for other in lines[index + 1 :] if other.weight != HINT), None)
-        if line.weight != HINT or plain or (after is not None and after.time - line.time < LONG):
+        if line.weight != HINT or plain or (after is not None and after.time - line.time < LONG_GAP_MS):
             yield line
 
 
-def _grouped(lines: Sequence[Line]) -> list[Shot]:
+def _group_by_time(lines: Sequence[Caption]) -> list[Keyframe]:
     """Group lines of the same moment; a slight one joins its neighbour, or is only visible in the picture."""
-    found: list[Shot] = []
-    waiting: Line | None = None
+    found: list[Keyframe] = []
+    waiting: Caption | None = None
     for index, line in enumerate(lines):
         last = found[-1] if found else None
-        gap = line.time - last.time if last is not None else LONG
-        if line.weight > SLIGHT:
+        gap = line.time - last.time if last is not None else LONG_GAP_MS
+        if line.weight > MINOR:
             waiting = None
-            if last is not None and (gap < 50 or (last.weight <= SLIGHT and gap < NEAR)):
-                heavy = tuple(each for each in last.lines if each.weight > SLIGHT)
-                found[-1] = Shot((*heavy, line))
+            if last is not None and (gap < 50 or (last.weight <= MINOR and gap < MINOR_MERGE_MS)):
+                heavy = tuple(each for each in last.captions if each.weight > MINOR)
+                found[-1] = Keyframe((*heavy, line))
             else:
-                found.append(Shot((line,)))
+                found.append(Keyframe((line,)))
         elif line.key:  # a stop: shown if it takes long, or once it affects clients
             waiting = line
             after = lines[index + 1].time if index + 1 < len(lines) else line.time
-            if gap >= NEAR and after - line.time >= LONG and lines[index + 1].key:
-                found.append(Shot((line,)))
+            if gap >= MINOR_MERGE_MS and after - line.time >= LONG_GAP_MS and lines[index + 1].key:
+                found.append(Keyframe((line,)))
                 waiting = None
-        elif last is not None and gap < NEAR:
-            found[-1] = Shot((*last.lines, line))
+        elif last is not None and gap < MINOR_MERGE_MS:
+            found[-1] = Keyframe((*last.captions, line))
         else:
-            found.append(Shot((waiting, line) if waiting is not None else (line,)))
+            found.append(Keyframe((waiting, line) if waiting is not None else (line,)))
             waiting = None
     return found
 
 
-def _fewer(found: list[Shot]) -> list[Shot]:
-    """Remove the least important shots until `MOST` are left.
+def _limit_keyframes(found: list[Keyframe]) -> list[Keyframe]:
+    """Remove the least important shots until `MAX_KEYFRAMES` are left.
 
     Repetitions count less; of equal ones, the one that follows its predecessor most closely goes first.
     """
-    while len(found) > MOST:
+    while len(found) > MAX_KEYFRAMES:
         gaps = [0, *(b.time - a.time for a, b in pairwise(found))]
-        keys = [tuple(line.key for line in shot.lines) for shot in found]
+        keys = [tuple(line.key for line in shot.captions) for shot in found]
         rank = {
             index: (shot.weight - 3 * (keys[index] in keys[:index]), gaps[index])
             for index, shot in enumerate(found[:-1])

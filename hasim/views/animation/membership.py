@@ -4,47 +4,47 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from hasim.linux.world import Record
+from hasim.linux.world import EventRecord
 from hasim.pacemaker import World
 
-Parts = frozenset[frozenset[str]]
+Partitions = frozenset[frozenset[str]]
 """The groups of nodes that can reach each other."""
-TOGETHER = 100
+SAME_CHANGE_MS = 100
 """Ms within which the nodes notice the same change."""
 
 
-class Members:
+class MembershipTracker:
     """The members that each running Corosync sees."""
 
     def __init__(self, world: World) -> None:
         rings = {name: stack.corosync for name, stack in world.stacks.items()}
-        self.seen = {name: frozenset(ring.members) for name, ring in rings.items() if ring is not None}
+        self.members = {name: frozenset(ring.members) for name, ring in rings.items() if ring is not None}
 
     @property
-    def parts(self) -> Parts:
+    def partitions(self) -> Partitions:
         """The present groups of nodes."""
-        return frozenset(self.seen.values())
+        return frozenset(self.members.values())
 
-    def lose(self, node: str) -> None:
+    def remove(self, node: str) -> None:
         """Note that a node is off, and sees no other node."""
-        self.seen.pop(node, None)
+        self.members.pop(node, None)
 
-    def change(
-        self, records: Sequence[Record], leaving: Collection[str]
+    def classify_change(
+        self, records: Sequence[EventRecord], leaving: Collection[str]
     ) -> tuple[str, tuple[str, ...], list[tuple[str, ...]]]:
         """What the nodes noticed at one time: the key of a message, the nodes that it is about, and the groups.
 
         The key is "" if a node was away only for a moment. `leaving` are the nodes that had announced that they would
         leave.
         """
-        before, silent = self.parts, set[str]()
+        before, silent = self.partitions, set[str]()
         for record in records:
             silent |= set(record.details["left"])
-            self.seen[record.node] = frozenset(record.details["members"])
+            self.members[record.node] = frozenset(record.details["members"])
         silent -= {record.node for record in records}
         for node in silent:
-            self.lose(node)
-        after = self.parts
+            self.remove(node)
+        after = self.partitions
         told = sorted(tuple(sorted(each)) for each in after)
         if silent:
             return ("leaves" if silent <= set(leaving) else "left"), tuple(sorted(silent)), told

@@ -2,25 +2,29 @@
 
 from __future__ import annotations
 
-from hasim.i18n import join, say
-from hasim.views.animation.caption_context import Cast, nodes
-from hasim.views.animation.sentences import text
+from hasim.i18n import format_list, translate
+from hasim.views.animation.caption_context import CaptionContext, format_nodes
+from hasim.views.animation.sentences import join_sentences
 from hasim.views.cluster import ABSENT_STATES, CLONE, FENCE, MEMBER_STATES, ClusterView, ResourceView
 
 
-def outage(view: ClusterView, lang: str) -> str:
+def describe_outage(view: ClusterView, lang: str) -> str:
     """Describe what clients experience and which resources are stopped, or return "" if there is no outage."""
     if view.client is None or view.client.served:
         return ""
     down = [resource for resource in view.inactive if resource.kind not in (CLONE, FENCE)]
-    symptom = say(f"film.visitors.{view.client.result}", lang)
+    symptom = translate(f"film.visitors.{view.client.result}", lang)
     if not down:
         undetected = any(each.state == "dead" and each.node.display_state in MEMBER_STATES for each in view.instances)
-        return text([symptom, say("film.unnoticed", lang) if undetected else ""], lang)
+        return join_sentences([symptom, translate("film.unnoticed", lang) if undetected else ""], lang)
     reasons = {resource.id: explain_inactive(view, resource, lang) for resource in down}
     why = next(filter(None, reasons.values()), "")
-    what = Cast({each.id: each.kind for each in down}).names([name for name in reasons if reasons[name] == why], lang)
-    return text([symptom, say("film.nowhere.why" if why else "film.nowhere.ask", lang, what=what, why=why)], lang)
+    what = CaptionContext({each.id: each.kind for each in down}).format_resources(
+        [name for name in reasons if reasons[name] == why], lang
+    )
+    return join_sentences(
+        [symptom, translate("film.nowhere.why" if why else "film.nowhere.ask", lang, what=what, why=why)], lang
+    )
 
 
 def explain_inactive(view: ClusterView, resource: ResourceView, lang: str) -> str:
@@ -38,4 +42,6 @@ def explain_inactive(view: ClusterView, resource: ResourceView, lang: str) -> st
         else:
             return ""
         reasons.setdefault(key, []).append(node.name)
-    return join([say(f"film.kept.{key}", lang, node=nodes(names, lang)) for key, names in reasons.items()], lang)
+    return format_list(
+        [translate(f"film.kept.{key}", lang, node=format_nodes(names, lang)) for key, names in reasons.items()], lang
+    )

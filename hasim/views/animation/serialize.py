@@ -5,7 +5,7 @@ from typing import Any, Final
 
 from hasim.views.animation.outage_text import explain_inactive
 from hasim.views.cluster import ClientView, ClusterView, HostView, InstanceView, NodeView, ResourceView
-from hasim.views.connectivity import broken, group_connected_nodes
+from hasim.views.connectivity import find_broken_links, group_connected_nodes
 from hasim.views.labels import label_client, label_instance, label_node, label_role, list_node_labels, list_restrictions
 from hasim.views.selection import Selection
 
@@ -31,7 +31,7 @@ def serialize_view(view: ClusterView, lang: str, stopped: Sequence[InstanceView]
         "hosts": [_serialize_host(host) for host in view.hosts],
         "cut": sorted(sorted(pair) for pair in view.cut),
         "sides": groups if view.has_network else None,
-        "broken": broken(groups, view.cut),
+        "broken": find_broken_links(groups, view.cut),
         "client": _serialize_client(view.client, lang) if view.client else None,
         "nowhere": [_serialize_inactive(view, resource, lang) for resource in view.inactive],
     }

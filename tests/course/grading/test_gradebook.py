@@ -5,38 +5,48 @@ import io
 
 import pytest
 
-from hasim.course.grading.autograde import Grade
-from hasim.course.grading.gradebook import MARK, Learner, gradebook
+from hasim.course.grading.autograde import SessionGrade
+from hasim.course.grading.gradebook import BOM, LearnerGrades, format_gradebook
 
 
-def rows(*learners: Learner, lang: str = "en") -> list[list[str]]:
-    text = gradebook(learners, ["exam/build", "exam/find"], lang)
-    assert text.startswith(MARK)
-    return list(csv.reader(io.StringIO(text.removeprefix(MARK))))
+def rows(*learners: LearnerGrades, lang: str = "en") -> list[list[str]]:
+    text = format_gradebook(learners, ["exam/build", "exam/find"], lang)
+    assert text.startswith(BOM)
+    return list(csv.reader(io.StringIO(text.removeprefix(BOM))))
 
 
-def built(points: int, *, work: str = "", misconception: str = "") -> Grade:
-    return Grade("", "exam/build", points == 100, points=points, work=work, misconception=misconception)
+def built(points: int, *, work: str = "", misconception: str = "") -> SessionGrade:
+    return SessionGrade("", "exam/build", points == 100, points=points, fingerprint=work, misconception=misconception)
 
 
 def test_the_best_of_several_sessions_counts() -> None:
-    sessions = (built(50, misconception="apart"), built(100), Grade("", "exam/find", points=33))
-    heading, row = rows(Learner("hanako", sessions))
+    sessions = (built(50, misconception="apart"), built(100), SessionGrade("", "exam/find", points=33))
+    heading, row = rows(LearnerGrades("hanako", sessions))
     assert heading[:4] == ["learner", "exam/build", "exam/find", "total"]
     assert row == ["hanako", "100", "33", "133", "", "", ""]
 
 
 def test_the_misconception_that_is_left_is_named() -> None:
-    assert rows(Learner("taro", (built(50, misconception="apart"),)))[1][4] == "exam/build: apart"
+    assert rows(LearnerGrades("taro", (built(50, misconception="apart"),)))[1][4] == "exam/build: apart"
 
 
 def test_nothing_handed_in_is_a_row() -> None:
-    assert rows(Learner("jiro", (), ("nothing handed in",)))[1] == ["jiro", "", "", "0", "", "", "nothing handed in"]
+    assert rows(LearnerGrades("jiro", (), ("nothing handed in",)))[1] == [
+        "jiro",
+        "",
+        "",
+        "0",
+        "",
+        "",
+        "nothing handed in",
+    ]
 
 
 def test_the_same_work_is_flagged_at_everybody_who_did_it() -> None:
     names = ("hanako", "taro", "jiro")
-    table = rows(*(Learner(name, (built(100, work="1"),)) for name in names), Learner("ai", (built(100, work="2"),)))
+    table = rows(
+        *(LearnerGrades(name, (built(100, work="1"),)) for name in names), LearnerGrades("ai", (built(100, work="2"),))
+    )
     assert [row[5] for row in table[1:]] == [
         "exam/build: taro and jiro",
         "exam/build: hanako and jiro",
@@ -46,13 +56,13 @@ def test_the_same_work_is_flagged_at_everybody_who_did_it() -> None:
 
 
 def test_no_cell_is_a_formula_or_breaks_the_row() -> None:
-    row = rows(Learner("=1+1", (), ("-2\n@3", "\udcff")))[1]
+    row = rows(LearnerGrades("=1+1", (), ("-2\n@3", "\udcff")))[1]
     assert (row[0], row[6]) == ("'=1+1", "'-2\ufffd@3; \ufffd")
 
 
 @pytest.mark.parametrize("name", ["＝1+1", "\u3000＋1", "＠SUM(1)", "－2"])
 def test_a_full_width_sign_begins_no_formula_either(name: str) -> None:
-    assert rows(Learner(name, (), ()))[1][0] == f"'{name}"
+    assert rows(LearnerGrades(name, (), ()))[1][0] == f"'{name}"
 
 
 def test_it_speaks_japanese() -> None:

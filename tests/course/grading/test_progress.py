@@ -10,15 +10,15 @@ import pytest
 
 from hasim import Session
 from hasim.cli import main
-from hasim.course import Grade
-from hasim.course.grading.progress import Saved, Whereabouts, table, whereabouts
+from hasim.course import SessionGrade
+from hasim.course.grading.progress import LearnerProgress, SavedSessionFile, format_progress_table, summarize_progress
 
 
-def saved(name: str, minutes: float, *lines: str) -> Saved:
+def saved(name: str, minutes: float, *lines: str) -> SavedSessionFile:
     session = Session("bare")
     for line in lines:
         session.run("node1", line)
-    return Saved(name, minutes * 60, session.dumps())
+    return SavedSessionFile(name, minutes * 60, session.dumps())
 
 
 def test_a_learner_is_where_the_newest_file_is() -> None:
@@ -26,14 +26,21 @@ def test_a_learner_is_where_the_newest_file_is() -> None:
         saved("01-failover.ab12.hasim.jsonl", 50, "ls"),
         saved("02-quorum.cd34.hasim.jsonl", 7, "ls", "crm_mon -1"),
     ]
-    grades = {files[0].name: Grade("", "l01/a", done=True), files[1].name: Grade("", "l02/b", misconception="waits")}
-    found = whereabouts("hanako", files, lambda file: grades[file.name])
-    assert found == Whereabouts("hanako", 7, "02-quorum", 1, 2, ("l02/b: waits",), "crm_mon -1")
+    grades = {
+        files[0].name: SessionGrade("", "l01/a", done=True),
+        files[1].name: SessionGrade("", "l02/b", misconception="waits"),
+    }
+    found = summarize_progress("hanako", files, lambda file: grades[file.name])
+    assert found == LearnerProgress("hanako", 7, "02-quorum", 1, 2, ("l02/b: waits",), "crm_mon -1")
 
 
 def test_who_is_idle_for_longest_stands_at_the_top() -> None:
-    rows = [Whereabouts("a", 1, "x"), Whereabouts("花子", 9, "y", last="\x1b[2J" + "z" * 99), Whereabouts("c")]
-    lines = table(rows, "en").splitlines()
+    rows = [
+        LearnerProgress("a", 1, "x"),
+        LearnerProgress("花子", 9, "y", last="\x1b[2J" + "z" * 99),
+        LearnerProgress("c"),
+    ]
+    lines = format_progress_table(rows, "en").splitlines()
     assert [line.split()[1] for line in lines[1:]] == ["c", "花子", "a"]
     assert "\x1b" not in lines[2]
     assert len(lines[2]) < 120

@@ -6,25 +6,25 @@ from pathlib import Path
 
 import pytest
 
-from hasim.course import find
+from hasim.course import get_exercise
 from hasim.course.grading import runner
-from hasim.course.grading.gradebook import Learner
-from hasim.course.grading.runner import Rules, graded
-from hasim.course.grading.submissions import submissions
+from hasim.course.grading.gradebook import LearnerGrades
+from hasim.course.grading.runner import GradingOptions, grade_class
+from hasim.course.grading.submissions import find_submissions
 from tests.support.exercise_cases import cases
 
 NAME = "failover/bring-back"
 
 
-def class_of(folder: Path, **texts: str | bytes) -> dict[str, Learner]:
+def class_of(folder: Path, **texts: str | bytes) -> dict[str, LearnerGrades]:
     for name, text in texts.items():
         (folder / f"{name}.jsonl").write_bytes(text if isinstance(text, bytes) else text.encode())
-    found = graded(submissions([str(folder)]), Rules(1, seconds=8), (), lambda done, of: None)
+    found = grade_class(find_submissions([str(folder)]), GradingOptions(1, seconds=8), (), lambda done, of: None)
     return {each.name: each for each in found}
 
 
 def session(*inputs: object) -> str:
-    begun = find(NAME).start.session("en", NAME).dumps()
+    begun = get_exercise(NAME).setup.create_session("en", NAME).dumps()
     return begun + "".join(json.dumps(each) + "\n" for each in inputs)
 
 
@@ -69,4 +69,4 @@ def test_a_module_in_the_folder_of_the_class_is_not_run(tmp_path: Path, monkeypa
 
 def test_a_session_without_an_exercise_is_nothing_handed_in(tmp_path: Path) -> None:
     found = class_of(tmp_path, hanako='{"hasim": 1, "scenario": "tutorial"}\n')
-    assert found["hanako"] == Learner("hanako", (), ("nothing handed in",))
+    assert found["hanako"] == LearnerGrades("hanako", (), ("nothing handed in",))

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from hasim.course.grading.submissions import Submission, exercise_of, submissions
+from hasim.course.grading.submissions import LearnerSubmission, find_submissions, read_exercise_name
 
 
 def put(path: Path, text: str = "") -> Path:
@@ -21,7 +21,7 @@ def test_a_folder_is_that_of_a_class(tmp_path: Path) -> None:
     put(tmp_path / "hanako" / ".ipynb_checkpoints" / "a-checkpoint.jsonl")
     put(tmp_path / "notes.txt")
     (tmp_path / "jiro").mkdir()
-    found = {each.learner: set(each.files) for each in submissions([str(tmp_path)])}
+    found = {each.learner: set(each.files) for each in find_submissions([str(tmp_path)])}
     assert found == {"hanako": {one}, "jiro": set(), "taro": {two, three}}
 
 
@@ -32,12 +32,12 @@ def test_homes_are_a_learner_each_and_nobody_is_missing(tmp_path: Path) -> None:
     pattern = str(tmp_path / "*" / "hasim-lessons")
     filled = [str(tmp_path / name / "hasim-lessons") for name in ("hanako", "taro")]
     for given in ([pattern], filled):
-        assert [(each.learner, len(each.files)) for each in submissions(given)] == [
+        assert [(each.learner, len(each.files)) for each in find_submissions(given)] == [
             ("hanako", 1),
             ("jiro", 0),
             ("taro", 1),
         ]
-    assert [each.learner for each in submissions(filled[:1])] == ["hanako", "jiro"]
+    assert [each.learner for each in find_submissions(filled[:1])] == ["hanako", "jiro"]
 
 
 @pytest.mark.skipif(not hasattr(os, "geteuid") or os.geteuid() == 0, reason="not applicable: root or Windows")
@@ -45,25 +45,25 @@ def test_a_folder_that_cannot_be_read_is_a_remark(tmp_path: Path) -> None:
     put(tmp_path / "hanako" / "a.jsonl")
     (tmp_path / "hanako").chmod(0)
     try:
-        [one] = submissions([str(tmp_path)])
+        [one] = find_submissions([str(tmp_path)])
     finally:
         (tmp_path / "hanako").chmod(0o700)
-    assert one == Submission("hanako", (), ("cannot be read: Permission denied (hanako)",))
+    assert one == LearnerSubmission("hanako", (), ("cannot be read: Permission denied (hanako)",))
 
 
 def test_folders_of_a_class_that_are_given_one_by_one(tmp_path: Path) -> None:
     paths = [put(tmp_path / name / "a.jsonl") for name in ("hanako", "taro")]
-    assert submissions([str(path.parent) for path in paths]) == [
-        Submission(path.parent.name, (path,)) for path in paths
+    assert find_submissions([str(path.parent) for path in paths]) == [
+        LearnerSubmission(path.parent.name, (path,)) for path in paths
     ]
 
 
 def test_what_does_not_exist_is_an_error(tmp_path: Path) -> None:
     with pytest.raises(FileNotFoundError):
-        submissions([str(tmp_path / "nowhere")])
+        find_submissions([str(tmp_path / "nowhere")])
 
 
 def test_the_first_line_tells_the_exercise(tmp_path: Path) -> None:
     texts = {'{"hasim": 1, "exercise": "a/b"}\n{': "a/b", '{"hasim": 1}': "", "[" * 100_000: None, "": None, "[]": None}
     texts['{"hasim": 1, "exercise": {}}'] = None
-    assert {text: exercise_of(put(tmp_path / "a", text)) for text in texts} == texts
+    assert {text: read_exercise_name(put(tmp_path / "a", text)) for text in texts} == texts

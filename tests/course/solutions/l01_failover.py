@@ -1,9 +1,9 @@
 """Lesson 1: solutions."""
 
-from tests.support.exercise_cases import Case, power_cycle, typed
+from tests.support.exercise_cases import ExerciseCase, power_cycle, typed
 
 CASES = (
-    Case(
+    ExerciseCase(
         "failover/bring-back",
         right=typed("node1", "crm resource cleanup web", "crm node standby node2", "crm node online node2"),
         wrong={

@@ -2,13 +2,13 @@
 
 from typing import Final
 
-from tests.support.exercise_cases import Case, typed
+from tests.support.exercise_cases import ExerciseCase, typed
 
 PAGE: Final = typed("node1", "scp /etc/httpd/conf.d/server-status.conf node2:/etc/httpd/conf.d/")
 GROUP: Final = typed("node1", "crm configure group web vip httpd")
 
 CASES: Final = (
-    Case(
+    ExerciseCase(
         "building/finish",
         right=(*PAGE, *GROUP),
         wrong={

@@ -1,14 +1,14 @@
 """Lesson 3: solutions."""
 
 from hasim.course.exercises.l03_installation import KEY
-from tests.support.exercise_cases import Case, typed
+from tests.support.exercise_cases import ExerciseCase, typed
 
 OPEN = ("firewall-cmd --permanent --add-service=high-availability", "firewall-cmd --reload")
 ENABLED = (*typed("node1", "systemctl enable pacemaker"), *typed("node2", "systemctl enable pacemaker"))
 COPY = typed("node1", f"scp {KEY} node2:{KEY}")
 PLAIN = "sed -i -e s/aes256/none/ -e s/sha1/none/ /etc/corosync/corosync.conf; systemctl stop pacemaker corosync"
 CASES = (
-    Case(
+    ExerciseCase(
         "installation/silence",
         right=(*typed("node2", *OPEN), *ENABLED),
         wrong={
@@ -32,7 +32,7 @@ CASES = (
             ),
         },
     ),
-    Case(
+    ExerciseCase(
         "installation/keys",
         right=(*COPY, *typed("node2", "systemctl stop pacemaker corosync; systemctl start pacemaker")),
         wrong={

@@ -1,9 +1,9 @@
 """Lesson 5: solutions."""
 
-from tests.support.exercise_cases import Case, typed
+from tests.support.exercise_cases import ExerciseCase, typed
 
 CASES = (
-    Case(
+    ExerciseCase(
         "scores/home",
         right=typed("node1", "crm configure location home db 300: node1"),
         wrong={

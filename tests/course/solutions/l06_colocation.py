@@ -1,9 +1,9 @@
 """Lesson 6: solutions."""
 
-from tests.support.exercise_cases import Case, typed
+from tests.support.exercise_cases import ExerciseCase, typed
 
 CASES = (
-    Case(
+    ExerciseCase(
         "together/apart",
         right=typed("node1", "crm configure colocation apart -100: dns2 dns1"),
         wrong={

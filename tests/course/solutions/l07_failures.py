@@ -1,13 +1,13 @@
 """Lesson 7: solutions."""
 
-from tests.support.exercise_cases import Case, typed
+from tests.support.exercise_cases import ExerciseCase, typed
 
 LONGER = (
     "crm_resource -r batch --set-parameter op_sleep -v 5",
     "crm resource cleanup batch",
 )
 CASES = (
-    Case(
+    ExerciseCase(
         "failures/forgive",
         right=typed("node1", "crm resource meta httpd set failure-timeout 1h"),
         wrong={
@@ -22,7 +22,7 @@ CASES = (
             "of the group": typed("node1", "crm_resource -r web --meta -p failure-timeout -v 1h"),
         },
     ),
-    Case(
+    ExerciseCase(
         "failures/unblock",
         right=typed("node1", *LONGER, "crm node online node1"),
         wrong={

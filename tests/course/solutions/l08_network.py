@@ -1,10 +1,10 @@
 """Lesson 8: solutions."""
 
-from tests.support.exercise_cases import Case, typed
+from tests.support.exercise_cases import ExerciseCase, typed
 
 SCORE = "crm configure location by_ping web rule default_ping_set: defined default_ping_set"
 CASES = (
-    Case(
+    ExerciseCase(
         "network/best",
         right=typed(
             "node1", "crm configure delete web_location", SCORE, "crm configure rsc_defaults resource-stickiness=100"

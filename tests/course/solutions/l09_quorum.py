@@ -1,9 +1,9 @@
 """Lesson 9: solutions."""
 
-from tests.support.exercise_cases import Case, typed
+from tests.support.exercise_cases import ExerciseCase, typed
 
 CASES = (
-    Case(
+    ExerciseCase(
         "quorum/promise",
         right=typed("node1", "crm configure property no-quorum-policy=stop"),
         wrong={

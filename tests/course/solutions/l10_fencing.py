@@ -1,19 +1,19 @@
 """Lesson 10: solutions."""
 
-from hasim.course.exercises.l10_fencing import DEVICE
-from tests.support.exercise_cases import Case, typed
+from hasim.course.exercises.l10_fencing import ADD_FENCE_DEVICE
+from tests.support.exercise_cases import ExerciseCase, typed
 
 ON = "crm configure property stonith-enabled=true"
 STOP = "crm configure property no-quorum-policy=stop"
 CASES = (
-    Case(
+    ExerciseCase(
         "fencing/build",
-        right=typed("node1", DEVICE, f"{ON} no-quorum-policy=stop"),
+        right=typed("node1", ADD_FENCE_DEVICE, f"{ON} no-quorum-policy=stop"),
         wrong={
             "only-a-claim": typed("node1", "crm configure primitive f stonith:fence_dummy", STOP, ON),
-            "shooting-for-ever": typed("node1", DEVICE, ON),
-            "never-switched-on": typed("node1", DEVICE),
-            "cannot-fence": typed("node1", DEVICE.replace("node1:1;node2:2", "node2:2"), STOP, ON),
+            "shooting-for-ever": typed("node1", ADD_FENCE_DEVICE, ON),
+            "never-switched-on": typed("node1", ADD_FENCE_DEVICE),
+            "cannot-fence": typed("node1", ADD_FENCE_DEVICE.replace("node1:1;node2:2", "node2:2"), STOP, ON),
             "stop-without-fencing": typed("node1", STOP),
             "nothing-to-fence-with": (),
         },
@@ -21,7 +21,9 @@ CASES = (
             "a device for each": typed(
                 "node1",
                 *(
-                    DEVICE.replace("primitive switch", f"primitive f{n}").replace("node1:1;node2:2", f"node{n}:{n}")
+                    ADD_FENCE_DEVICE.replace("primitive switch", f"primitive f{n}").replace(
+                        "node1:1;node2:2", f"node{n}:{n}"
+                    )
                     for n in (1, 2)
                 ),
                 f"{ON} no-quorum-policy=freeze",
@@ -35,7 +37,7 @@ CASES = (
             ),
             "the defaults": typed(
                 "node1",
-                DEVICE,
+                ADD_FENCE_DEVICE,
                 *(f"crm_attribute -t crm_config -n {name} -D" for name in ("no-quorum-policy", "stonith-enabled")),
             ),
         },

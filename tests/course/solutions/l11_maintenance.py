@@ -1,11 +1,11 @@
 """Lesson 11: solutions."""
 
-from tests.support.exercise_cases import SETTLE, Case, typed
+from tests.support.exercise_cases import SETTLE, ExerciseCase, typed
 
 AWAY = typed("node1", "crm node standby node1")
 REBOOT = typed("node1", "reboot")
 CASES = (
-    Case(
+    ExerciseCase(
         "maintenance/reboot",
         right=(*AWAY, *REBOOT, *typed("node2", "crm node online node1")),
         wrong={
@@ -22,7 +22,7 @@ CASES = (
             "until the reboot": typed("node1", "crm node standby node1 reboot", "reboot"),
         },
     ),
-    Case(
+    ExerciseCase(
         "maintenance/unseen",
         right=typed("node1", "httpd -k start", "crm configure property maintenance-mode=false"),
         wrong={

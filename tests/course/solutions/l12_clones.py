@@ -1,12 +1,12 @@
 """Lesson 12: solutions."""
 
 from hasim.course.exercises.l12_clones import LOCK
-from tests.support.exercise_cases import Case, typed
+from tests.support.exercise_cases import ExerciseCase, typed
 
 WITH = "crm configure colocation with inf: vip pgs:Master"
 AFTER = "crm configure order after Mandatory: pgs:promote vip:start"
 CASES = (
-    Case(
+    ExerciseCase(
         "clones/follow",
         right=typed("node1", WITH, AFTER),
         wrong={
@@ -26,7 +26,7 @@ CASES = (
             "new words": typed("node1", WITH.replace("Master", "Promoted"), AFTER, "crm configure delete elsewhere"),
         },
     ),
-    Case(
+    ExerciseCase(
         "clones/rejoin",
         right=typed("node1", f"rm -f {LOCK}", "crm resource cleanup pg"),
         wrong={

@@ -1,9 +1,9 @@
 """Lesson 13: solutions."""
 
-from tests.support.exercise_cases import Case, power_cycle, typed
+from tests.support.exercise_cases import ExerciseCase, power_cycle, typed
 
 CASES = (
-    Case(
+    ExerciseCase(
         "moving/tidy",
         right=typed("node1", "crm node standby node1", "crm node online node1"),
         wrong={

@@ -1,11 +1,11 @@
 """Lesson 14: solutions."""
 
-from tests.support.exercise_cases import Case, typed
+from tests.support.exercise_cases import ExerciseCase, typed
 
 CLEAR = "crm resource clear erp"
 FENCE = "crm_resource -r st-alpha --set-parameter pcmk_host_list -v alpha"
 CASES = (
-    Case(
+    ExerciseCase(
         "own/sign",
         right=typed("alpha", CLEAR, FENCE),
         wrong={

@@ -1,10 +1,10 @@
 """Lesson 15: solutions."""
 
-from tests.support.exercise_cases import Case, typed
+from tests.support.exercise_cases import ExerciseCase, typed
 
 REPAIR = "rm -f /etc/httpd/conf.d/shop.conf"
 CASES = (
-    Case(
+    ExerciseCase(
         "incidents/no-failover",
         right=typed("node1", "crm configure delete kernel-update", "crm resource cleanup web"),
         wrong={
@@ -18,7 +18,7 @@ CASES = (
             "crm_resource": typed("node1", "cibadmin -D -X '<rsc_location id=\"kernel-update\"/>'", "crm_resource -C"),
         },
     ),
-    Case(
+    ExerciseCase(
         "incidents/half-alive",
         right=(
             *typed("node1", REPAIR),
@@ -40,7 +40,7 @@ CASES = (
             ),
         },
     ),
-    Case(
+    ExerciseCase(
         "incidents/network-is-fine",
         right=typed("node1", "crm resource param ping set host_list 192.168.0.1", "sleep 30"),
         wrong={

@@ -1,17 +1,17 @@
 """Lesson 16: solutions."""
 
-from hasim.course.exercises.l16_storage import DISK, FS, VIP, loaded
-from tests.support.exercise_cases import SETTLE, Case, typed
+from hasim.course.exercises.l16_storage import DISK, FS, VIP, load_config
+from tests.support.exercise_cases import SETTLE, ExerciseCase, typed
 
 AGAIN = typed("node1", "crm resource cleanup")
 RIGHT = f"{DISK}{FS}{VIP}group store disk fs vip\n"
 CASES = (
-    Case(
+    ExerciseCase(
         "storage/order",
-        right=(*loaded("group store disk fs vip\n"), *AGAIN),
+        right=(*load_config("group store disk fs vip\n"), *AGAIN),
         wrong={
             "switched-the-safety-off": typed("node1", "crm configure property stonith-enabled=false"),
-            "repaired-not-told": loaded("group store disk fs vip\n"),
+            "repaired-not-told": load_config("group store disk fs vip\n"),
             "cleaned-the-symptom": AGAIN,
             "on-its-own": (
                 *typed("node1", "crm resource stop store", "crm configure delete store"),
@@ -26,7 +26,7 @@ CASES = (
             ),
             "constraints in place of the group": (
                 *typed("node1", "crm configure delete store"),
-                *loaded(
+                *load_config(
                     "order disk-first Mandatory: disk fs vip\n"
                     "colocation with-disk inf: fs disk\n"
                     "colocation with-fs inf: vip fs\n"

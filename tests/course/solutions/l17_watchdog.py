@@ -1,20 +1,20 @@
 """Lesson 17: solutions."""
 
-from hasim.course.exercises.l17_watchdog import GUARDED, PROMISED
-from tests.support.exercise_cases import Case, typed
+from hasim.course.exercises.l17_watchdog import ENABLE_SBD, SET_WATCHDOG_TIMEOUT
+from tests.support.exercise_cases import ExerciseCase, typed
 
 CASES = (
-    Case(
+    ExerciseCase(
         "watchdog/enable",
-        right=(*GUARDED, *PROMISED),
+        right=(*ENABLE_SBD, *SET_WATCHDOG_TIMEOUT),
         wrong={
             "promise-without-a-guard": typed("node1", "crm_attribute -n stonith-watchdog-timeout -v 10"),
             "switched-the-safety-off": typed("node1", "crm configure property stonith-enabled=false"),
-            "never-told-how-long": GUARDED,
+            "never-told-how-long": ENABLE_SBD,
         },
         also_right={
             "pcs": (
-                *GUARDED[:3],
+                *ENABLE_SBD[:3],
                 *typed("node1", "pcs stonith sbd enable", "pcs cluster stop --all", "pcs cluster start --all"),
                 *typed("node1", "pcs property set stonith-watchdog-timeout=15"),
             ),

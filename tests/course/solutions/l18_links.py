@@ -1,22 +1,22 @@
 """Lesson 18: solutions."""
 
-from hasim.course.exercises.l18_links import SCRIPT, TELL
-from tests.support.exercise_cases import Case, typed
+from hasim.course.exercises.l18_links import ALERT_AGENT, SCRIPT
+from tests.support.exercise_cases import ExerciseCase, typed
 
 CASES = (
-    Case(
+    ExerciseCase(
         "links/told",
-        right=typed("node1", f"chmod +x {TELL}", f"scp -p {TELL} node2:{TELL}"),
+        right=typed("node1", f"chmod +x {ALERT_AGENT}", f"scp -p {ALERT_AGENT} node2:{ALERT_AGENT}"),
         wrong={
             "configured-is-not-enough": (),
-            "there-is-not-enough": typed("node1", f"scp {TELL} node2:{TELL}"),
-            "only-where-i-was": typed("node1", f"chmod +x {TELL}"),
+            "there-is-not-enough": typed("node1", f"scp {ALERT_AGENT} node2:{ALERT_AGENT}"),
+            "only-where-i-was": typed("node1", f"chmod +x {ALERT_AGENT}"),
         },
         also_right={
             "written on both": (
-                {"at": "node2", "write": TELL, "text": SCRIPT},
-                *typed("node2", f"chmod 755 {TELL}"),
-                *typed("node1", f"chmod 755 {TELL}"),
+                {"at": "node2", "write": ALERT_AGENT, "text": SCRIPT},
+                *typed("node2", f"chmod 755 {ALERT_AGENT}"),
+                *typed("node1", f"chmod 755 {ALERT_AGENT}"),
             ),
             "another program": (
                 *({"at": node, "write": "/root/call", "text": SCRIPT} for node in ("node1", "node2")),

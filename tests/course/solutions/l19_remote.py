@@ -1,11 +1,11 @@
 """Lesson 19: solutions."""
 
 from hasim.course.exercises.l19_remote import KEY
-from tests.support.exercise_cases import Case, typed
+from tests.support.exercise_cases import ExerciseCase, typed
 
 COPY = typed("node1", f"scp {KEY} web1:{KEY}")
 CASES = (
-    Case(
+    ExerciseCase(
         "remote/key",
         right=(*COPY, *typed("node1", "crm resource cleanup web1")),
         wrong={"cleaned-the-symptom": typed("node1", "crm resource cleanup web1"), "repaired-not-told": COPY},

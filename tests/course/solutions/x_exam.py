@@ -1,17 +1,17 @@
 """The exam: solutions, computed from the number that the teacher has chosen."""
 
-from hasim.course.exam import PRACTICE, build_site, fencing, rolling_reboot, troubleshooting
-from hasim.course.exam.variants import other
-from tests.support.exercise_cases import Case, Inputs, typed
+from hasim.course.exam import PRACTICE_EXAM, build_site, fencing, rolling_reboot, troubleshooting
+from hasim.course.exam.variants import get_peer
+from tests.support.exercise_cases import ExerciseCase, Inputs, typed
 
 OFF = "crm configure property stonith-enabled=false no-quorum-policy=ignore"
 WATCHED = " op monitor interval=10s"
 STOP = "crm configure property no-quorum-policy=stop"
 
 
-def build_case(number: int) -> Case:
-    one = build_site.site(number)
-    away = other(one.home)
+def build_case(number: int) -> ExerciseCase:
+    one = build_site.choose_site(number)
+    away = get_peer(one.home)
     sticky, threshold = "resource-stickiness=100", f"migration-threshold={one.crashes}"
     apache = (
         f"crm configure primitive {one.server} ocf:heartbeat:apache params configfile=/etc/httpd/conf/httpd.conf "
@@ -27,7 +27,7 @@ def build_case(number: int) -> Case:
     def defaults(*words: str) -> str:
         return f"crm configure rsc_defaults {' '.join(words)}"
 
-    return Case(
+    return ExerciseCase(
         "exam/build",
         right=typed("node1", OFF, defaults(sticky, threshold), *both, group, *home),
         wrong={
@@ -56,13 +56,13 @@ def build_case(number: int) -> Case:
     )
 
 
-def find_case(number: int) -> Case:
-    one = troubleshooting.trouble(number)
-    repaired = typed(one.at, f"sed -i '/{one.mistake.line.split()[0]}/d' {one.mistake.file}")
-    started = typed(one.at, f"crm resource start {one.stopped}")
-    allowed = typed(one.at, one.ban.undone)
-    clean = typed(one.at, "crm resource cleanup web")
-    return Case(
+def find_case(number: int) -> ExerciseCase:
+    one = troubleshooting.choose_causes(number)
+    repaired = typed(one.node, f"sed -i '/{one.typo.line.split()[0]}/d' {one.typo.file}")
+    started = typed(one.node, f"crm resource start {one.stopped}")
+    allowed = typed(one.node, one.ban.undo_command)
+    clean = typed(one.node, "crm resource cleanup web")
+    return ExerciseCase(
         "exam/find",
         right=(*allowed, *repaired, *started, *clean),
         wrong={
@@ -73,14 +73,14 @@ def find_case(number: int) -> Case:
     )
 
 
-def protect_case(number: int) -> Case:
-    one = fencing.service(number)
+def protect_case(number: int) -> ExerciseCase:
+    one = fencing.choose_service(number)
     outlets = ";".join(f"{node}:{place}" for place, node in enumerate(one.nodes, 1))
     switch = (
         "crm configure primitive switch stonith:fence_apc params ip=192.168.0.250 username=apc password=apc "
         f'pcmk_host_map="{outlets}" op monitor interval=60s'
     )
-    return Case(
+    return ExerciseCase(
         "exam/protect",
         right=typed(one.nodes[0], switch, f"{STOP} stonith-enabled=true"),
         wrong={
@@ -92,30 +92,34 @@ def protect_case(number: int) -> Case:
 
 
 def reboot(node: str) -> Inputs:
-    away = other(node)
+    away = get_peer(node)
     return (*typed(away, f"crm node standby {node}"), *typed(node, "reboot"), *typed(away, f"crm node online {node}"))
 
 
-def maintain_case(number: int) -> Case:
-    one = rolling_reboot.site_of(number)
-    repaired = typed(one.away, f"sed -i '/{one.mistake.line.split()[0]}/d' {one.mistake.file}", one.ban.undone)
-    both = (*reboot(one.away), *reboot(one.at))
+def maintain_case(number: int) -> ExerciseCase:
+    one = rolling_reboot.choose_scenario(number)
+    repaired = typed(one.passive_node, f"sed -i '/{one.typo.line.split()[0]}/d' {one.typo.file}", one.ban.undo_command)
+    both = (*reboot(one.passive_node), *reboot(one.active_node))
 
-    back = typed(one.at, f"crm node standby {one.away}", f"crm node online {one.away}") if one.home == one.at else ()
-    return Case(
+    back = (
+        typed(one.active_node, f"crm node standby {one.passive_node}", f"crm node online {one.passive_node}")
+        if one.home == one.active_node
+        else ()
+    )
+    return ExerciseCase(
         "exam/maintain",
         right=(*repaired, *both, *back),
         wrong={
-            "half-done": (*repaired, *reboot(one.away)),
-            "under-running-services": (*typed(one.away, "reboot"), *typed(one.at, "reboot")),
+            "half-done": (*repaired, *reboot(one.passive_node)),
+            "under-running-services": (*typed(one.passive_node, "reboot"), *typed(one.active_node, "reboot")),
             "orders-left": (),
         },
     )
 
 
-def exam(number: int) -> tuple[Case, ...]:
+def build_cases(number: int) -> tuple[ExerciseCase, ...]:
     """The cases of the exam with that number."""
     return tuple(each(number) for each in (build_case, find_case, protect_case, maintain_case))
 
 
-CASES = exam(PRACTICE)
+CASES = build_cases(PRACTICE_EXAM)

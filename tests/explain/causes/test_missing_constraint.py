@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
-from hasim.importers import take
+from hasim.importers import parse_config
 
 DATABASE = """\
 node 1: db1
@@ -20,7 +20,7 @@ ORDERED = "order volumes-first Mandatory: volumes files\norder files-first Manda
 
 
 def up(text: str) -> Session:
-    session = take(text).session()
+    session = parse_config(text).create_session()
     session.settle()
     return session
 

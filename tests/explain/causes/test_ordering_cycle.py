@@ -7,7 +7,7 @@ import sys
 import pytest
 
 from hasim import Session
-from hasim.importers import take
+from hasim.importers import parse_config
 
 CIRCLE = """\
 node 1: node1
@@ -37,7 +37,7 @@ REAL = [  # of Pacemaker 2.1.5, without the resource c
 
 def standby(text: str) -> Session:
     """A cluster whose resource `a` has to leave node1 for the node of `b`."""
-    session = take(text).session()
+    session = parse_config(text).create_session()
     session.settle()
     assert "node1" in session.run("node1", "crm_resource -W -r a").stdout
     session.run("node1", "crm_standby -N node1 -v on")
@@ -87,7 +87,9 @@ def test_it_is_said_whom_a_remedy_stops() -> None:
 
 def test_clones_that_wait_for_each_other_are_named() -> None:
     clones = "clone ca a\nclone cb b\norder one Mandatory: ca cb\norder other Mandatory: cb ca\n"
-    session = take(CIRCLE.partition("order harmless")[0] + clones + "property stonith-enabled=false\n").session()
+    session = parse_config(
+        CIRCLE.partition("order harmless")[0] + clones + "property stonith-enabled=false\n"
+    ).create_session()
     session.settle()
     (cause,) = session.why("a").causes
     assert cause.elements == ("one", "other")

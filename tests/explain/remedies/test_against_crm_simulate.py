@@ -10,15 +10,15 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from hasim.cib import Cib, Unsupported
-from hasim.explain.remedies import ways
+from hasim.explain.remedies import find_remedies
 from hasim.pacemaker.scheduler import schedule, unpack_cluster
 from hasim.pacemaker.scheduler.roles import Role
-from tests.explain.remedies.oracle import running_after
-from tests.support import real_program
-from tests.support.cib_strategies import NOW, Features, clusters, often
-from tests.support.conformance import SUITE, cases
-from tests.support.known_differences import differences
-from tests.support.scheduler_oracle import our_answer, real_answer
+from tests.explain.remedies.oracle import simulate_placement
+from tests.support import require_program
+from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_settings
+from tests.support.conformance import SUITE, list_cases
+from tests.support.known_differences import find_unexplained_differences
+from tests.support.scheduler_oracle import query_real, query_simulated
 
 SAMPLE = 5
 """Of the recorded cases, every so many."""
@@ -26,7 +26,7 @@ SAMPLE = 5
 
 @pytest.fixture(scope="module")
 def simulator() -> str:
-    return real_program("crm_simulate")
+    return require_program("crm_simulate")
 
 
 def questions(cib: Cib, now: int) -> tuple[list[str], list[str]]:
@@ -47,9 +47,9 @@ def decided(cib: Cib, now: int) -> dict[str, set[str]]:
 
 def differs_by_name(simulator: str, path: Path) -> bool:
     """Whether the real program, which may be older, decides about a CIB file otherwise for known reasons alone."""
-    theirs, mine = real_answer(simulator, path), our_answer(path)
+    theirs, mine = query_real(simulator, path), query_simulated(path)
     return theirs is None or (
-        theirs != mine and differences(Cib.parse(path.read_text(encoding="utf-8")), theirs, mine) == {}
+        theirs != mine and find_unexplained_differences(Cib.parse(path.read_text(encoding="utf-8")), theirs, mine) == {}
     )
 
 
@@ -58,17 +58,17 @@ def test_offers_for_drawn_clusters_are_true(simulator: str, tmp_path: Path) -> N
     asked = offered = 0
     path = tmp_path / "cib.xml"
 
-    @often(120)
-    @given(clusters(Features(max_nodes=4, max_resources=4)), st.randoms(use_true_random=False))
+    @make_settings(120)
+    @given(clusters(ClusterFeatures(max_nodes=4, max_resources=4)), st.randoms(use_true_random=False))
     def check(cib: Cib, chance: random.Random) -> None:
         nonlocal asked, offered
         resources, nodes = questions(cib, NOW)
         resource, node = chance.choice(resources), chance.choice(nodes)
-        answer = ways(cib, NOW, resource, node)
+        answer = find_remedies(cib, NOW, resource, node)
         asked += 1
-        for offer in answer.offers[:2]:
+        for offer in answer.remedies[:2]:
             offered += 1
-            there = node in running_after(offer.cib, path)[resource]
+            there = node in simulate_placement(offer.cib, path)[resource]
             assert there or differs_by_name(simulator, path), (
                 resource,
                 node,
@@ -84,7 +84,7 @@ def test_offers_for_drawn_clusters_are_true(simulator: str, tmp_path: Path) -> N
 @pytest.mark.usefixtures("simulator")
 def test_offers_for_recorded_cases_are_true(tmp_path: Path) -> None:
     """Of cases on which the real program at hand, which may be older, agrees to begin with."""
-    names = cases()[::SAMPLE]
+    names = list_cases()[::SAMPLE]
     if not names:
         pytest.skip("the recorded cases are absent")
     chance = random.Random(1)
@@ -100,9 +100,9 @@ def test_offers_for_recorded_cases_are_true(tmp_path: Path) -> None:
         if not resources or not nodes:
             continue
         resource, node = chance.choice(resources), chance.choice(nodes)
-        offers = ways(cib, now, resource, node).offers[:2]
+        offers = find_remedies(cib, now, resource, node).remedies[:2]
         for offer in offers:
-            found = running_after(offer.cib, tmp_path / "cib.xml")
+            found = simulate_placement(offer.cib, tmp_path / "cib.xml")
             if found != decided(offer.cib, now) and not _agrees(cib, now, tmp_path):
                 break
             offered += 1
@@ -111,4 +111,4 @@ def test_offers_for_recorded_cases_are_true(tmp_path: Path) -> None:
 
 
 def _agrees(cib: Cib, now: int, folder: Path) -> bool:
-    return running_after(cib, folder / "before.xml") == decided(cib, now)
+    return simulate_placement(cib, folder / "before.xml") == decided(cib, now)

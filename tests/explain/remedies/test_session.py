@@ -8,9 +8,9 @@ from itertools import product
 import pytest
 
 from hasim import Session
-from hasim.explain.remedies import Change, Offer, Ways, ways
+from hasim.explain.remedies import RemedyChange, RemedyOffer, RemedySearchResult, find_remedies
 from hasim.i18n import LANGUAGES
-from tests.support.untranslated_text import english_in
+from tests.support.untranslated_text import find_english
 
 KILL = "kill -9 $(cat /etc/httpd/run/httpd.pid)"
 Breaking = Callable[[Session], object]
@@ -89,24 +89,24 @@ def states(start: Session) -> dict[str, Session]:
     return found
 
 
-def asked(session: Session, resource: str, node: str) -> Ways:
+def asked(session: Session, resource: str, node: str) -> RemedySearchResult:
     cib = session.cib()
     assert cib is not None
-    return ways(cib, int(session.clock()), resource, node)
+    return find_remedies(cib, int(session.timestamp()), resource, node)
 
 
-def carry_out(session: Session, change: Change, line: str) -> None:
+def carry_out(session: Session, change: RemedyChange, line: str) -> None:
     """Type what a change says; a machine that is off is switched on instead."""
-    if change.at and session.world.machines[change.at].power == "off":
-        session.fault("power-on", node=change.at)
+    if change.node and session.world.machines[change.node].power == "off":
+        session.fault("power-on", node=change.node)
     else:
-        at = change.at or next(name for name in session.nodes if session.view(name) is not None)
+        at = change.node or next(name for name in session.nodes if session.view(name) is not None)
         result = session.run(at, line)
         assert result.exit == 0, (line, result)
     session.settle()
 
 
-def carried_out(session: Session, offer: Offer, *, low: bool) -> Session:
+def carried_out(session: Session, offer: RemedyOffer, *, low: bool) -> Session:
     done = session.fork("tried")
     for change in offer.changes:
         carry_out(done, change, change.low if low else change.crm)
@@ -118,9 +118,9 @@ def test_the_commands_bring_it_there(states: dict[str, Session], state: str, nod
     session = states[state]
     for resource in ("vip", "httpd", *(("d",) if state in ("anti", "ordered") else ())):
         answer = asked(session, resource, node)
-        if answer.already:
+        if answer.is_satisfied:
             assert session.running()[resource] == [node]
-        for offer in answer.offers[:3]:
+        for offer in answer.remedies[:3]:
             for low in (False, True):
                 done = carried_out(session, offer, low=low)
                 assert node in done.running()[resource], (resource, [each.crm for each in offer.changes], low)
@@ -132,26 +132,26 @@ def test_the_commands_bring_it_there(states: dict[str, Session], state: str, nod
 @pytest.mark.parametrize("state", sorted(STATES.keys() - {"healthy"}))
 def test_something_is_offered_in_every_state(states: dict[str, Session], state: str) -> None:
     answers = [asked(states[state], resource, node) for resource, node in product(["vip", "httpd"], ["node1", "node2"])]
-    assert any(answer.offers for answer in answers)
+    assert any(answer.remedies for answer in answers)
 
 
 def test_the_smallest_come_first(states: dict[str, Session]) -> None:
     for session in states.values():
-        offers = asked(session, "httpd", "node2").offers
+        offers = asked(session, "httpd", "node2").remedies
         assert [offer.size for offer in offers] == sorted(offer.size for offer in offers)
         assert len({len(offer.changes) for offer in offers if not offer.risk}) <= 1
 
 
 def test_what_is_there_needs_nothing(start: Session) -> None:
     answer = asked(start, "httpd", "node1")
-    assert answer.already
-    assert answer.offers == ()
-    assert answer.remarks() == ["httpd is on node1, or will be, as it is."]
+    assert answer.is_satisfied
+    assert answer.remedies == ()
+    assert answer.format_notes() == ["httpd is on node1, or will be, as it is."]
 
 
 def test_the_score_is_just_enough(states: dict[str, Session]) -> None:
     """Both members stick with 50, so 101 is what it takes."""
-    lines = [each.crm for offer in asked(states["sticky"], "vip", "node2").offers for each in offer.changes]
+    lines = [each.crm for offer in asked(states["sticky"], "vip", "node2").remedies for each in offer.changes]
     assert "crm configure location web-on-node2 web 101: node2" in lines
 
 
@@ -166,8 +166,8 @@ def test_unknown_names(start: Session) -> None:
 def test_everything_is_said_in_both_languages(states: dict[str, Session], lang: str) -> None:
     for session, node in product(states.values(), ["node1", "node2"]):
         answer = asked(session, "vip", node)
-        texts = answer.remarks(lang)
-        texts += [each.text(lang) for offer in answer.offers for each in (*offer.changes, *offer.effects)]
+        texts = answer.format_notes(lang)
+        texts += [each.text(lang) for offer in answer.remedies for each in (*offer.changes, *offer.effects)]
         assert all(texts)
         if lang == "ja":
-            assert [text for text in texts if english_in(text)] == []
+            assert [text for text in texts if find_english(text)] == []

@@ -24,7 +24,7 @@ def test_the_way_back_from_a_ban(made: str, dialect: str, tools: str) -> None:
     assert session.running()["httpd"] == []
     words = {"crm": "crm resource unmove web", "pcs": "pcs resource clear web"}[tools]
     (found,) = [each for each in session.why("httpd").remedies if words in (*each.commands, *each.pcs)]
-    assert "cli-ban-web-on-node2" in found.text("en")
+    assert "cli-ban-web-on-node2" in found.describe("en")
     assert session.run("node1", words).exit == 0
     session.settle()
     assert session.running()["httpd"] == ["node2"]

@@ -11,17 +11,17 @@ from collections.abc import Iterable
 
 from hasim.cib import Cib, Element
 from hasim.cib.score import add
-from hasim.explain import Receipt
+from hasim.explain import ScoreBreakdown
 from hasim.explain.remedies import cib_edits
-from hasim.explain.remedies.candidates import lineage
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.explain.remedies.candidates import iter_lineage
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.resource import Resource
 from hasim.pacemaker.scheduler.scores import CauseKind, ScoreCause, sum_of
 
 CONSTRAINTS = (CauseKind.LOCATION, CauseKind.COLOCATION, CauseKind.DEPENDENT, CauseKind.TICKET)
 
 
-def removed(cluster: Cluster, cause: ScoreCause, owner: str, node: str) -> Cib | None:
+def remove_cause(cluster: WorkingSet, cause: ScoreCause, owner: str, node: str) -> Cib | None:
     """The CIB of `cluster` without what `cause`, in the receipt of `owner` on `node`, names; None if nothing can go."""
     cib = cluster.cib
     about = cluster.resource(cause.resource or owner)
@@ -45,7 +45,7 @@ def removed(cluster: Cluster, cause: ScoreCause, owner: str, node: str) -> Cib |
         case CauseKind.PROMOTION:
             return _without_attributes(cib, node, rf"master-{re.escape(_base(about))}")
         case CauseKind.SHUTDOWN_LOCK:
-            return cib_edits.with_property(cib, "shutdown-lock", "false")
+            return cib_edits.set_property(cib, "shutdown-lock", "false")
         case CauseKind.DISCOVERY:
             return _without_exclusive(cib, about)
         case CauseKind.NODE if cause.detail is None:
@@ -60,19 +60,19 @@ def _managed(cib: Cib, resource: Resource, node: str, cause: ScoreCause) -> Cib 
     for reason in dict(cause.detail.values)["by"].split(", ") if cause.detail is not None else ():
         match reason.split("=")[0]:
             case "maintenance-mode":
-                cib = cib_edits.with_property(cib, "maintenance-mode", "false")
+                cib = cib_edits.set_property(cib, "maintenance-mode", "false")
             case "maintenance":
                 cib = _with_meta(cib, resource, "maintenance", "false")
             case "is-managed":
                 cib = _with_meta(cib, resource, "is-managed", "true")
             case name if name.endswith(": maintenance"):
-                cib = cib_edits.without_node_attribute(cib, node, "maintenance")
+                cib = cib_edits.remove_node_attribute(cib, node, "maintenance")
             case _:
                 return None
     return cib
 
 
-def predicted(receipt: Receipt, gone: ScoreCause) -> int | None:
+def predict_score(receipt: ScoreBreakdown, gone: ScoreCause) -> int | None:
     """What the lines add up to that do not come from what `gone` comes from; None where they do not tell."""
     gone_with_it = _followers(receipt, gone)
     kept = [cause for cause in receipt.causes if _through(cause) not in gone_with_it]
@@ -84,7 +84,7 @@ def _through(cause: ScoreCause) -> str:
     return dict(cause.detail.values)["resource"] if known and cause.detail is not None else ""
 
 
-def _followers(receipt: Receipt, gone: ScoreCause) -> set[str]:
+def _followers(receipt: ScoreBreakdown, gone: ScoreCause) -> set[str]:
     """The dependents that come to the resource by way of the one whose colocation is gone."""
     found = {gone.resource} if gone.kind is CauseKind.DEPENDENT else set()
     while more := {cause.resource for cause in receipt.causes if _through(cause) in found} - found:
@@ -131,13 +131,13 @@ def _base(resource: Resource) -> str:
 def _without_constraint(cib: Cib, id: str) -> Cib | None:
     for each in cib.constraints.children:
         if each.id == id:
-            return cib_edits.without(cib, id)
+            return cib_edits.remove_element(cib, id)
     return None
 
 
 def _with_meta(cib: Cib, resource: Resource, name: str, value: str) -> Cib:
     """The resource's own option counts before that of what it belongs to."""
-    return cib_edits.with_meta(cib, resource.configured_id, name, value)
+    return cib_edits.set_meta_attribute(cib, resource.configured_id, name, value)
 
 
 def _without_meta(cib: Cib, resource: Resource, name: str) -> Cib | None:
@@ -175,7 +175,7 @@ def _entries(cib: Cib, resource: str) -> Iterable[Element]:
 
 
 def _without_exclusive(cib: Cib, resource: Resource) -> Cib | None:
-    names = {each.configured_id for each in lineage(resource)}
+    names = {each.configured_id for each in iter_lineage(resource)}
     for each in cib.constraints.all("rsc_location"):
         if each.get("rsc") in names and each.get("resource-discovery") == "exclusive":
             return cib.edit(each, None)

@@ -21,14 +21,14 @@ from hypothesis import strategies as st
 
 from hasim.cib import Cib, Unsupported
 from hasim.cib.score import parse_score
-from hasim.explain import Receipt
-from hasim.explain.bills import Bills
+from hasim.explain import ScoreBreakdown
+from hasim.explain.scores import ScoreIndex
 from hasim.pacemaker.scheduler import Decision, schedule
 from hasim.pacemaker.scheduler.scores import CauseKind, ScoreCause, sum_of
-from tests.explain.scores.cause_removal import predicted, removed
-from tests.support import real_program, recordings
-from tests.support.cib_strategies import NOW, Features, clusters, often
-from tests.support.scheduler_oracle import real
+from tests.explain.scores.cause_removal import predict_score, remove_cause
+from tests.support import list_recordings, require_program
+from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_settings
+from tests.support.scheduler_oracle import run_real
 from tests.support.score_corpus import corpus
 
 SCORE = re.compile(r"(\S+) allocation score on (\S+): (\S+)")
@@ -44,7 +44,7 @@ KINDS = frozenset(CauseKind) - {
 
 
 @dataclass(slots=True)
-class Judge:
+class BreakdownVerifier:
     """The real program, asked about a document and about the same without what a line names."""
 
     path: Path
@@ -53,16 +53,16 @@ class Judge:
     def scores(self, cib: Cib) -> dict[tuple[str, str], int]:
         """(resource, node) -> the last score that the real program prints."""
         self.path.write_text(cib.text(), encoding="utf-8")
-        lines = real("crm_simulate", ["-x", str(self.path), "-sQ"]).stdout.splitlines()
+        lines = run_real("crm_simulate", ["-x", str(self.path), "-sQ"]).stdout.splitlines()
         found = (SCORE.search(line) for line in lines)
         return {(each[1], each[2]): parse_score(each[3]) for each in found if each is not None}
 
     def document(self, cib: Cib, now: int, chosen: Iterable[tuple[str, str]] | None = None) -> None:
         """Judge all lines of the chosen receipts (of all, if not said) that the real program agrees with."""
         decision = schedule(cib, now, explain=True)
-        bills, truth = Bills(decision.scores), self.scores(cib)
+        bills, truth = ScoreIndex(decision.scores), self.scores(cib)
         for resource, node in chosen if chosen is not None else pairs(decision):
-            receipt = bills.receipt(resource, node)
+            receipt = bills.get_breakdown(resource, node)
             if receipt.score is None or truth.get((resource, node)) != receipt.score:
                 self.tally["", "other version"] += receipt.score is not None
                 continue
@@ -70,9 +70,9 @@ class Judge:
             for cause in receipt.causes:
                 self.line(decision, receipt, cause, now)
 
-    def line(self, decision: Decision, receipt: Receipt, cause: ScoreCause, now: int) -> None:
+    def line(self, decision: Decision, receipt: ScoreBreakdown, cause: ScoreCause, now: int) -> None:
         """Judge one line."""
-        changed = removed(decision.cluster, cause, receipt.resource, receipt.node)
+        changed = remove_cause(decision.cluster, cause, receipt.resource, receipt.node)
         if changed is None:
             self.tally[cause.kind, "cannot go"] += 1
             return
@@ -80,12 +80,12 @@ class Judge:
         if not truth:
             self.tally[cause.kind, "refused"] += 1
             return
-        expected, actual = predicted(receipt, cause), truth.get((receipt.resource, receipt.node))
+        expected, actual = predict_score(receipt, cause), truth.get((receipt.resource, receipt.node))
         if expected is not None and expected == actual:
             self.tally[cause.kind, "as predicted"] += 1
             return
         after = schedule(changed, now, explain=True)
-        again = Bills(after.scores).receipt(receipt.resource, receipt.node)
+        again = ScoreIndex(after.scores).get_breakdown(receipt.resource, receipt.node)
         if again.score != actual:  # instances are numbered differently by the older program
             assert decision.cluster.resource(receipt.resource).in_clone is not None, (str(receipt), cause, actual)  # type: ignore[union-attr]
             self.tally[cause.kind, "other version"] += 1
@@ -94,12 +94,12 @@ class Judge:
         self.tally[cause.kind, "shifted"] += 1
 
 
-def _shifted(before: Decision, after: Decision, old: Receipt, new: Receipt, gone: ScoreCause) -> bool:
+def _shifted(before: Decision, after: Decision, old: ScoreBreakdown, new: ScoreBreakdown, gone: ScoreCause) -> bool:
     """Whether something else on the receipt changed: others have moved, or lines have come or gone by themselves."""
     if new.score is None:
         return True
     own = before.cluster.resource(old.resource)
-    named = {cause.resource for _, cause in old.entries() if cause.resource}
+    named = {cause.resource for _, cause in old.flatten() if cause.resource}
     if own is not None and own.in_clone is not None:
         named |= {leaf.id for leaf in own.top.leaves()} - {own.id}
     if own is not None and _active(before, own.id) != _active(after, own.id):
@@ -131,13 +131,13 @@ def right(tally: Counter[tuple[str, str]]) -> int:
 
 
 @pytest.fixture
-def judge(tmp_path: Path) -> Judge:
-    real_program("crm_simulate")
-    return Judge(tmp_path / "cib.xml")
+def judge(tmp_path: Path) -> BreakdownVerifier:
+    require_program("crm_simulate")
+    return BreakdownVerifier(tmp_path / "cib.xml")
 
 
 @pytest.mark.differential
-def test_receipts_of_clusters_written_by_hand_are_true(judge: Judge) -> None:
+def test_receipts_of_clusters_written_by_hand_are_true(judge: BreakdownVerifier) -> None:
     for cib in corpus().values():
         judge.document(cib.with_root_attributes({"execution-date": str(NOW)}), NOW)
     shown = {kind for (kind, verdict), count in judge.tally.items() if verdict == "as predicted" and count}
@@ -147,9 +147,9 @@ def test_receipts_of_clusters_written_by_hand_are_true(judge: Judge) -> None:
 
 
 @pytest.mark.differential
-def test_receipts_of_drawn_clusters_are_true(judge: Judge) -> None:
-    @often(60)
-    @given(clusters(Features(max_nodes=4, max_resources=4)), st.randoms(use_true_random=False))
+def test_receipts_of_drawn_clusters_are_true(judge: BreakdownVerifier) -> None:
+    @make_settings(60)
+    @given(clusters(ClusterFeatures(max_nodes=4, max_resources=4)), st.randoms(use_true_random=False))
     def check(cib: Cib, chance: random.Random) -> None:
         found = pairs(schedule(cib, NOW))
         judge.document(cib, NOW, chance.sample(found, min(4, len(found))))
@@ -161,8 +161,8 @@ def test_receipts_of_drawn_clusters_are_true(judge: Judge) -> None:
 
 @pytest.mark.differential
 @pytest.mark.unpublished
-def test_receipts_of_recorded_clusters_are_true(judge: Judge) -> None:
-    recorded = [*recordings("real-cluster", "*/cib.xml"), *recordings("pacemaker-cts", "xml/*.xml")[::9]]
+def test_receipts_of_recorded_clusters_are_true(judge: BreakdownVerifier) -> None:
+    recorded = [*list_recordings("real-cluster", "*/cib.xml"), *list_recordings("pacemaker-cts", "xml/*.xml")[::9]]
     chance = random.Random(1)
     for path in recorded:
         cib = Cib.parse(path.read_text(encoding="utf-8"))

@@ -7,8 +7,8 @@ from itertools import product
 import pytest
 
 from hasim import Session
-from hasim.explain import receipt, score_rows
-from hasim.i18n import LANGUAGES, say
+from hasim.explain import break_down_score, list_scores
+from hasim.i18n import LANGUAGES, translate
 from hasim.pacemaker.scheduler.scores import CauseKind, sum_of
 
 FAILED_OVER = 3
@@ -26,7 +26,7 @@ def session() -> Session:
 @pytest.mark.parametrize(("resource", "node"), list(product(["vip", "httpd", "ping:0", "ping:1"], ["node1", "node2"])))
 def test_every_receipt_adds_up_to_the_scheduler_s_score(session: Session, resource: str, node: str) -> None:
     bill = session.why(resource, node)
-    decisive = [row[3] for row in score_rows(session.cib(), int(session.clock())) if row[1:3] == (resource, node)]  # type: ignore[arg-type]
+    decisive = [row[3] for row in list_scores(session.cib(), int(session.timestamp())) if row[1:3] == (resource, node)]  # type: ignore[arg-type]
     assert decisive[-1:] == [bill.score]
     assert bill.score == sum_of(bill.causes)
 
@@ -40,13 +40,13 @@ def test_the_failure_of_a_follower_is_named(session: Session) -> None:
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_every_cause_has_its_words(lang: str) -> None:
-    assert all(say(f"cause.{kind}", lang, id="", resource="") for kind in CauseKind)
+    assert all(translate(f"cause.{kind}", lang, id="", resource="") for kind in CauseKind)
 
 
 def test_unknown_names(session: Session) -> None:
     cib = session.cib()
     assert cib is not None
     with pytest.raises(KeyError, match="no such resource"):
-        receipt(cib, 0, "nothing", "node1")
+        break_down_score(cib, 0, "nothing", "node1")
     with pytest.raises(KeyError, match="no such node"):
-        receipt(cib, 0, "vip", "nowhere")
+        break_down_score(cib, 0, "vip", "nowhere")

@@ -21,13 +21,13 @@ def present(page: Any) -> None:
     """The picture shows the kernel's present moment, at rest."""
     page.wait_for_selector("[data-hasim-stage]")
     page.keyboard.press("Escape")
-    title, time = browser.ask(page, TRUTH)[0]
+    title, time = browser.evaluate_in_kernel(page, TRUTH)[0]
     page.wait_for_function(PRESENT, arg=[title, time, True, "false"])
 
 
 def failures(page: Any) -> int:
     """How often httpd has failed, in the kernel of the page."""
-    return int(browser.ask(page, "len(session.timeline().fail_counts)"))
+    return int(browser.evaluate_in_kernel(page, "len(session.timeline().fail_counts)"))
 
 
 def survives(page: Any) -> None:

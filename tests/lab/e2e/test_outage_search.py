@@ -2,7 +2,7 @@
 
 import pytest
 
-from hasim.i18n import say
+from hasim.i18n import translate
 from scripts import browser
 from tests.lab.journey import Journey
 
@@ -16,12 +16,12 @@ def test_what_takes_it_down_is_found_and_played(journey: Journey) -> None:
     assert page.locator(".hasim-weak-find").bounding_box()["y"] < 700  # in sight without scrolling
     page.focus(".hasim-weak-find")
     page.keyboard.press("Enter")
-    happens = say("check.event.cut", "ja", node="node1", other="node2")
+    happens = translate("check.event.cut", "ja", node="node1", other="node2")
     journey.shows(".hasim-weak-finding", happens)
     page.wait_for_function("() => document.activeElement.matches('.hasim-weak-stop')")
     journey.photograph("weakness-found")
     page.keyboard.press("Enter")
-    journey.shows(".hasim-weak-stop", say("weak.go_on", "ja"))
+    journey.shows(".hasim-weak-stop", translate("weak.go_on", "ja"))
     for _ in range(3):  # the failover table, close, the first finding
         page.keyboard.press("Tab")
     page.keyboard.press("Enter")

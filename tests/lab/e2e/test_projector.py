@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from hasim.lab.lesson.demo import names
+from hasim.lab.lesson.demo import list_demos
 from scripts import browser
 
 pytestmark = pytest.mark.browser
@@ -58,16 +58,16 @@ def test_every_scene_is_wholly_in_view(lang: str, journey: Any) -> None:
     page = journey.page
     journey.lab("from hasim.lab import demo", lang=lang)
     found = {}
-    for name in names():
+    for name in list_demos():
         journey.add_cell(f"board = demo({name!r}, lang={lang!r})\nboard")
         page.wait_for_selector(".hasim-whole .hs-picture:visible")
         if lang == "ja":
             page.keyboard.press("b")  # notes in both languages, which take more room
-        last, position, hidden = browser.ask(page, "(len(board.lecture.scenes), 0, False)")
+        last, position, hidden = browser.evaluate_in_kernel(page, "(len(board.lecture.scenes), 0, False)")
         while hidden or position < last:
             page.keyboard.press("PageDown")
             # The key and the query travel separately, so ask until the key has arrived.
-            states = (browser.ask(page, "(board.lecture.position, board.hidden)") for _ in range(2000))
+            states = (browser.evaluate_in_kernel(page, "(board.lecture.position, board.hidden)") for _ in range(2000))
             position, hidden = next(filter((position, hidden).__ne__, states))
             for width, height in SIZES:
                 page.set_viewport_size({"width": width, "height": height})

@@ -40,9 +40,9 @@ def test_kill_cleanup_and_move_update_both_plots(journey: Journey) -> None:
         journey.photograph(f"plot-{action}")
         assert f"httpd: {placement};" in alt
         assert f"httpd on node1: {counts};" in alt
-        assert browser.ask(page, "session.running()['httpd']") == placement.split()[-1:]
+        assert browser.evaluate_in_kernel(page, "session.running()['httpd']") == placement.split()[-1:]
         query = "session.fork('').run('node1', 'crm_failcount -G -r httpd -N node1').stdout"
-        assert f"value={counts[-1]}" in browser.ask(page, query)
+        assert f"value={counts[-1]}" in browser.evaluate_in_kernel(page, query)
         assert page.locator(".hs-plot").bounding_box() == pytest.approx(box, abs=1)
         images.add(read_plot(journey, "src"))
     assert len(images) == 4

@@ -6,15 +6,15 @@ import pytest
 
 from hasim.i18n import LANGUAGES
 from hasim.lab import demo
-from hasim.lab.lesson.demo import names
-from hasim.lab.model.lecture import Scene
+from hasim.lab.lesson.demo import list_demos
+from hasim.lab.model.lecture import LectureScene
 from hasim.session import Session
 from tests.support.lesson_runner import LESSONS
 
-ALL = names()
+ALL = list_demos()
 
 
-def script(name: str) -> tuple[Session, list[Scene]]:
+def script(name: str) -> tuple[Session, list[LectureScene]]:
     """A fresh session, and the scenes."""
     board = demo(name, lang="en")
     return board.session, board.lecture.scenes
@@ -30,12 +30,12 @@ def test_a_lecture_has_few_scenes_with_a_note_in_each_language(name: str) -> Non
     assert 4 <= len(scenes) <= 8
     for scene in scenes:
         assert set(LANGUAGES) == set(scene.note)
-        assert scene.text("ja") != scene.text("en")
-        assert not scene.text("ja").isascii()
-        assert len(scene.text("en").split()) <= 18
-        assert len(scene.text("ja")) <= 50
+        assert scene.get_note("ja") != scene.get_note("en")
+        assert not scene.get_note("ja").isascii()
+        assert len(scene.get_note("en").split()) <= 18
+        assert len(scene.get_note("ja")) <= 50
     assert any(scene.hide for scene in scenes)
-    assert all("?" in scene.text("en") for scene in scenes if scene.hide)
+    assert all("?" in scene.get_note("en") for scene in scenes if scene.hide)
 
 
 @pytest.mark.parametrize("name", ALL)
@@ -44,11 +44,11 @@ def test_a_lecture_plays_to_its_end_as_it_is_told(name: str) -> None:
     checked = 0
     for scene in scenes:
         for row in scene.inputs:
-            result = session.input(row).result
+            result = session.apply(row).result
             assert bool(row.get("fails")) == bool(result.exit), (row, result.stderr)
             if "running" in row:
                 expected: dict[str, Any] = dict(row["running"])
-                assert {each: session.running()[each] for each in expected} == expected, scene.text("en")
+                assert {each: session.running()[each] for each in expected} == expected, scene.get_note("en")
                 checked += 1
     session.settle()
     assert checked or not session.running()
@@ -57,8 +57,8 @@ def test_a_lecture_plays_to_its_end_as_it_is_told(name: str) -> None:
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_the_board_speaks_the_language_of_the_class(lang: str) -> None:
     board = demo("05-scores", lang=lang)
-    board.lecture.next()
-    assert board.lecture.note == {lang: board.lecture.scenes[0].text(lang)}
+    board.lecture.next_scene()
+    assert board.lecture.note == {lang: board.lecture.scenes[0].get_note(lang)}
     assert board.session.lang == lang
 
 

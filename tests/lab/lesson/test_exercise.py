@@ -4,14 +4,14 @@ from pathlib import Path
 
 import pytest
 
-from hasim.course import grade
-from hasim.export.report import report
-from hasim.lab.lesson.exercise import ExercisePanel, exercise, recalled
+from hasim.course import grade_session
+from hasim.export.report import render_report
+from hasim.lab.lesson.exercise import ExercisePanel, exercise, parse_result
 from hasim.lab.model import autosave_path
-from hasim.lab.model.equivalent_commands import last_command
+from hasim.lab.model.equivalent_commands import find_last_equivalents
 from hasim.lab.panels import terminal
-from hasim.lab.panels.events import happenings
-from hasim.lab.widgets.history_list import inputs_html
+from hasim.lab.panels.events import iter_event_rows
+from hasim.lab.widgets.history_list import render_history
 from tests.support.exercise_cases import cases
 
 
@@ -27,7 +27,7 @@ def test_a_task_shows_its_goals_and_the_hint(lang: str, hint: str) -> None:
     assert 2 == page(panel).count("✘ ") - 1
     assert hint in page(panel)
     for each in cases()["failover/bring-back"].right:
-        panel.session.input(each)
+        panel.session.apply(each)
     assert panel.check().done
     assert 6 == page(panel).count("✔ ")
 
@@ -38,14 +38,20 @@ def test_nothing_on_the_board_tells_what_was_broken(name: str) -> None:
     session = board.session
     for key in ("terminal", "events", "travel"):
         board.drawer.open(key)
-    assert [terminal.transcript(session, node) for node in session.nodes] == ["", ""]
-    assert [terminal.history(session, node) for node in session.nodes] == [(), ()]
-    assert list(happenings(session)) == []
-    assert last_command(session) == ()
-    assert "crm " not in inputs_html(session, "en", board.moments)
-    assert "crm " not in report(session, "en").partition('<section id="file"')[0]
+    assert [terminal.format_transcript(session, node) for node in session.nodes] == ["", ""]
+    assert [terminal.list_command_history(session, node) for node in session.nodes] == [(), ()]
+    assert list(iter_event_rows(session)) == []
+    assert find_last_equivalents(session) == ()
+    assert "crm " not in render_history(session, "en", board.notable_events)
+    assert "crm " not in render_report(session, "en").partition('<section id="file"')[0]
     start = session.world
-    for back in (board.undo, board.reset, board.unfold, lambda: board.travel(-1), lambda: board.jump(forth=False)):
+    for back in (
+        board.undo,
+        board.reset,
+        board.split_last_wait,
+        lambda: board.seek(-1),
+        lambda: board.seek_notable(forth=False),
+    ):
         back()
         assert board.session.world is start
 
@@ -54,7 +60,7 @@ def test_start_over_takes_everything_back() -> None:
     panel = exercise("failover/bring-back", lang="en")
     start = panel.session.world
     panel.session.run("node1", "crm node standby node2")
-    panel.again()
+    panel.restart()
     assert panel.session.world is start
     assert "" == page(panel)
 
@@ -82,7 +88,7 @@ def test_an_unknown_exercise_is_named_with_those_there_are() -> None:
 def test_a_fault_is_shown_where_the_verdict_would_stand(monkeypatch: pytest.MonkeyPatch) -> None:
     panel = exercise("failover/bring-back", lang="en")
     monkeypatch.setattr(panel, "exercise", None)
-    panel._guarded(panel.check)
+    panel._handle_click(panel.check)
     assert "AttributeError" in page(panel)
 
 
@@ -106,9 +112,9 @@ def test_an_answer_is_in_the_autosave_and_is_graded(tmp_path: Path, monkeypatch:
     assert panel._answers is not None
     panel._answers.value = "nowhere"
     (file,) = tmp_path.glob("*.jsonl")
-    assert grade("hanako", file.read_text(encoding="utf-8")).done
+    assert grade_session("hanako", file.read_text(encoding="utf-8")).done
     panel._answers.value = "node2"
-    assert "restarted-in-place" == grade("hanako", file.read_text(encoding="utf-8")).misconception
+    assert "restarted-in-place" == grade_session("hanako", file.read_text(encoding="utf-8")).misconception
 
 
 @pytest.fixture
@@ -119,7 +125,7 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 def cell(name: str, lang: str = "en") -> ExercisePanel:
     """The panel of an exercise when its cell is run, perhaps again."""
-    autosave_path._made.clear()
+    autosave_path._boards_per_cell.clear()
     return exercise(name, lang=lang)
 
 
@@ -129,16 +135,16 @@ def test_a_cell_that_runs_again_shows_the_exercise_as_it_was_left(folder: Path, 
     panel = cell(name, lang)
     assert told not in page(panel)
     for each in cases()[name].right:
-        panel.session.input(each)
+        panel.session.apply(each)
     solved = panel.check()
     assert solved.done
     again = cell(name, lang)
-    assert (again.verdict, again.session.world) == (solved, panel.session.world)
+    assert (again.result, again.session.world) == (solved, panel.session.world)
     assert told in page(again)
-    again.again()
-    assert again.session.world == again.session.origin
+    again.restart()
+    assert again.session.world == again.session.initial_world
     anew = cell(name, lang)
-    assert (anew.verdict, anew.session.history) == (None, ())
+    assert (anew.result, anew.session.history) == (None, ())
     assert len(list(folder.glob("*.hasim.jsonl"))) == 1
 
 
@@ -147,28 +153,28 @@ def test_a_cell_that_runs_again_shows_the_answer_and_whether_it_was_right(folder
     assert panel._answers is not None
     panel._answers.value = "node2"
     unchecked = cell("failover/one-more")
-    assert (unchecked.answer, unchecked.verdict) == ("node2", None)
+    assert (unchecked.answer, unchecked.result) == ("node2", None)
     assert unchecked._answers is not None
     assert unchecked._answers.value == "node2"
     wrong = unchecked.check()
     checked = cell("failover/one-more")
-    assert (checked.answer, checked.verdict) == ("node2", wrong)
+    assert (checked.answer, checked.result) == ("node2", wrong)
     assert checked._answers is not None
     checked._answers.value = "nowhere"
-    assert cell("failover/one-more").verdict is None
+    assert cell("failover/one-more").result is None
 
 
 def test_a_session_that_cannot_be_played_to_its_end_has_no_verdict(folder: Path) -> None:
     panel = cell("failover/bring-back")
     for each in cases()["failover/bring-back"].right:
-        panel.session.input(each)
+        panel.session.apply(each)
     panel.check()
     (file,) = folder.glob("*.hasim.jsonl")
     head, *rest = file.read_text(encoding="utf-8").splitlines()
     file.write_text("\n".join([head, *rest[:-1], '{"wait": "long"}', ""]), encoding="utf-8")
-    assert cell("failover/bring-back").verdict is None
+    assert cell("failover/bring-back").result is None
 
 
 @pytest.mark.parametrize("kept", [None, "done", [], {}, {"marks": [1]}, {"marks": [["a", True]]}])
 def test_nonsense_among_kept_verdicts_is_left_out(kept: object) -> None:
-    assert recalled(kept) is None
+    assert parse_result(kept) is None

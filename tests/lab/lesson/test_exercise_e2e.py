@@ -2,7 +2,7 @@
 
 import pytest
 
-from hasim.i18n import say
+from hasim.i18n import translate
 from tests.lab.journey import Journey
 from tests.support.exercise_cases import cases
 
@@ -23,14 +23,14 @@ def test_shift_enter_after_a_check_keeps_the_solution(journey: Journey) -> None:
     solution = [dict(each) for each in cases()["incidents/network-is-fine"].right]
     journey.add_cell(f"for each in {solution!r}:\n    panel.session.input(each)")
     page.click(".hasim-exercise-check")  # which makes the exercise's own cell the active one
-    done = page.locator(".hasim-verdict", has_text=say("exercise.done", "en"))
+    done = page.locator(".hasim-verdict", has_text=translate("exercise.done", "en"))
     done.wait_for()
     page.keyboard.press("Shift+Enter")
-    done.filter(has_text=say("exercise.left", "en")).wait_for()
+    done.filter(has_text=translate("exercise.left", "en")).wait_for()
     journey.runs("httpd", "node1")
     journey.photograph("exercise-again")
     page.click(".hasim-exercise-again")
-    journey.lacks(".hasim-exercise", say("exercise.done", "en"))
+    journey.lacks(".hasim-exercise", translate("exercise.done", "en"))
     page.locator(".hasim-stage", has_text="httpd").wait_for()
     page.wait_for_selector("button.hasim-act-undo:disabled:visible")
 

@@ -4,8 +4,8 @@ import json
 
 import pytest
 
-from hasim.course import Question, Task, find
-from hasim.i18n import say
+from hasim.course import QuizExercise, TaskExercise, get_exercise
+from hasim.i18n import translate
 from tests.lab.journey import Journey
 from tests.support.lesson_runner import NOTEBOOKS
 
@@ -20,9 +20,9 @@ def cells(lang: str) -> dict[str, str]:
 
 def hint(exercise: str, slip: str, lang: str) -> str:
     """The hint of a misconception, in the learner's language."""
-    found = find(exercise)
-    assert isinstance(found, Task | Question)
-    return next(each.hint.render(lang, {}) for each in found.slips if each.name == slip)
+    found = get_exercise(exercise)
+    assert isinstance(found, TaskExercise | QuizExercise)
+    return next(each.hint.render(lang, {}) for each in found.misconceptions if each.name == slip)
 
 
 @pytest.mark.browser
@@ -51,7 +51,10 @@ def solve(journey: Journey, lang: str) -> None:
     """The task: first with too small a number, then with one that wins."""
     panel = journey.page.locator(".hasim-exercise").last
     verdict = panel.locator(".hasim-verdict")
-    for wish, text in ((100, hint("scores/home", "outbid", lang)), (300, say("exercise.done", lang, met=4, of=4))):
+    for wish, text in (
+        (100, hint("scores/home", "outbid", lang)),
+        (300, translate("exercise.done", lang, met=4, of=4)),
+    ):
         journey.add_cell(f"%%on node1\ncrm -F configure delete home\ncrm configure location home db {wish}: node1")
         panel.locator(".hasim-exercise-check").click()
         verdict.filter(has_text=text).wait_for()
@@ -61,7 +64,7 @@ def solve(journey: Journey, lang: str) -> None:
 def answer(journey: Journey, lang: str) -> None:
     """The question: first a misreading, then the truth."""
     panel = journey.page.locator(".hasim-exercise").last
-    wrong, right = hint("scores/sum", "infinity-always-wins", lang), say("exercise.right", lang)
+    wrong, right = hint("scores/sum", "infinity-always-wins", lang), translate("exercise.right", lang)
     for node, text in (("node3", wrong), ("node2", right)):
         panel.locator("button", has_text=node).click()
         panel.locator(".hasim-exercise-check").click()

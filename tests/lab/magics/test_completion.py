@@ -56,10 +56,10 @@ def test_python_cells_are_left_alone(shell: InteractiveShell) -> None:
 def test_help_on_the_word_at_the_cursor(session: Session, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(current.CURRENT, "session", session)
     cell = "%%on node1\ncrm_mon -1 --inactive"
-    assert "resources that run nowhere" in completion.inspected(cell, len(cell) - 3)
-    assert "--fence-history" in completion.inspected(cell, len("%%on node1\ncrm_"))
-    assert "rsc" in completion.inspected("%%on node1\ncrm resource move", len("%%on node1\ncrm resource mo"))
-    assert completion.inspected("print(1)", 3) == ""
+    assert "resources that run nowhere" in completion.get_help(cell, len(cell) - 3)
+    assert "--fence-history" in completion.get_help(cell, len("%%on node1\ncrm_"))
+    assert "rsc" in completion.get_help("%%on node1\ncrm resource move", len("%%on node1\ncrm resource mo"))
+    assert completion.get_help("print(1)", 3) == ""
 
 
 class Kernel:
@@ -72,7 +72,7 @@ class Kernel:
 def test_the_kernel_gives_that_help_and_else_its_own(session: Session, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(current.CURRENT, "session", session)
     kernel: Any = Kernel()
-    completion._help_from(kernel)
+    completion._patch_inspect(kernel)
     said = kernel.do_inspect("%%on node1\ncrm_mon", 13, 0)
     assert said["found"]
     assert "crm_mon" in said["data"]["text/plain"]
@@ -89,7 +89,7 @@ class BrowserKernel:
 
 def test_help_in_a_browsers_kernel_and_in_one_that_gives_none(shell: InteractiveShell) -> None:
     kernel = BrowserKernel()
-    completion._help_from(kernel)
+    completion._patch_inspect(kernel)
     assert kernel.inspect("%%on node1\ncrm_mon", 13, 0)["found"]
     assert "print" == kernel.inspect("print", 2, 0)["asked"]
-    completion._help_from(object())
+    completion._patch_inspect(object())

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 from IPython.core.error import UsageError
 
-from hasim.course.predictions import Judged, Prediction
+from hasim.course.predictions import GradedPrediction, Prediction
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board
 from hasim.lab.magics import predict
@@ -36,7 +36,7 @@ def test_each_node_sees_whom_it_hears(start: Session) -> None:
 def test_without_a_learner_the_cell_runs_and_tells(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], line: str, ends: Any, lang: str
 ) -> None:
-    monkeypatch.setenv(predict.ASKING, "off")
+    monkeypatch.setenv(predict.PREDICT_ENV_VAR, "off")
     ran: list[str] = []
     monkeypatch.setattr(predict, "_run", ran.append)
     Board(Session("tutorial", lang=lang))
@@ -57,7 +57,7 @@ def test_a_split_brain_can_be_foretold(nodes: list[str]) -> None:
     right = []
     for answer in choices:
         said = Prediction("where", "db", "", answer, session.time)
-        right += [choices[answer]] if Judged(said, said.truth(session), session.time).hit else []
+        right += [choices[answer]] if GradedPrediction(said, said.truth(session), session.time).hit else []
     assert right == ["node1 and node2" if len(nodes) == 2 else "several nodes at once"]
 
 
@@ -72,17 +72,17 @@ def test_a_cell_that_asks_again_has_not_run(start: Session, monkeypatch: pytest.
     monkeypatch.setattr(predict, "_run", ran.append)
     Board(start.fork(""))
     for cell, before in (("a", []), ("a", []), ("b", ["cell a"])):
-        monkeypatch.setattr(predict, "cell_id", lambda cell=cell: cell)
+        monkeypatch.setattr(predict, "get_cell_id", lambda cell=cell: cell)
         predict.predict("where httpd", f"cell {cell}")
         assert ran == before
-    monkeypatch.setattr(predict, "cell_id", lambda: "c")
-    predict.finish()
+    monkeypatch.setattr(predict, "get_cell_id", lambda: "c")
+    predict.run_pending_cell()
     assert ran == ["cell a", "cell b"]
 
 
 @pytest.mark.browser
 def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(journey: Any) -> None:
-    page, press = journey.page, journey.page.keyboard.press
+    page, press = journey.page, journey.page.keyboard.toggle
     page.set_viewport_size({"width": 1280, "height": 720})
     journey.lesson("01-failover.ipynb", "en")
     explained = page.get_by_text("That was a failover")
@@ -95,7 +95,7 @@ def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(journey: Any) -> N
         question.wait_for()
         press("Shift+Enter")
         page.wait_for_selector(".hasim-asking:focus")
-        assert browser.ask(page, "session.running()['httpd']") == [node]
+        assert browser.evaluate_in_kernel(page, "session.running()['httpd']") == [node]
         if node == "node1":
             assert not explained.is_visible()
             question.get_by_role("button", name=right, exact=True).click()
@@ -124,7 +124,7 @@ def test_shift_enter_goes_on_where_jupyterlab_lacks_the_extension(journey: Any) 
     source = ""
     while not source.startswith("%%predict"):
         source = page.evaluate("window.jupyterapp.shell.currentWidget.content.activeCell.model.sharedModel.getSource()")
-        browser.command(page, "notebook:run-cell-and-select-next")
+        browser.run_lab_command(page, "notebook:run-cell-and-select-next")
         page.wait_for_function(browser.READY)
     question.get_by_role("button", name="node1", exact=True).click()
     page.locator(".hasim-predict [role=status]").wait_for()

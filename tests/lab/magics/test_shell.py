@@ -5,7 +5,7 @@ from IPython.core.error import UsageError
 from IPython.core.interactiveshell import InteractiveShell
 
 from hasim.lab import Board, check, use
-from hasim.lab.kernel import CURRENT, NoSession
+from hasim.lab.kernel import CURRENT, NoSessionError
 from hasim.lab.magics import shell as magics
 from hasim.session import Session
 
@@ -45,9 +45,9 @@ def test_a_command_given_in_any_way_moves_the_board_of_its_session(start: Sessio
     boards = [Board(start.fork("")) for _ in range(2)]
     boards[0].session.run("node1", "hostname")
     boards[1].session.fault("power-off", node="node2")
-    assert [each.behind for each in boards] == [True, True]
-    magics.follow()
-    assert [each.behind for each in boards] == [False, False]
+    assert [each.is_stale for each in boards] == [True, True]
+    magics.post_run_cell()
+    assert [each.is_stale for each in boards] == [False, False]
     magics.on("node1", "crm node standby node1")
     assert boards[1].outcome.lines == ["[root@node1 ~]# crm node standby node1"]
 
@@ -63,7 +63,7 @@ def test_a_command_that_python_does_not_understand_is_told_its_place(
     shell = InteractiveShell()
     result = shell.run_cell(cell)
     capsys.readouterr()
-    magics.follow(result)
+    magics.post_run_cell(result)
     assert ("%%on node1" in capsys.readouterr().out) == hinted
 
 
@@ -81,7 +81,7 @@ def test_a_file_needs_a_path(session: Session) -> None:
 
 def test_without_a_session_the_learner_is_told(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(CURRENT, "session", None)
-    with pytest.raises(NoSession):
+    with pytest.raises(NoSessionError):
         magics.on("node1", "hostname")
 
 

@@ -10,26 +10,26 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from hasim.course.predictions import Ledger, Prediction
+from hasim.course.predictions import Prediction, PredictionLog
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board
 from hasim.lab import notebook as output
 from hasim.lab.model import autosave_path as autosave_place
-from hasim.lab.model.autosave import Autosave, _open, kept
-from hasim.lab.model.autosave_path import place
-from hasim.lab.model.controller import Verbs
+from hasim.lab.model.autosave import Autosave, _autosaves_by_path, build_saved_state
+from hasim.lab.model.autosave_path import choose_autosave_path
+from hasim.lab.model.controller import BoardController
 from hasim.session import Session
 
 
 @pytest.fixture
 def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> str:
-    monkeypatch.setattr(autosave_place, "_made", {})
+    monkeypatch.setattr(autosave_place, "_boards_per_cell", {})
     return str(tmp_path)
 
 
 def make(folder: str, scenario: str = "bare", lang: str = "en") -> Board:
     """A Board as a new kernel would make it."""
-    autosave_place._made.clear()
+    autosave_place._boards_per_cell.clear()
     return Board(Session(scenario, lang=lang), autosave=folder)
 
 
@@ -38,8 +38,8 @@ def files(folder: str) -> list[str]:
 
 
 def bar(board: Board) -> str:
-    assert board._bar is not None
-    return str(board._bar._text.value)
+    assert board._autosave_bar is not None
+    return str(board._autosave_bar._text.value)
 
 
 def test_nothing_is_kept_outside_a_notebook_unless_asked_for(folder: str) -> None:
@@ -67,10 +67,10 @@ def test_a_board_made_again_offers_to_resume(folder: str, lang: str) -> None:
     again = make(folder, lang=lang)
     assert again.session.history == ()
     assert {"en": "2 inputs were kept", "ja": "入力 2 件"}[lang] in bar(again)
-    assert again._bar is not None
-    again._bar._resume()
+    assert again._autosave_bar is not None
+    again._autosave_bar._resume()
     assert bar(again) == ""
-    assert (len(again.session.history), len(again.session.future)) == (1, 1)
+    assert (len(again.session.history), len(again.session.redo_stack)) == (1, 1)
     assert again.session.dumps() == board.session.dumps()
     again.session.wait(3)
     (name,) = files(folder)
@@ -81,55 +81,55 @@ def test_all_branches_come_back(folder: str) -> None:
     board = make(folder)
     for seconds in (1, 2, 3):
         board.session.wait(seconds)
-    board.travel(1)
-    board.fork("other")
+    board.seek(1)
+    board.fork_branch("other")
     board.session.wait(9)
-    board.travel(1)
-    board.switch("main")
+    board.seek(1)
+    board.switch_branch("main")
     again = make(folder)
-    assert again._bar is not None
-    again._bar._resume()
+    assert again._autosave_bar is not None
+    again._autosave_bar._resume()
     assert again.branches.names == ("main", "other")
     for name in ("main", "other"):
-        again.switch(name)
-        board.switch(name)
+        again.switch_branch(name)
+        board.switch_branch(name)
         assert again.session.dumps() == board.session.dumps()
-        assert [step.input for step in again.session.future] == [step.input for step in board.session.future]
+        assert [step.input for step in again.session.redo_stack] == [step.input for step in board.session.redo_stack]
     again.session.wait(5)
     third = make(folder)
     assert third.autosave is not None
-    assert third.autosave.offer is not None
-    assert third.autosave.offer.shown == "other"
+    assert third.autosave.resumable is not None
+    assert third.autosave.resumable.current_name == "other"
 
 
 def test_predictions_come_back_too(folder: str) -> None:
     board = make(folder, "tutorial")
-    board.ledger.note(Prediction("where", "httpd", "", "node2", 0.0))
+    board.prediction_log.add(Prediction("where", "httpd", "", "node2", 0.0))
     board.session.wait(1)
-    board.ledger.reveal(board.session)
-    board.ledger.note(Prediction("fail_count", "httpd", "node1", "3", 1.0))
+    board.prediction_log.reveal(board.session)
+    board.prediction_log.add(Prediction("fail_count", "httpd", "node1", "3", 1.0))
     again = make(folder, "tutorial")
-    assert again._bar is not None
-    again._bar._resume()
-    assert again.ledger.judged == board.ledger.judged != []
-    assert again.ledger.waiting == board.ledger.waiting != ()
+    assert again._autosave_bar is not None
+    again._autosave_bar._resume()
+    assert again.prediction_log.graded == board.prediction_log.graded != []
+    assert again.prediction_log.pending == board.prediction_log.pending != ()
     again.open(Session("bare"))
-    assert (again.ledger.judged, again.ledger.waiting) == ([], ())
+    assert (again.prediction_log.graded, again.prediction_log.pending) == ([], ())
 
 
 def test_nonsense_among_kept_predictions_is_left_out() -> None:
-    ledger = Ledger()
-    ledger.recall([1, [], ["where", "a"], ["where", "a", "", "n", "late"], ["where", "a", "", "n", 2], None])
-    ledger.recall("x")
-    assert [each.resource for each in ledger.waiting] == ["a"]
+    ledger = PredictionLog()
+    ledger.load_json([1, [], ["where", "a"], ["where", "a", "", "n", "late"], ["where", "a", "", "n", 2], None])
+    ledger.load_json("x")
+    assert [each.resource for each in ledger.pending] == ["a"]
 
 
 def test_starting_afresh_keeps_the_earlier_session_in_a_file_of_its_own(folder: str) -> None:
     board = make(folder)
     board.session.wait(1)
     again = make(folder)
-    assert again._bar is not None
-    again._bar._afresh()
+    assert again._autosave_bar is not None
+    again._autosave_bar._decline()
     again.session.wait(7)
     first, second = files(folder)
     assert "earlier-1" in second or "earlier-1" in first
@@ -156,7 +156,7 @@ def test_running_all_cells_again_makes_no_second_file(folder: str) -> None:
     again = make(folder)
     again.session.wait(1)
     assert again.autosave is not None
-    assert again.autosave.offer is not None
+    assert again.autosave.resumable is not None
     again.session.wait(2)
     again.refresh()
     assert bar(again) == ""
@@ -166,7 +166,7 @@ def test_running_all_cells_again_makes_no_second_file(folder: str) -> None:
 
 
 def test_another_start_in_the_same_cell_is_offered_and_set_aside(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(autosave_place, "_cell", lambda head: ("cell", "run"))
+    monkeypatch.setattr(autosave_place, "_identify_cell", lambda head: ("cell", "run"))
     board = make(folder)
     board.session.wait(1)
     other = make(folder, "two-servers")
@@ -183,13 +183,13 @@ def test_another_start_in_the_same_cell_is_offered_and_set_aside(folder: str, mo
 def test_resuming_a_session_that_began_differently_brings_its_machines(
     folder: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(autosave_place, "_cell", lambda head: ("cell", "run"))
+    monkeypatch.setattr(autosave_place, "_identify_cell", lambda head: ("cell", "run"))
     board = make(folder)
     board.open(Session("two-servers", nodes=["a", "b", "c"]))
     board.power("b", False)
     again = make(folder)
-    assert again._bar is not None
-    again._bar._resume()
+    assert again._autosave_bar is not None
+    again._autosave_bar._resume()
     assert again.session.nodes == ("a", "b", "c")
     assert again.session.history[0].input.to_json() == {"fault": "power-off", "node": "b"}
     again.power("b", True)
@@ -226,8 +226,8 @@ def test_inputs_that_cannot_be_played_again_are_set_aside(folder: str) -> None:
     text = '{"hasim": 1, "scenario": "bare", "lang": "en"}\n{"at": "nobody", "run": "ls"}\n'
     Path(folder, name).write_text(text, encoding="utf-8")
     again = make(folder)
-    assert again._bar is not None
-    again._bar._resume()
+    assert again._autosave_bar is not None
+    again._autosave_bar._resume()
     assert "nobody" in bar(again)
     assert again.session.history == ()
     again.session.wait(2)
@@ -241,8 +241,8 @@ def test_a_torn_last_line_is_left_out_and_told(folder: str) -> None:
     with Path(folder, name).open("a") as file:
         file.write('{"at": "node1", "ru')
     again = make(folder)
-    assert again._bar is not None
-    again._bar._resume()
+    assert again._autosave_bar is not None
+    again._autosave_bar._resume()
     assert "was not finished" in bar(again)
     assert again.session.dumps() == board.session.dumps()
 
@@ -271,31 +271,31 @@ def test_kernels_of_one_notebook_lose_nothing_of_each_other(steps: list[tuple[in
                 case "undo":
                     verbs.undo()
                 case "fork":
-                    verbs.fork(f"{number} {len(verbs.branches.names)}")
-                    autosave.follow()
+                    verbs.fork_branch(f"{number} {len(verbs.branches.names)}")
+                    autosave.watch_branches()
                 case "resume":
                     autosave.resume(lambda done, of: None)
-                    autosave.follow()
+                    autosave.watch_branches()
                 case "afresh":
-                    autosave.afresh()
+                    autosave.decline_resume()
         for verbs, autosave in kernels:
-            now = kept(verbs.branches, verbs.session.head)
-            if autosave.offer is None and now.shown.done:
-                assert autosave.stopped == ""
-                assert now.text() in [each.read_text(encoding="utf-8") for each in Path(folder).iterdir()]
+            now = build_saved_state(verbs.branches, verbs.session.header)
+            if autosave.resumable is None and now.current.done:
+                assert autosave.error == ""
+                assert now.dumps() in [each.read_text(encoding="utf-8") for each in Path(folder).iterdir()]
 
 
-def kernel(path: str) -> tuple[Verbs, Autosave]:
+def kernel(path: str) -> tuple[BoardController, Autosave]:
     """A Board's session and its autosave, as in a kernel that knows nothing of any other."""
-    _open.clear()
-    verbs = Verbs(Session("bare"), "en")
-    return verbs, Autosave(verbs, path, Ledger())
+    _autosaves_by_path.clear()
+    verbs = BoardController(Session("bare"), "en")
+    return verbs, Autosave(verbs, path, PredictionLog())
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_a_board_says_that_another_kernel_has_the_file(folder: str, lang: str) -> None:
     board = make(folder, lang=lang)
-    _open.clear()
+    _autosaves_by_path.clear()
     other = make(folder, lang=lang)
     board.session.wait(1)
     other.session.wait(2)
@@ -316,8 +316,8 @@ def test_what_a_later_hasim_cannot_play_is_left_out_and_told(folder: str) -> Non
     file.write_text(file.read_text(encoding="utf-8").replace('"wait": 2', '"wait": "two"'), encoding="utf-8")
     text = file.read_text(encoding="utf-8")
     again = make(folder)
-    assert again._bar is not None
-    again._bar._resume()
+    assert again._autosave_bar is not None
+    again._autosave_bar._resume()
     assert [step.input.to_json() for step in again.session.history] == [{"wait": 1}]
     assert "up to its input 1" in bar(again)
     assert text in [Path(folder, each).read_text(encoding="utf-8") for each in files(folder)]
@@ -332,8 +332,8 @@ def test_a_session_that_goes_differently_now_says_so(folder: str) -> None:
     first, second, third = file.read_text(encoding="utf-8").splitlines()
     file.write_text("\n".join([first, second, third.replace(third[-10:-2], "00000000"), ""]), encoding="utf-8")
     again = make(folder)
-    assert again._bar is not None
-    again._bar._resume()
+    assert again._autosave_bar is not None
+    again._autosave_bar._resume()
     assert "From input 2 on" in bar(again)
 
 
@@ -365,7 +365,7 @@ def where(monkeypatch: pytest.MonkeyPatch, folder: str, notebook: str, cell: str
     for module in (autosave_place, output):
         monkeypatch.setattr(module, "get_ipython", lambda: Shell(cell, run, folder))
     monkeypatch.setenv("JPY_SESSION_NAME", notebook)
-    return place(None, HEAD)
+    return choose_autosave_path(None, HEAD)
 
 
 def test_the_file_is_beside_the_notebook_and_named_after_its_cell(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -381,7 +381,7 @@ def test_the_file_is_beside_the_notebook_and_named_after_its_cell(folder: str, m
         where(monkeypatch, folder, "en/02-quorum.ipynb", "a", "4"),
     ]
     assert len({first, *others}) == 4
-    monkeypatch.setattr(autosave_place, "_made", {})  # the kernel was restarted
+    monkeypatch.setattr(autosave_place, "_boards_per_cell", {})  # the kernel was restarted
     assert where(monkeypatch, folder, "en/01-failover.ipynb", "a", "9") == first
 
 
@@ -405,8 +405,8 @@ def test_notebooks_of_one_name_do_not_meet_in_a_shared_folder(folder: str, monke
 def test_it_can_be_switched_off(folder: str, monkeypatch: pytest.MonkeyPatch, setting: str) -> None:
     monkeypatch.setenv("HASIM_AUTOSAVE", setting)
     assert where(monkeypatch, folder, "a.ipynb", "a", "1") is None
-    assert place(False, HEAD) is None
-    assert place(True, HEAD) is not None
+    assert choose_autosave_path(False, HEAD) is None
+    assert choose_autosave_path(True, HEAD) is not None
 
 
 def test_in_voila_nothing_is_kept_unless_asked_for(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:

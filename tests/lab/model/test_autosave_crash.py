@@ -15,7 +15,7 @@ import pytest
 
 from hasim.lab import Board
 from hasim.lab.model import autosave_path as autosave_place
-from hasim.lab.model.autosave import retraces
+from hasim.lab.model.autosave import is_prefix_of
 from hasim.session import Session, autosave_journal
 
 pytestmark = [
@@ -44,19 +44,19 @@ def do(session: Session, deed: str, number: int) -> None:
     elif deed == "wait":
         session.wait(number)
     elif deed == "travel":
-        session.travel(number)
+        session.seek(number)
     else:
         getattr(session, deed)()
 
 
 def state(session: Session) -> State:
-    done, undone = ([step.input.to_json() for step in steps] for steps in (session.history, session.future))
+    done, undone = ([step.input.to_json() for step in steps] for steps in (session.history, session.redo_stack))
     return tuple(done), tuple(undone)
 
 
 def live(start: Session, folder: str, seed: int, said: int) -> None:
     """The life of a process: it says after each deed that it has finished it."""
-    autosave_place._made.clear()
+    autosave_place._boards_per_cell.clear()
     board = Board(start.fork(""), autosave=folder)
     for deed, number in deeds(seed):
         do(board.session, deed, number)
@@ -77,8 +77,8 @@ def test_a_process_killed_at_200_random_moments_loses_nothing(tmp_path: Path) ->
         before = _after(start, seed, finished)
         next_one = _after(start, seed, finished + 1)
         found = _kept(folder)
-        torn += found is not None and found.cut
-        done = ((), ()) if found is None else found.courses[found.shown]
+        torn += found is not None and found.is_truncated
+        done = ((), ()) if found is None else found.branches[found.current_name]
         assert done in (before, next_one), f"kill {number}, seed {seed}: {finished} deeds were finished"
         if number % 20 == 0 and found is not None:
             _resumes(start, str(folder), done)
@@ -110,20 +110,20 @@ def _after(start: Session, seed: int, count: int) -> State:
     return state(session)
 
 
-def _kept(folder: Path) -> autosave_journal.Found | None:
+def _kept(folder: Path) -> autosave_journal.JournalContents | None:
     files = list(folder.rglob("*.hasim.jsonl"))
     assert len(files) <= 1
-    return autosave_journal.find(files[0].read_text(encoding="utf-8")) if files else None
+    return autosave_journal.parse_journal(files[0].read_text(encoding="utf-8")) if files else None
 
 
 def _resumes(start: Session, folder: str, expected: State) -> None:
     """A new Board offers it, and resuming leads there."""
-    autosave_place._made.clear()
+    autosave_place._boards_per_cell.clear()
     board = Board(start.fork(""), autosave=folder)
     if expected == ((), ()):
         return
-    assert board._bar is not None
-    board._bar._resume()
+    assert board._autosave_bar is not None
+    board._autosave_bar._resume()
     assert state(board.session) == expected
 
 
@@ -219,6 +219,7 @@ def test_the_two_halves_of_this_test_agree() -> None:
     start = Session("bare")
     states = [_after(start, 1, count) for count in range(12)]
     assert len({json.dumps(each) for each in states}) > 6
-    assert not retraces(
-        autosave_journal.Kept({}, autosave_journal.Course("")), autosave_journal.Found({}, "", {"": ((), ())})
+    assert not is_prefix_of(
+        autosave_journal.SavedState({}, autosave_journal.BranchLog("")),
+        autosave_journal.JournalContents({}, "", {"": ((), ())}),
     )

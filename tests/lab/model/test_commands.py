@@ -5,8 +5,8 @@ import pytest
 from hasim.i18n import CATALOGUE
 from hasim.lab.panels.commands import KINDS
 from hasim.session import Session
-from hasim.tools.equivalents import Language, equivalents, same_as
-from hasim.tools.equivalents.verbs import CLUSTER, CRM, LOW, NODE, PCS, RESOURCE, Command
+from hasim.tools.equivalents import CommandLanguage, translate_change, translate_runtime_command
+from hasim.tools.equivalents.verbs import CLUSTER_VERBS, CRM, LOW, NODE_VERBS, PCS, RESOURCE_VERBS, Verb
 
 CONFIGURATION = """
 primitive one ocf:pacemaker:Dummy op monitor interval=10s
@@ -29,7 +29,7 @@ NEEDS_A_DEVICE = ("fence",)
 NEEDS_A_STOPPED_NODE = ("delete", "clearstate")
 
 
-def words(kind: str, command: Command) -> dict[str, str]:
+def words(kind: str, command: Verb) -> dict[str, str]:
     target = "two-clone" if command.key in ("promote", "demote") else TARGETS[kind]
     node = "node2" if command.key == "move" else "node1"
     return {**CHOSEN, "target": target, "node": node}
@@ -43,24 +43,24 @@ def session(request: pytest.FixtureRequest) -> Session:
 
 
 def test_the_tables_are_whole() -> None:
-    for kind, table in (("node", NODE), ("resource", RESOURCE), ("cluster", CLUSTER)):
+    for kind, table in (("node", NODE_VERBS), ("resource", RESOURCE_VERBS), ("cluster", CLUSTER_VERBS)):
         assert len({each.key for each in table}) == len(table)
         for each in table:
             assert {f"verb.{kind}.{each.key}", f"verb.{kind}.{each.key}.tip"} <= CATALOGUE.keys()
-            assert each.at in ("", "target", *each.needs)
+            assert each.runs_on in ("", "target", *each.arguments)
 
 
 @pytest.mark.parametrize(("kind", "command"), CASES, ids=[f"{kind}-{each.key}" for kind, each in CASES])
-def test_a_verb_does_the_same_by_each_family_of_tools(session: Session, kind: str, command: Command) -> None:
+def test_a_verb_does_the_same_by_each_family_of_tools(session: Session, kind: str, command: Verb) -> None:
     given = words(kind, command)
-    lines = command.lines(given, session.dialect)
+    lines = command.format_all(given, session.dialect)
     assert lines
     after = {}
     for tool, line in lines.items():
         if tool == PCS and session.dialect == "1.1":
             continue  # said as the pcs of that time has it; the one that can be typed is younger (docs/pcs.md)
         branch = session.fork(tool)
-        result = branch.run(given[command.at] if command.at else "node1", line)
+        result = branch.run(given[command.runs_on] if command.runs_on else "node1", line)
         assert result.exit != 3, result.stderr
         if command.key not in (*NEEDS_A_DEVICE, *NEEDS_A_STOPPED_NODE):
             assert result.exit == 0, (line, result)
@@ -101,8 +101,8 @@ def state(session: Session) -> object:
 def test_what_is_optional_is_left_out_and_what_is_missing_gives_no_command(
     words: dict[str, str], line: str | None
 ) -> None:
-    move = next(each for each in RESOURCE if each.key == "move")
-    assert move.lines(words, "2.1").get(LOW) == line
+    move = next(each for each in RESOURCE_VERBS if each.key == "move")
+    assert move.format_all(words, "2.1").get(LOW) == line
 
 
 BY_ANOTHER_NAME = {
@@ -118,19 +118,19 @@ BY_ANOTHER_NAME = {
 @pytest.mark.parametrize(
     ("kind", "command"), [case for case in CASES if case[1].pcs], ids=[f"{k}-{c.key}" for k, c in CASES if c.pcs]
 )
-def test_pcs_says_what_is_said_of_the_change_itself(kind: str, command: Command) -> None:
+def test_pcs_says_what_is_said_of_the_change_itself(kind: str, command: Verb) -> None:
     session = Session("two-servers", configure=CONFIGURATION)
     given = words(kind, command)
-    lines = command.lines(given, session.dialect)
-    known = same_as(lines[CRM].replace("crm -F", "crm"))
+    lines = command.format_all(given, session.dialect)
+    known = translate_runtime_command(lines[CRM].replace("crm -F", "crm"))
     if not known:
         before = session.cib("node1")
         session.run("node1", lines[CRM])
         after = session.cib("node1")
         assert before is not None
         assert after is not None
-        known = equivalents(before, after)
-    said = [each.line for each in known[Language.PCS] if each.native]
+        known = translate_change(before, after)
+    said = [each.line for each in known[CommandLanguage.PCS] if each.native]
     if said and command.key not in BY_ANOTHER_NAME:
         assert lines[PCS] == " && ".join(said)
     elif said:

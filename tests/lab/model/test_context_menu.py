@@ -4,14 +4,14 @@ import pytest
 
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board
-from hasim.lab.model.context_menu import offers
+from hasim.lab.model.context_menu import list_menu_items
 from hasim.session import Session
 from hasim.views.selection import Selection
-from tests.lab.board_inspection import picks
+from tests.lab.board_inspection import get_selectable
 
 
 def keys(board: Board, pick: str) -> list[str]:
-    return [offer.key for offer in offers(board, Selection.parse(pick))]
+    return [offer.key for offer in list_menu_items(board, Selection.parse(pick))]
 
 
 def test_a_machine_offers_what_fits_its_state(board: Board) -> None:
@@ -25,19 +25,19 @@ def test_a_machine_offers_what_fits_its_state(board: Board) -> None:
         "unplug",
         "why",
     ]
-    board.take("node:node1", "standby")
-    board.take("node:node1", "unplug")
+    board.run_menu_item("node:node1", "standby")
+    board.run_menu_item("node:node1", "unplug")
     assert keys(board, "node:node1") == ["online", "power-off", "broken", "plug", "why"]
-    board.take("node:node1", "power-off")
+    board.run_menu_item("node:node1", "power-off")
     assert keys(board, "node:node1") == ["power-on", "why"]
 
 
 def test_a_resource_is_killed_moved_with_its_group_and_released(board: Board) -> None:
     assert keys(board, "resource:httpd@node1") == ["why", "kill:httpd", "cleanup", "move:node2", "force:node2"]
-    board.take("resource:httpd@node1", "force:node2")
+    board.run_menu_item("resource:httpd@node1", "force:node2")
     assert board.session.running()["httpd"] == ["node2"]
     assert "unmove" in keys(board, "resource:httpd@node2")
-    board.take("resource:httpd@node2", "unmove")
+    board.run_menu_item("resource:httpd@node2", "unmove")
     assert "unmove" not in keys(board, "resource:httpd@node2")
 
 
@@ -48,9 +48,9 @@ def test_paths_and_hosts_are_broken_and_mended(board: Board) -> None:
         ("host:192.168.0.1", "host-down", "host-up"),
     ):
         before = board.session.world.network
-        board.take(pick, broken)
+        board.run_menu_item(pick, broken)
         assert board.session.world.network != before, pick
-        board.take(pick, mended)
+        board.run_menu_item(pick, mended)
         assert board.session.world.network.cuts == before.cuts, pick
         assert board.session.world.network.unreachable == before.unreachable, pick
         assert board.session.world.network.down == before.down, pick
@@ -59,29 +59,29 @@ def test_paths_and_hosts_are_broken_and_mended(board: Board) -> None:
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_everything_in_the_picture_offers_something_that_works(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang)
-    found = picks(board)
+    found = get_selectable(board)
     assert {Selection.parse(pick).kind for pick in found} == {"node", "resource", "host"}
     for pick in (*found, "link:node1|node2"):
         for key in keys(board, pick):
-            board.take(pick, key)
+            board.run_menu_item(pick, key)
             assert board.outcome.error == "", (pick, key)
             board.reset()
 
 
 def test_what_runs_nowhere_can_be_asked_about(board: Board) -> None:
-    board.take("host:192.168.0.1", "host-down")
-    assert "resource:httpd" in picks(board)
+    board.run_menu_item("host:192.168.0.1", "host-down")
+    assert "resource:httpd" in get_selectable(board)
     assert keys(board, "resource:httpd")[0] == "why"
 
 
 def test_an_offer_that_is_gone_does_nothing(board: Board) -> None:
-    board.take("node:node1", "power-on")
-    board.take("resource:nothing@node1", "why")
+    board.run_menu_item("node:node1", "power-on")
+    board.run_menu_item("resource:nothing@node1", "why")
     assert board.session.history == ()
 
 
 def test_nonsense_from_the_page_is_shown_as_an_error(board: Board) -> None:
-    board._touched({"pick": "nonsense"})
+    board._handle_input({"pick": "nonsense"})
     assert "nonsense" in board.outcome.error
 
 

@@ -3,7 +3,7 @@
 import pytest
 
 from hasim.lab import Board
-from hasim.lab.model.equivalent_commands import last_command
+from hasim.lab.model.equivalent_commands import find_last_equivalents
 from hasim.session import Session
 
 
@@ -35,22 +35,22 @@ def test_whatever_way_it_was_typed_it_is_said_in_all_ways(
     session = start.fork("")
     session.run("node1", line)
     session.settle()
-    assert last_command(session) == said
+    assert find_last_equivalents(session) == said
 
 
 def test_a_fault_is_said_in_python_and_a_saved_file_not_at_all(start: Session) -> None:
     session = start.fork("")
-    assert last_command(session) == ()
+    assert find_last_equivalents(session) == ()
     session.run("node1", "hostname")
     session.fault("cut", between=["node1", "node2"])
-    assert last_command(session) == (("python", 'session.fault("cut", between=["node1", "node2"])'),)
+    assert find_last_equivalents(session) == (("python", 'session.fault("cut", between=["node1", "node2"])'),)
     session.write("node1", "/root/a", "b")
-    assert last_command(session) == ()
+    assert find_last_equivalents(session) == ()
 
 
 def test_the_bar_follows_clicks_and_undo(board: Board) -> None:
-    board.rest.open()
-    bar = board.rest.said.widget
+    board.advanced_controls.open()
+    bar = board.advanced_controls.equivalents.widget
     assert bar.layout.display == "none"
     board.standby("node1")
     assert [each["text"] for each in bar.lines][:2] == ["crm node standby node1", "pcs node standby node1"]

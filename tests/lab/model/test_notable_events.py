@@ -3,7 +3,7 @@
 import pytest
 
 from hasim.lab import Board
-from hasim.lab.model.history import KINDS, Moments, moves
+from hasim.lab.model.history import NOTABLE_KINDS, NotableEventIndex, describe_moves
 from hasim.session import Session
 
 
@@ -18,46 +18,46 @@ def board(start: Session) -> Board:
 
 def jumps(board: Board, forth: bool, kind: str = "") -> list[int]:
     found = []
-    while (moment := Moments("en").jump(board.session, forth, kind)) is not None:
-        board.travel(moment)
+    while (moment := NotableEventIndex("en").find_nearest(board.session, forth, kind)) is not None:
+        board.seek(moment)
         found.append(moment)
     return found
 
 
 def test_jumps_stop_where_something_happened_and_nowhere_else(board: Board) -> None:
-    board.travel(0)
+    board.seek(0)
     forth = jumps(board, forth=True)
     for moment, step in enumerate(board.session.history, 1):
-        before = board.session.history[moment - 2].world if moment > 1 else board.session.origin
-        quiet = not list(moves(before, step.world, "en")) and not any(
-            record.kind in kinds for record in step.records for kinds in KINDS.values()
+        before = board.session.history[moment - 2].world if moment > 1 else board.session.initial_world
+        quiet = not list(describe_moves(before, step.world, "en")) and not any(
+            record.kind in kinds for record in step.records for kinds in NOTABLE_KINDS.values()
         )
         assert quiet == (moment not in forth), moment
-    board.travel(len(board.session.history))
+    board.seek(len(board.session.history))
     assert [*jumps(board, forth=False)][::-1] == [each for each in forth if each < 9]
 
 
 def test_a_jump_may_ask_for_one_kind(board: Board) -> None:
-    board.travel(0)
+    board.seek(0)
     counts = jumps(board, forth=True, kind="fail-count")
     worlds = [step.world for step in board.session.history]
     assert len(counts) == 3
     for moment in counts:
         assert any(record.kind == "fail-count" for record in worlds[moment - 1].records)
-    board.travel(0)
+    board.seek(0)
     assert jumps(board, forth=True, kind="fencing") == []
 
 
 def test_the_log_says_what_a_jump_found(board: Board) -> None:
-    board.jump(False, "fail-count")
-    board.jump(True, "fail-count")
+    board.seek_notable(False, "fail-count")
+    board.seek_notable(True, "fail-count")
     assert "(to moment 9 of 9)" in board.outcome.lines or board.outcome.lines == [
         "There is nothing of interest in that direction."
     ]
-    board.travel(0)
-    board.jump(True, "move")
+    board.seek(0)
+    board.seek_notable(True, "move")
     assert "a resource moves: httpd: node1 → nowhere" in board.outcome.printed
-    board.jump(True, "quorum")
+    board.seek_notable(True, "quorum")
     assert board.outcome.lines == ["There is nothing of interest in that direction."]
 
 

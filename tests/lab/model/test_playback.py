@@ -6,7 +6,7 @@ import threading
 import pytest
 
 from hasim.lab import Board
-from hasim.lab.model.playback import Player
+from hasim.lab.model.playback import PlaybackLoop
 from hasim.session import Session
 
 
@@ -15,12 +15,12 @@ def board(start: Session) -> Board:
     made = Board(start.fork(""))
     for _ in range(2):
         made.kill("httpd", "node1")
-    made.travel(0)
-    made.player.pace = 0
+    made.seek(0)
+    made.player.interval = 0
     return made
 
 
-async def ended(player: Player, most: int = 2000) -> None:
+async def ended(player: PlaybackLoop, most: int = 2000) -> None:
     for _ in range(most):
         if not player.playing:
             return
@@ -31,7 +31,7 @@ async def ended(player: Player, most: int = 2000) -> None:
 def test_playing_goes_through_the_recorded_future_and_stops_at_its_end(board: Board) -> None:
     async def watch() -> list[int]:
         seen = []
-        board.play()
+        board.toggle_replay()
         assert board.player.playing == "play"
         while board.player.playing:
             await asyncio.sleep(0)
@@ -48,10 +48,10 @@ def test_playing_goes_through_the_recorded_future_and_stops_at_its_end(board: Bo
 def test_live_time_goes_on_in_steps_of_events_until_nothing_happens(board: Board) -> None:
     board.controls._auto.value = False
     board.redo()
-    board.session.input({"fault": "power-off", "node": "node1"})
+    board.session.apply({"fault": "power-off", "node": "node1"})
 
     async def watch() -> None:
-        board.live()
+        board.toggle_live()
         await ended(board.player)
 
     before = len(board.session.history)
@@ -63,12 +63,12 @@ def test_live_time_goes_on_in_steps_of_events_until_nothing_happens(board: Board
 
 def test_a_second_press_stops_it_and_so_does_any_other_step(board: Board) -> None:
     async def twice() -> None:
-        board.player.pace = 60
-        board.play()
+        board.player.interval = 60
+        board.toggle_replay()
         await asyncio.sleep(0)
-        board.play()
+        board.toggle_replay()
         assert board.player.playing == ""
-        board.play()
+        board.toggle_replay()
         await asyncio.sleep(0)
         board.undo()
         assert board.player.playing == ""
@@ -84,10 +84,10 @@ def test_an_error_ends_it(board: Board, monkeypatch: pytest.MonkeyPatch) -> None
         raise RuntimeError("the model stumbled")
 
     monkeypatch.setattr(board.session, "step", broken)
-    board.travel(4)
+    board.seek(4)
 
     async def watch() -> None:
-        board.live()
+        board.toggle_live()
         await ended(board.player)
 
     asyncio.run(watch())
@@ -99,16 +99,16 @@ def test_the_buttons_stop_what_they_began(board: Board) -> None:
     panel = board.drawer.panel("travel")
 
     async def watch() -> None:
-        board.player.pace = 60
+        board.player.interval = 60
         panel._play.click()
         assert panel._play.description == "Stop"
         panel._play.click()
         assert panel._play.description == "Play"
         panel._pace.value = 0.2
-        assert board.player.pace == 0.2
+        assert board.player.interval == 0.2
 
     asyncio.run(watch())
     assert panel._live.disabled
-    board.travel(4)
+    board.seek(4)
     assert panel._play.disabled
     assert not panel._live.disabled

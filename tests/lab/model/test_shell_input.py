@@ -2,7 +2,7 @@
 
 import pytest
 
-from hasim.lab.typing.completion import Completion, complete
+from hasim.lab.model.shell_input import LineCompletion, complete_line
 from hasim.session import Session
 
 
@@ -33,25 +33,25 @@ def session() -> Session:
     ],
 )
 def test_what_is_certain_is_put_in(session: Session, line: str, whole: str) -> None:
-    found = complete(session.world, "node1", line, len(line))
+    found = complete_line(session.world, "node1", line, len(line))
     assert found.line == whole or found.line == whole + " "
-    assert found.at == len(found.line)
+    assert found.cursor == len(found.line)
 
 
 def test_what_stands_behind_the_cursor_stays(session: Session) -> None:
-    assert complete(session.world, "node1", "crm_mo -1", 6) == Completion("crm_mon -1", 8)
+    assert complete_line(session.world, "node1", "crm_mo -1", 6) == LineCompletion("crm_mon -1", 8)
 
 
 def test_several_possibilities_are_offered(session: Session) -> None:
-    assert complete(session.world, "node1", "crm node standby node", 21).offers == ("node1", "node2")
+    assert complete_line(session.world, "node1", "crm node standby node", 21).candidates == ("node1", "node2")
 
 
 def test_crm_of_the_first_generation_has_its_own_names() -> None:
     old = Session("tutorial", dialect="1.1")
-    assert complete(old.world, "node1", "crm resource unmo", 17).line == "crm resource unmove "
+    assert complete_line(old.world, "node1", "crm resource unmo", 17).line == "crm resource unmove "
 
 
 def test_a_node_that_is_off_completes_nothing() -> None:
     session = Session("two-servers")
     session.fault("power-off", node="node1")
-    assert complete(session.world, "node1", "hostn", 5) == Completion("hostn", 5)
+    assert complete_line(session.world, "node1", "hostn", 5) == LineCompletion("hostn", 5)

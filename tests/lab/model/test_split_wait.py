@@ -8,8 +8,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from hasim.i18n import LANGUAGES
-from hasim.lab.model.controller import Verbs
-from hasim.lab.parts.unfold import unfold, unfoldable
+from hasim.lab.model.controller import BoardController
+from hasim.lab.model.history import can_split_wait, split_wait
 from hasim.session import Session
 
 KILL = {"at": "node1", "run": "kill -9 $(cat /var/run/httpd/httpd.pid)"}
@@ -36,41 +36,41 @@ def seen(session: Session) -> dict[str, Any]:
 def test_the_same_is_seen_however_the_time_is_divided(deeds: list[dict[str, Any]], last: dict[str, Any]) -> None:
     session = Session("tutorial")
     for deed in (*deeds, last):
-        session.input(deed)
-    if not unfoldable(session):
+        session.apply(deed)
+    if not can_split_wait(session):
         return
     branch, moment = session.fork("events"), len(session.history) - 1
-    unfold(branch)
+    split_wait(branch)
     assert len(branch.history) == moment
     times = {record.time for record in session.history[-1].records}
-    assert len(times) <= len(branch.future) <= len(times) + 1
-    branch.travel(moment + len(branch.future))
+    assert len(times) <= len(branch.redo_stack) <= len(times) + 1
+    branch.seek(moment + len(branch.redo_stack))
     assert branch.records() == session.records()
     assert seen(branch) == seen(session)
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_the_branch_waits_at_its_beginning_and_the_first_one_stays(lang: str) -> None:
-    verbs = Verbs(Session("tutorial", lang=lang), lang)
+    verbs = BoardController(Session("tutorial", lang=lang), lang)
     verbs.kill("httpd", "node1")
     main, moment = verbs.session, len(verbs.session.history)
-    verbs.unfold()
+    verbs.split_last_wait()
     assert verbs.session is not main
     assert len(verbs.session.history) == moment - 1
-    assert len(verbs.session.future) > 2
+    assert len(verbs.session.redo_stack) > 2
     assert len(main.history) == moment
     assert verbs.branches.name in "\n".join(verbs.outcome.lines)
     name = verbs.branches.name
-    verbs.hop(1)
-    verbs.switch(verbs.branches.names[0])
-    verbs.unfold()
+    verbs.seek_by(1)
+    verbs.switch_branch(verbs.branches.names[0])
+    verbs.split_last_wait()
     assert name in verbs.outcome.error  # there is that branch already
 
 
 def test_where_no_time_passed_nothing_is_begun() -> None:
-    verbs = Verbs(Session("tutorial"), "en")
-    verbs.unfold()
-    verbs.session.input(KILL)
-    verbs.unfold()
+    verbs = BoardController(Session("tutorial"), "en")
+    verbs.split_last_wait()
+    verbs.session.apply(KILL)
+    verbs.split_last_wait()
     assert len(verbs.branches.names) == 1
     assert verbs.outcome.lines == ["The last input let no time pass, or nothing happened meanwhile."]

@@ -8,13 +8,13 @@ from typing import Any
 import pytest
 
 from hasim.cib import Cib, Element
-from hasim.lab.model.controller import Verbs
-from hasim.lab.model.shell_input import commands
-from hasim.lab.model.user_actions import power, run
-from hasim.pacemaker.fault_targets import break_line, signal_line
-from hasim.pacemaker.primitives import primitives
+from hasim.lab.model.controller import BoardController
+from hasim.lab.model.shell_input import split_commands
+from hasim.lab.model.user_actions import create_power_action, create_run_action
+from hasim.pacemaker.fault_targets import build_break_command, build_signal_command
+from hasim.pacemaker.primitives import list_primitives
 from hasim.session import Session
-from hasim.tools.equivalents.verbs import CRM, RESOURCE, line
+from hasim.tools.equivalents.verbs import CRM, RESOURCE_VERBS, format_verb
 
 
 @pytest.mark.parametrize(
@@ -28,19 +28,19 @@ from hasim.tools.equivalents.verbs import CRM, RESOURCE, line
         (lambda board: board.unmove("web"), "crm resource clear web"),
     ],
 )
-def test_the_verbs_are_crm_commands_on_a_node_that_answers(do: Callable[[Verbs], None], line: str) -> None:
-    board = Verbs(Session("tutorial"), "en")
+def test_the_verbs_are_crm_commands_on_a_node_that_answers(do: Callable[[BoardController], None], line: str) -> None:
+    board = BoardController(Session("tutorial"), "en")
     do(board)
-    assert board.session.history[0].input.to_json() == run("node1", line).data
+    assert board.session.history[0].input.to_json() == create_run_action("node1", line).data
 
 
 def test_a_verb_is_said_as_the_installed_crm_knows_it() -> None:
-    assert line(CRM, RESOURCE, "clear", "1.1", target="web") == "crm resource unmove web"
+    assert format_verb(CRM, RESOURCE_VERBS, "clear", "1.1", target="web") == "crm resource unmove web"
 
 
 def test_a_class_that_types_pcs_clicks_pcs(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("HASIM_TOOLS", "pcs")
-    board = Verbs(Session("tutorial"), "en")
+    board = BoardController(Session("tutorial"), "en")
     board.standby("node2")
     board.move("web", "node2", force=True)
     typed = [str(step.input.to_json()["run"]) for step in board.session.history if "run" in step.input.to_json()]
@@ -50,16 +50,19 @@ def test_a_class_that_types_pcs_clicks_pcs(monkeypatch: pytest.MonkeyPatch) -> N
 @pytest.mark.parametrize(("cwd", "shown"), [("/root", "~"), ("/etc/httpd", "httpd"), ("/", "/")])
 def test_a_command_is_shown_with_the_prompt_of_its_shell(cwd: str, shown: str) -> None:
     here: Any = SimpleNamespace(machines={"node1": SimpleNamespace(shell=SimpleNamespace(cwd=cwd))})
-    assert run("node1", "crm resource cleanup web").shown(here) == f"[root@node1 {shown}]# crm resource cleanup web"
+    assert (
+        create_run_action("node1", "crm resource cleanup web").describe(here)
+        == f"[root@node1 {shown}]# crm resource cleanup web"
+    )
 
 
 def test_a_power_button_is_a_fault_with_words() -> None:
-    assert power("node1", False, "en").data == {"fault": "power-off", "node": "node1"}
-    assert power("node1", True, "ja").note == "（node1 の電源ボタンを押す）"
+    assert create_power_action("node1", False, "en").data == {"fault": "power-off", "node": "node1"}
+    assert create_power_action("node1", True, "ja").note == "（node1 の電源ボタンを押す）"
 
 
 def element(session: Session, name: str) -> Element:
-    return next(each for each in primitives(session.cib() or empty()) if each.id == name)
+    return next(each for each in list_primitives(session.cib() or empty()) if each.id == name)
 
 
 def empty() -> Cib:
@@ -85,7 +88,7 @@ def daemons() -> Session:
 
 def test_a_process_is_killed_by_its_pid_file_or_its_name(daemons: Session) -> None:
     node = {name: nodes[0] for name, nodes in daemons.running().items()}
-    lines = {name: break_line(element(daemons, name), node[name], daemons.world) for name in node}
+    lines = {name: build_break_command(element(daemons, name), node[name], daemons.world) for name in node}
     assert lines == {
         "state": "rm -f /run/Dummy-state.state",
         "program": "kill -9 $(cat /run/resource-agents/anything_program.pid)",
@@ -97,30 +100,33 @@ def test_a_process_is_killed_by_its_pid_file_or_its_name(daemons: Session) -> No
 def test_what_a_resource_lives_by_is_taken_away(daemons: Session) -> None:
     for name, nodes in daemons.running().items():
         session = daemons.fork(name)
-        line = break_line(element(session, name), nodes[0], session.world)
+        line = build_break_command(element(session, name), nodes[0], session.world)
         assert line is not None
         assert session.run(nodes[0], line).exit == 0, line
         assert session.running()[name] == [], line
-        assert break_line(element(session, name), nodes[0], session.world) is None
+        assert build_break_command(element(session, name), nodes[0], session.world) is None
 
 
 @pytest.mark.parametrize("dialect", ["1.1", "2.1", "3.0"])
 def test_apache_is_killed_by_the_pid_file_that_its_configuration_names(dialect: str) -> None:
     session = Session("tutorial", dialect=dialect)
-    line = break_line(element(session, "httpd"), "node1", session.world)
+    line = build_break_command(element(session, "httpd"), "node1", session.world)
     assert line == "kill -9 $(cat /var/run/httpd/httpd.pid)"
-    assert break_line(element(session, "httpd"), "node2", session.world) is None
+    assert build_break_command(element(session, "httpd"), "node2", session.world) is None
 
 
 def test_processes_of_one_name_are_told_apart_by_their_command_lines() -> None:
     session = Session("two-servers")
     machine = session.world.machines["node1"]
-    assert signal_line(machine.processes.named("corosync")[0], machine, "STOP") == "kill -STOP $(pidof corosync)"
-    second = replace(machine.processes.named("corosync")[0], pid=4000, command="corosync -f -x")
+    assert (
+        build_signal_command(machine.processes.find_by_name("corosync")[0], machine, "STOP")
+        == "kill -STOP $(pidof corosync)"
+    )
+    second = replace(machine.processes.find_by_name("corosync")[0], pid=4000, command="corosync -f -x")
     machine = replace(machine, processes=machine.processes.add(second))
-    assert signal_line(second, machine, "9") == "pkill -9 -f -x 'corosync -f -x'"
+    assert build_signal_command(second, machine, "9") == "pkill -9 -f -x 'corosync -f -x'"
     third = replace(second, pid=4001)
-    assert signal_line(third, replace(machine, processes=machine.processes.add(third)), "9") == "kill -9 4001"
+    assert build_signal_command(third, replace(machine, processes=machine.processes.add(third)), "9") == "kill -9 4001"
 
 
 @pytest.mark.parametrize(
@@ -142,4 +148,4 @@ def test_processes_of_one_name_are_told_apart_by_their_command_lines() -> None:
     ],
 )
 def test_a_cell_is_split_where_a_shell_would_start_a_new_command(cell: str, expected: list[str]) -> None:
-    assert commands(cell) == expected
+    assert split_commands(cell) == expected

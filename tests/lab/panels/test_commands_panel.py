@@ -1,16 +1,16 @@
 """The panel with every verb: what is chosen becomes commands, which are shown, copied and run."""
 
 from hasim.lab import Board
-from hasim.lab.panels.commands import OperatePanel
+from hasim.lab.panels.commands import CommandsPanel
 
 
-def opened(board: Board) -> OperatePanel:
+def opened(board: Board) -> CommandsPanel:
     board.drawer.open("operate")
-    panel: OperatePanel = board.drawer.panel("operate")
+    panel: CommandsPanel = board.drawer.panel("operate")
     return panel
 
 
-def choose(panel: OperatePanel, kind: str, target: str, verb: str, **words: str) -> list[str]:
+def choose(panel: CommandsPanel, kind: str, target: str, verb: str, **words: str) -> list[str]:
     """Choose all that a verb needs; the commands that are shown then."""
     panel._more.value = True
     panel._target.value = (kind, target)

@@ -8,7 +8,7 @@ import pytest
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board
 from hasim.lab.libraries import get_plot_status
-from hasim.lab.model.session_diff import differences, statements
+from hasim.lab.model.session_diff import collect_statements, diff_sessions
 from hasim.plotting.placement import plot_placement
 from hasim.session import Session
 
@@ -23,19 +23,19 @@ DEEDS = (
 
 
 def test_a_session_does_not_differ_from_itself_or_its_fork(start: Session) -> None:
-    assert differences(start, start, "en") == []
-    assert differences(start, start.fork("twin"), "en") == []
+    assert diff_sessions(start, start, "en") == []
+    assert diff_sessions(start, start.fork("twin"), "en") == []
 
 
 @pytest.mark.parametrize(("kind", "deeds"), DEEDS, ids=[kind for kind, _ in DEEDS])
 def test_what_was_done_in_one_is_named(start: Session, kind: str, deeds: list[dict[str, object]]) -> None:
     other = start.fork("other")
     for deed in deeds:
-        other.input(deed)
-    found = differences(start, other, "en")
+        other.apply(deed)
+    found = diff_sessions(start, other, "en")
     assert kind in [each.kind for each in found]
     assert all(each.here != each.there for each in found)
-    turned = differences(other, start, "en")
+    turned = diff_sessions(other, start, "en")
     assert {(each.kind, each.what, each.there, each.here) for each in turned} == {
         (each.kind, each.what, each.here, each.there) for each in found
     }
@@ -44,17 +44,17 @@ def test_what_was_done_in_one_is_named(start: Session, kind: str, deeds: list[di
 def test_a_changed_statement_is_shown_as_crm_shows_it(start: Session) -> None:
     other = start.fork("other")
     other.run("node1", "crm configure property no-quorum-policy=stop")
-    (found,) = [each for each in differences(start, other, "en") if each.kind == "configuration"]
+    (found,) = [each for each in diff_sessions(start, other, "en") if each.kind == "configuration"]
     shown = other.run("node1", "crm configure show").stdout
     assert "no-quorum-policy=stop" in found.there
     assert "no-quorum-policy=stop" not in found.here
-    assert all(name in shown for name in statements(other) if name != "cib-bootstrap-options")
+    assert all(name in shown for name in collect_statements(other) if name != "cib-bootstrap-options")
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_two_branches_are_shown_with_what_differs_marked(start: Session, lang: str) -> None:
     board = Board(start.fork(""), lang=lang)
-    board.fork("what if")
+    board.fork_branch("what if")
     board.standby("node1")
     with patch("hasim.plotting.placement.plot_placement", wraps=plot_placement) as plot:
         board.drawer.open("compare")
@@ -64,14 +64,14 @@ def test_two_branches_are_shown_with_what_differs_marked(start: Session, lang: s
     html = panel._shown.value
     assert html.count("<img alt=") == 2
     assert {"node:node1", "resource:httpd@node1", "resource:httpd@node2"} <= plot.call_args.kwargs["highlight"]
-    assert html.count("<tr>") == 1 + len(differences(board.branches.all[first], board.session, lang))
+    assert html.count("<tr>") == 1 + len(diff_sessions(board.branches.sessions[first], board.session, lang))
     with patch("hasim.plotting.placement.plot_placement", wraps=plot_placement) as plot:
         board.undo()
     assert not plot.call_args.kwargs["highlight"]
 
 
 def test_comparison_without_matplotlib(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
-    board.fork("other")
+    board.fork_branch("other")
     monkeypatch.setitem(sys.modules, "matplotlib", None)
     board.drawer.open("compare")
     html = board.drawer.panel("compare")._shown.value
@@ -86,16 +86,16 @@ def test_one_branch_alone_is_not_compared(board: Board) -> None:
 
 def test_branches_are_renamed_and_deleted(board: Board) -> None:
     first = board.session
-    board.fork("one")
-    board.rename("two")
+    board.fork_branch("one")
+    board.rename_branch("two")
     assert board.branches.names == ("main", "two")
     assert board.session.name == "two"
     for name, why in (("main", "already"), (" ", "Give the branch a name")):
-        board.rename(name)
+        board.rename_branch(name)
         assert why in board.outcome.error
     board.standby("node1")
-    board.delete()
+    board.delete_branch()
     assert board.branches.names == ("main",)
     assert board.session is first
-    board.delete()
+    board.delete_branch()
     assert "only branch" in board.outcome.error

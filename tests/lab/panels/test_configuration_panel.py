@@ -2,19 +2,19 @@
 
 import pytest
 
-from hasim.i18n import LANGUAGES, say
+from hasim.i18n import LANGUAGES, translate
 from hasim.lab import Board
-from hasim.lab.panels.configuration import ConfigurePanel
+from hasim.lab.panels.configuration import ConfigurationPanel
 from hasim.session import Session
 
 
-def opened(board: Board) -> ConfigurePanel:
+def opened(board: Board) -> ConfigurationPanel:
     board.drawer.open("configure")
-    panel: ConfigurePanel = board.drawer.panel("configure")
+    panel: ConfigurationPanel = board.drawer.panel("configure")
     return panel
 
 
-def edit(panel: ConfigurePanel, old: str, new: str) -> None:
+def edit(panel: ConfigurationPanel, old: str, new: str) -> None:
     assert old in panel._text.value
     panel._text.value = panel._text.value.replace(old, new)
 
@@ -76,10 +76,10 @@ def test_an_edited_text_survives_what_happens_meanwhile(board: Board) -> None:
     edit(panel, "migration-threshold=3", "migration-threshold=2")
     board.kill("httpd", "node1")
     assert "migration-threshold=2" in panel._text.value
-    assert say("panel.configure.label", "en") in panel._note.value
+    assert translate("panel.configure.label", "en") in panel._note.value
     board.standby("node2")
     assert "migration-threshold=2" in panel._text.value
-    assert say("panel.configure.behind", "en") in panel._note.value
+    assert translate("panel.configure.behind", "en") in panel._note.value
     panel._discard.click()
     assert "standby=on" in panel._text.value
     board.online("node2")
@@ -101,4 +101,4 @@ def test_without_a_cluster_there_is_nothing_to_edit(lang: str) -> None:
     panel = opened(board)
     assert panel._text.value == ""
     assert panel._preview.disabled
-    assert say("panel.configure.no_cluster", lang) in panel._note.value
+    assert translate("panel.configure.no_cluster", lang) in panel._note.value

@@ -4,7 +4,7 @@ import pytest
 
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board
-from hasim.lab.panels.events import EventsPanel, happenings
+from hasim.lab.panels.events import EventsPanel, iter_event_rows
 from hasim.session import Session
 
 
@@ -56,7 +56,7 @@ def test_events_pass_all_filters(board: Board, panel: EventsPanel, filters: dict
 
 
 def test_an_event_leads_to_its_moment_and_later_ones_stay(board: Board, panel: EventsPanel) -> None:
-    every = list(happenings(board.session))
+    every = list(iter_event_rows(board.session))
     first = next(each for each in every if each.record.kind == "fail-count")
     panel._table.hear({"pick": str(first.moment)})
     assert len(board.session.history) == first.moment

@@ -5,20 +5,20 @@ from html import unescape
 
 import pytest
 
-from hasim.explain import fact_text
-from hasim.explain.bills import comparison, resources
-from hasim.explain.origins import Origins
-from hasim.explain.phrases import phrase
-from hasim.explain.resource import why
+from hasim.explain import describe_fact
+from hasim.explain.evidence import StatementIndex
+from hasim.explain.resource import explain_resource
+from hasim.explain.scores import compare_scores, list_primitives
+from hasim.explain.wording import get_reason_key
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board
-from hasim.lab.panels.explanation import answer
+from hasim.lab.panels.explanation import render_answer
 from hasim.pacemaker.scheduler import schedule
-from hasim.pacemaker.scheduler.scores import Fact
+from hasim.pacemaker.scheduler.scores import CauseDetail
 from hasim.session import Session
 from tests.support.scheduler_inputs import NOW
 from tests.support.score_corpus import corpus
-from tests.support.untranslated_text import english_in
+from tests.support.untranslated_text import find_english
 
 KILL = "kill -9 $(cat /etc/httpd/run/httpd.pid)"
 
@@ -38,8 +38,8 @@ def plain(html: str) -> str:
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_the_failure_behind_a_move_is_on_the_bill_with_its_statement(failed_over: Session, lang: str) -> None:
-    text = plain(answer(failed_over, "vip", lang))
-    assert fact_text(Fact.of("threshold", count=3, threshold=3), lang) in text
+    text = plain(render_answer(failed_over, "vip", lang))
+    assert describe_fact(CauseDetail.of("threshold", count=3, threshold=3), lang) in text
     assert "rsc_defaults rsc-options: resource-stickiness=INFINITY migration-threshold=3" in text
     assert "node2" in text.splitlines()[2]
     assert text.count("group web vip httpd") >= 1
@@ -49,7 +49,7 @@ def test_an_open_panel_follows_and_a_closed_one_costs_nothing(start: Session) ->
     board = Board(start.fork("test"))
     asked: list[str] = []
     board.why("httpd")
-    board.answer.more()
+    board.explanation_card.more()
     panel = board.drawer.panel("why")
     assert "httpd runs on node1" in panel._answer.value
     board.standby("node1")
@@ -66,7 +66,7 @@ def test_an_open_panel_follows_and_a_closed_one_costs_nothing(start: Session) ->
 def test_a_panel_that_fails_says_so(start: Session) -> None:
     board = Board(start.fork("test"))
     board.why("httpd")
-    board.answer.more()
+    board.explanation_card.more()
 
     def broken() -> None:
         raise RuntimeError("the bill is torn")
@@ -96,7 +96,7 @@ def test_what_stops_a_resource_is_named_with_its_statement(
     session = start.fork("test")
     session.run("node1", line)
     session.settle()
-    text = plain(answer(session, "vip", "en"))
+    text = plain(render_answer(session, "vip", "en"))
     first, _, shown = text.partition("What shows it:")
     assert said in first
     assert statement in shown.partition("What helps:")[0]
@@ -107,28 +107,28 @@ def test_without_a_gateway_the_rule_is_named(start: Session) -> None:
     session.fault("host-down", host="192.168.0.1")
     session.settle()
     assert session.running()["vip"] == []
-    text = plain(answer(session, "httpd", "en")).partition("What shows it:")[2]
+    text = plain(render_answer(session, "httpd", "en")).partition("What shows it:")[2]
     assert "location web_location web rule -inf: not_defined default_ping_set" in text
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_without_a_cluster_there_is_nothing_to_ask(lang: str) -> None:
     session = Session("bare", dialect="1.1")
-    assert answer(session, None, lang)
+    assert render_answer(session, None, lang)
     board = Board(session, lang=lang)
     board.drawer.open("why")
     assert board.drawer._error.value == ""
 
 
 def test_options_are_found_where_they_are_set(start: Session) -> None:
-    origins = Origins(start.cib())  # type: ignore[arg-type]
-    assert origins.of_option("migration-threshold", "ping:0").startswith("rsc_defaults")
-    assert origins.of_option("no-such-option", "vip") == ""
+    origins = StatementIndex(start.cib())  # type: ignore[arg-type]
+    assert origins.find_by_option("migration-threshold", "ping:0").startswith("rsc_defaults")
+    assert origins.find_by_option("no-such-option", "vip") == ""
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_a_line_leads_to_its_statement_in_the_configuration_around_it(failed_over: Session, lang: str) -> None:
-    html = answer(failed_over, "vip", lang)
+    html = render_answer(failed_over, "vip", lang)
     assert "<b>migration-threshold=3</b>" in html
     before, _, after = html.partition("<b>migration-threshold=3</b>")
     context = before.rpartition("<pre")[2] + after.partition("</pre>")[0]
@@ -137,7 +137,7 @@ def test_a_line_leads_to_its_statement_in_the_configuration_around_it(failed_ove
 
 
 def test_the_chosen_node_comes_first(failed_over: Session) -> None:
-    heads = re.findall(r'hasim-bill"[^>]*><b>(.*?)</b>', answer(failed_over, "vip", "en"))
+    heads = re.findall(r'hasim-bill"[^>]*><b>(.*?)</b>', render_answer(failed_over, "vip", "en"))
     assert [head.split(":")[0] for head in heads] == ["vip on node2", "vip on node1"]
 
 
@@ -145,20 +145,20 @@ def test_the_chosen_node_comes_first(failed_over: Session) -> None:
 def test_what_it_would_take_is_carried_out_here_or_on_a_branch(failed_over: Session, lang: str) -> None:
     board = Board(failed_over.fork("test"), lang=lang, autosave=False)
     board.why("httpd")
-    board.answer.more()
+    board.explanation_card.more()
     view = board.drawer.panel("why")._ways
     assert view._page.value == ""
     view._node.value = "node1"
     assert "crm resource cleanup httpd node1" in unescape(view._page.value)
     assert "crm_resource --cleanup --resource httpd --node node1" in unescape(view._page.value)
     first = board.branches.name
-    view.try_out()
+    view.apply_on_branch()
     assert board.session.running()["httpd"] == ["node1"]
     assert board.branches.name != first
-    board.switch(first)
+    board.switch_branch(first)
     assert board.session.running()["httpd"] == ["node2"]
     before = len(board.session.history)
-    view.carry_out()
+    view.apply()
     assert board.session.running()["httpd"] == ["node1"]
     assert len(board.session.history) > before + 2
     board.undo()
@@ -170,10 +170,10 @@ def test_a_machine_that_is_off_is_switched_on(start: Session) -> None:
     board = Board(start.fork("test"), autosave=False)
     board.power("node2", on=False)
     board.why("httpd")
-    board.answer.more()
+    board.explanation_card.more()
     view = board.drawer.panel("why")._ways
     view._node.value = "node2"
-    view.carry_out()
+    view.apply()
     assert board.session.running()["httpd"] == ["node2"]
     assert "httpd is on node2, or will be" in plain(view._page.value)
 
@@ -181,20 +181,20 @@ def test_a_machine_that_is_off_is_switched_on(start: Session) -> None:
 def test_in_japanese_nothing_is_left_in_english() -> None:
     """What stands in the brackets ［］ are the scheduler's own words, as in its logs."""
     for name, cib in corpus().items():
-        for resource in resources(cib, NOW):
-            found = comparison(cib, NOW, resource)
-            answer = why(cib, NOW, resource, lang="ja")
+        for resource in list_primitives(cib, NOW):
+            found = compare_scores(cib, NOW, resource)
+            answer = explain_resource(cib, NOW, resource, lang="ja")
             texts = [answer.cause, *answer.notes, *(str(each) for each in answer.remedies)]
-            texts += [each.text("ja") for each in found.deeds]
-            texts += [line for receipt in found.receipts for line in receipt.lines("ja")]
+            texts += [each.describe("ja") for each in found.actions]
+            texts += [line for receipt in found.breakdowns for line in receipt.format_lines("ja")]
             for text in texts:
-                assert english_in(re.sub("［.*?］", "", text)) == [], (name, text)
+                assert find_english(re.sub("［.*?］", "", text)) == [], (name, text)
 
 
 def test_every_reason_of_the_scheduler_is_known() -> None:
     for cib in corpus().values():
         for action in schedule(cib, NOW).actions:
-            assert not action.reason or phrase(action.reason), action.reason
+            assert not action.reason or get_reason_key(action.reason), action.reason
 
 
 @pytest.mark.parametrize(
@@ -209,21 +209,21 @@ def test_the_answer_speaks_the_tools_of_the_class(
         for _ in range(3):
             board.kill("httpd", node)
     board.why("httpd")
-    typed = [each for each in plain(board.answer.text).splitlines() if each.startswith(("crm ", "pcs "))]
+    typed = [each for each in plain(board.explanation_card.text).splitlines() if each.startswith(("crm ", "pcs "))]
     assert typed
     assert all(each.startswith(line) for each in typed)
 
 
 def test_the_answer_stands_at_the_picture_until_the_cluster_has_changed(failed_over: Session) -> None:
     board = Board(failed_over.fork("test"), autosave=False)
-    shown = board.answer.widget.layout
+    shown = board.explanation_card.widget.layout
     assert shown.display == "none"
     board.why("httpd")
     assert shown.display is None
-    assert "httpd failed too often on node1" in plain(board.answer.text)
+    assert "httpd failed too often on node1" in plain(board.explanation_card.text)
     board.refresh()
     assert shown.display is None
     board.standby("node1")
     assert shown.display == "none"
     board.why("node1")
-    assert "standby" in plain(board.answer.text)
+    assert "standby" in plain(board.explanation_card.text)

@@ -3,7 +3,7 @@
 import pytest
 from ipywidgets.widgets import widget
 
-from hasim.i18n import LANGUAGES, say
+from hasim.i18n import LANGUAGES, translate
 from hasim.lab import Board, kernel
 from hasim.lab.panels.registry import GROUPS, PANELS
 from hasim.session import Session
@@ -23,7 +23,7 @@ def test_the_slider_moves_along_the_history_and_keeps_the_future(board: Board) -
     slider.value = 2
     assert board.session.view().failcounts == {"httpd": {"node1": 1}}  # type: ignore[union-attr]
     assert (slider.value, slider.max) == (2, 6)
-    assert "fail-count" in board.rest.screen.value
+    assert "fail-count" in board.advanced_controls.crm_mon.value
     slider.value = 6
     assert board.session.world is after
 
@@ -34,11 +34,11 @@ def test_a_fork_keeps_both_futures_and_each_branch_its_clicks(board: Board) -> N
     board.kill("httpd", "node1")
     board.drawer.open("travel")
     panel = board.drawer.panel("travel")
-    board.travel(2)
+    board.seek(2)
     panel._name.value = "what if"
     panel._fork.click()
     assert board.branches.names == ("main", "what if")
-    assert kernel.session() is board.session is not main
+    assert kernel.get_session() is board.session is not main
     board.standby("node1")
     assert httpd(board) == ["node2"]
     board.undo()
@@ -46,14 +46,14 @@ def test_a_fork_keeps_both_futures_and_each_branch_its_clicks(board: Board) -> N
     assert board.session.history == ()
     panel._branch.value = "main"
     assert board.session is main
-    assert len(main.future) == 2
+    assert len(main.redo_stack) == 2
     board.redo()
     assert board.session.view().failcounts == {"httpd": {"node1": 2}}  # type: ignore[union-attr]
 
 
 @pytest.mark.parametrize(("name", "why"), [(" ", "Give the branch a name"), ("main", "already")])
 def test_a_branch_needs_a_name_of_its_own(board: Board, name: str, why: str) -> None:
-    board.fork(name)
+    board.fork_branch(name)
     assert why in board.outcome.error
     assert board.branches.names == ("main",)
 
@@ -99,7 +99,7 @@ def test_every_panel_opens_everywhere(start: Session, lang: str, scenario: str) 
         assert board.drawer._error.value == "", key
         assert [each.value for each in board.drawer._buttons.values()].count(True) == 1
     board.drawer.open("")
-    assert board.drawer._place.children == ()
+    assert board.drawer._container.children == ()
 
 
 def test_clicks_with_an_open_panel_make_no_new_widgets(board: Board) -> None:
@@ -124,6 +124,8 @@ def test_clicks_with_an_open_panel_make_no_new_widgets(board: Board) -> None:
 def test_the_buttons_of_panels_stand_in_named_groups(lang: str) -> None:
     board = Board(Session("bare", lang=lang))
     groups = board.drawer.widget.children[0].children
-    assert [group.children[0].value for group in groups] == [say(f"drawer.{name}", lang) for name in GROUPS.values()]
+    assert [group.children[0].value for group in groups] == [
+        translate(f"drawer.{name}", lang) for name in GROUPS.values()
+    ]
     shown = [each.description for group in groups for each in group.children[1:]]
-    assert shown == [say(f"panel.{key}", lang) for key in PANELS]
+    assert shown == [translate(f"panel.{key}", lang) for key in PANELS]

@@ -12,7 +12,7 @@ from matplotlib.figure import Figure
 
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board
-from hasim.lab.panels.plots import MOST, PicturesPanel, download
+from hasim.lab.panels.plots import CACHE_SIZE, PlotsPanel, _render_download_link
 from hasim.plotting.accessor import PLOT_KINDS
 from hasim.session import Session
 
@@ -24,8 +24,8 @@ def board(start: Session, request: pytest.FixtureRequest) -> Board:
     return made
 
 
-def panel(board: Board) -> PicturesPanel:
-    found: PicturesPanel = board.drawer.panel("pictures")
+def panel(board: Board) -> PlotsPanel:
+    found: PlotsPanel = board.drawer.panel("pictures")
     return found
 
 
@@ -58,7 +58,7 @@ def test_the_picture_follows_each_step_and_each_step_back(board: Board) -> None:
 
 def test_nothing_is_drawn_while_another_panel_is_open(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
     board.drawer.open("events")
-    monkeypatch.setattr(PicturesPanel, "_render", lambda self: pytest.fail("drawn"))
+    monkeypatch.setattr(PlotsPanel, "_render", lambda self: pytest.fail("drawn"))
     board.standby("node1")
 
 
@@ -103,14 +103,14 @@ def test_a_large_picture_is_the_same_picture_larger(board: Board) -> None:
 
 @pytest.mark.slow
 def test_only_the_last_pictures_are_kept(board: Board) -> None:
-    for _ in range(MOST + 5):
+    for _ in range(CACHE_SIZE + 5):
         board.session.wait(1)
         board.refresh()
-    assert len(panel(board)._drawn) == MOST
+    assert len(panel(board)._drawn) == CACHE_SIZE
 
 
 def test_a_link_carries_its_data() -> None:
-    assert download(b"a<b", 'x"y.png', "image/png") == (
+    assert _render_download_link(b"a<b", 'x"y.png', "image/png") == (
         '<a class="hasim-download" download="x&quot;y.png" href="data:image/png;base64,YTxi">x&quot;y.png</a>'
     )
 

@@ -11,9 +11,9 @@ import pytest
 
 from hasim.course.predictions import Prediction
 from hasim.i18n import LANGUAGES
-from hasim.lab import Board, bring, kernel
+from hasim.lab import Board, import_cluster, kernel
 from hasim.session import Session
-from tests.lab.board_inspection import items
+from tests.lab.board_inspection import get_items
 from tests.lab.sample_cibs import OWN, STATIC
 from tests.support.cib_xml import cib
 
@@ -51,7 +51,7 @@ def test_a_link_leads_another_board_to_the_same_place(board: Board) -> None:
     box._open_pasted()
     assert other.session.world == board.session.world
     assert other.session.nodes == board.session.nodes
-    assert kernel.session() is other.session
+    assert kernel.get_session() is other.session
     board.undo()
     assert panel._link.layout.display == "none"  # it was of another moment
 
@@ -67,9 +67,9 @@ def test_a_session_that_is_too_large_for_a_link_is_told(board: Board) -> None:
 
 
 def test_a_report_has_the_predictions(board: Board) -> None:
-    board.ledger.note(Prediction("where", "httpd", "", "node2", 0.0))
+    board.prediction_log.add(Prediction("where", "httpd", "", "node2", 0.0))
     board.power("node1", False)
-    board.ledger.reveal(board.session)
+    board.prediction_log.reveal(board.session)
     panel = opened(board, "keep")
     panel._make_report()
     name, page = content(panel._report.value)
@@ -117,7 +117,7 @@ def test_a_file_that_is_no_text_is_told(board: Board) -> None:
 def test_ones_own_cluster_takes_the_board_and_can_be_broken(board: Board) -> None:
     panel = opened(board, "own")
     panel.box._text.value = OWN
-    panel.box._pasted()
+    panel.box._on_paste()
     assert board.session.nodes == ("alpha", "beta")
     told = board.drawer.panel("own").box._told.value  # of the new drawer
     assert "ocf:heartbeat:SAPInstance" in told
@@ -151,7 +151,7 @@ def test_one_that_only_can_be_decided_about_leaves_the_board_and_answers(board: 
 def test_what_is_no_configuration_is_said(board: Board, text: str, said: str) -> None:
     panel = opened(board, "own")
     panel.box._text.value = text
-    panel.box._pasted()
+    panel.box._on_paste()
     assert 'role="alert"' in panel.box._told.value
     assert said in panel.box._told.value
 
@@ -160,18 +160,18 @@ def test_bring_makes_a_board_below_the_box(tmp_path: Path) -> None:
     file = tmp_path / "my.xml"
     file.write_text(OWN, encoding="utf-8")
     for source in (file, str(file), OWN):
-        made = bring(source, lang="ja")
+        made = import_cluster(source, lang="ja")
         assert made.board is not None
         assert made.board.session.nodes == ("alpha", "beta")
         assert made.widget.children == (made.box.widget, made.board.widget)
-        assert list(items(made.board)) == ["alpha", "beta"]
-    made.box.take(cib("", ["one"]))
+        assert list(get_items(made.board)) == ["alpha", "beta"]
+    made.box.load(cib("", ["one"]))
     assert made.board is not None
     assert made.board.session.nodes == ("one",)
 
 
 def test_bring_alone_waits_for_something(tmp_path: Path) -> None:
-    assert bring(lang="en").board is None
-    assert bring(STATIC, lang="en").board is None
+    assert import_cluster(lang="en").board is None
+    assert import_cluster(STATIC, lang="en").board is None
     with pytest.raises(OSError, match="missing"):
-        bring(tmp_path / "missing.xml", lang="en")
+        import_cluster(tmp_path / "missing.xml", lang="en")

@@ -5,7 +5,13 @@ from typing import Any
 import pytest
 
 from hasim.lab import Board
-from hasim.lab.panels.terminal import LONGEST, TerminalPanel, columns, history, shortened
+from hasim.lab.panels.terminal import (
+    MAX_OUTPUT_LENGTH,
+    TerminalPanel,
+    format_columns,
+    list_command_history,
+    truncate_middle,
+)
 
 
 @pytest.fixture
@@ -26,12 +32,12 @@ def test_each_node_has_its_screen_its_prompt_and_its_history(board: Board, panel
     panel._node.value = "node2"
     assert (panel.terminal.screen, panel.terminal.prompt, panel.terminal.history) == ("", "[root@node2 ~]#", [])
     board.undo()
-    assert history(board.session, "node1") == ("cd /etc; hostname", "hostname")
+    assert list_command_history(board.session, "node1") == ("cd /etc; hostname", "hostname")
 
 
 def test_pasted_lines_run_one_after_the_other_and_are_one_undo(board: Board, panel: TerminalPanel) -> None:
     panel.terminal.hear({"run": "cd /tmp\nfalse\ncat <<EOF\na\nEOF\npwd\n"})
-    lines = [step.input.action.run for step in board.session.history if hasattr(step.input.action, "run")]
+    lines = [step.input.action.line for step in board.session.history if hasattr(step.input.action, "run")]
     assert lines == ["cd /tmp", "false", "cat <<EOF\na\nEOF", "pwd"]
     assert panel.terminal.screen.endswith("[root@node1 tmp]# pwd\n/tmp")
     board.undo()
@@ -73,10 +79,12 @@ def test_tab_puts_in_what_is_certain_and_lists_what_is_not(
 
 
 def test_a_long_output_is_shown_without_its_middle() -> None:
-    text = "a" * LONGEST + "b" * LONGEST
-    assert shortened("short", "en") == "short"
-    assert shortened(text, "en") == "a" * (LONGEST // 2) + f"\n[… {LONGEST} characters …]\n" + "b" * (LONGEST // 2)
+    text = "a" * MAX_OUTPUT_LENGTH + "b" * MAX_OUTPUT_LENGTH
+    assert truncate_middle("short", "en") == "short"
+    assert truncate_middle(text, "en") == "a" * (
+        MAX_OUTPUT_LENGTH // 2
+    ) + f"\n[… {MAX_OUTPUT_LENGTH} characters …]\n" + "b" * (MAX_OUTPUT_LENGTH // 2)
 
 
 def test_offers_stand_in_columns() -> None:
-    assert columns(("one", "three", "two"), width=14) == "one    three\ntwo"
+    assert format_columns(("one", "three", "two"), width=14) == "one    three\ntwo"

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.lesson_runner import LessonRunner, printed
+from tests.support.lesson_runner import LessonRunner, get_cell_output
 
 RUNS = {"en": "httpd runs on {}", "ja": "httpd は {} で動いています"}
 NOWHERE = {"en": "httpd runs nowhere", "ja": "httpd はどこでも動いていません"}
@@ -12,15 +12,15 @@ NOWHERE = {"en": "httpd runs nowhere", "ja": "httpd はどこでも動いてい�
 def test_the_first_lesson_tells_the_story_that_its_text_tells(lang: str, lessons: LessonRunner) -> None:
     notebook = lessons.run(lang, "01-failover.ipynb")
     on_node2 = RUNS[lang].format("node2")
-    assert on_node2 in printed(notebook, "kill-3")
-    assert NOWHERE[lang] in printed(notebook, "kill-node2-3")
-    assert "1 received" in printed(notebook, "treacherous")
-    assert "Connection refused" in printed(notebook, "treacherous")
-    assert printed(notebook, "mon-both").count("fail-count=3 ") == 2
-    assert "Started node2" in printed(notebook, "mon-both")
-    assert on_node2 in printed(notebook, "cleanup-node2")
-    assert on_node2 in printed(notebook, "move")
-    assert "cli-ban-web-on-node2" in printed(notebook, "move-force")
-    assert NOWHERE[lang] in printed(notebook, "trap-3")
-    assert "cli-ban-web-on-node2 web role=Started -inf: node2" in printed(notebook, "show")
-    assert on_node2 in printed(notebook, "unmove")
+    assert on_node2 in get_cell_output(notebook, "kill-3")
+    assert NOWHERE[lang] in get_cell_output(notebook, "kill-node2-3")
+    assert "1 received" in get_cell_output(notebook, "treacherous")
+    assert "Connection refused" in get_cell_output(notebook, "treacherous")
+    assert get_cell_output(notebook, "mon-both").count("fail-count=3 ") == 2
+    assert "Started node2" in get_cell_output(notebook, "mon-both")
+    assert on_node2 in get_cell_output(notebook, "cleanup-node2")
+    assert on_node2 in get_cell_output(notebook, "move")
+    assert "cli-ban-web-on-node2" in get_cell_output(notebook, "move-force")
+    assert NOWHERE[lang] in get_cell_output(notebook, "trap-3")
+    assert "cli-ban-web-on-node2 web role=Started -inf: node2" in get_cell_output(notebook, "show")
+    assert on_node2 in get_cell_output(notebook, "unmove")

@@ -2,23 +2,23 @@
 
 import pytest
 
-from tests.support.lesson_runner import LessonRunner, printed
+from tests.support.lesson_runner import LessonRunner, get_cell_output
 
 
 @pytest.mark.slow
 def test_the_cluster_of_lesson_1_comes_of_it(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "02-building.ipynb")
-    assert printed(notebook, "exclude").count(":exclude=") == 4
-    assert printed(notebook, "install").count("Complete!") == 4
-    assert printed(notebook, "fail-fast").count("softdog\n") == 2
-    assert "httpd runs on node1" in printed(notebook, "configure-httpd")
-    assert "vip runs on node2" in printed(notebook, "configure-vip")
-    assert "httpd runs on node2" in printed(notebook, "configure-group")
-    healthy = printed(notebook, "healthy")
+    assert get_cell_output(notebook, "exclude").count(":exclude=") == 4
+    assert get_cell_output(notebook, "install").count("Complete!") == 4
+    assert get_cell_output(notebook, "fail-fast").count("softdog\n") == 2
+    assert "httpd runs on node1" in get_cell_output(notebook, "configure-httpd")
+    assert "vip runs on node2" in get_cell_output(notebook, "configure-vip")
+    assert "httpd runs on node2" in get_cell_output(notebook, "configure-group")
+    healthy = get_cell_output(notebook, "healthy")
     assert healthy.count("Started node1") == 2
     assert healthy.count(": 1000") == 2
     assert "This is node1." in healthy
     assert "fail-count" not in healthy
-    assert "httpd runs on node2" in printed(notebook, "fail-fast-test")
-    assert "can't delete it" in printed(notebook, "erase-refused")
-    assert "ERROR" not in printed(notebook, "erase")
+    assert "httpd runs on node2" in get_cell_output(notebook, "fail-fast-test")
+    assert "can't delete it" in get_cell_output(notebook, "erase-refused")
+    assert "ERROR" not in get_cell_output(notebook, "erase")

@@ -2,22 +2,24 @@
 
 import pytest
 
-from tests.support.lesson_runner import LessonRunner, printed
+from tests.support.lesson_runner import LessonRunner, get_cell_output
 
 
 @pytest.mark.slow
 def test_the_servers_lose_and_find_each_other(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "03-installation.ipynb")
-    assert "node1 sees no node online" in printed(notebook, "empty")
-    empty = printed(notebook, "look-empty")
+    assert "node1 sees no node online" in get_cell_output(notebook, "empty")
+    empty = get_cell_output(notebook, "look-empty")
     assert "1 received" in empty
     assert "active\nactive" in empty
     assert "Unable to start votequorum" in empty
     for cell in ("firewall", "keys", "blackout"):
-        assert "node1 sees node1 online" in printed(notebook, cell)
-    assert "1 received" in printed(notebook, "look-firewalled")
-    assert "high-availability" not in printed(notebook, "look-firewalled")
-    sums = [line.split() for line in printed(notebook, "compare").splitlines() if "/etc" in line and "#" not in line]
+        assert "node1 sees node1 online" in get_cell_output(notebook, cell)
+    assert "1 received" in get_cell_output(notebook, "look-firewalled")
+    assert "high-availability" not in get_cell_output(notebook, "look-firewalled")
+    sums = [
+        line.split() for line in get_cell_output(notebook, "compare").splitlines() if "/etc" in line and "#" not in line
+    ]
     assert [len({digest for digest, path in sums if path.endswith(name)}) for name in ("conf", "authkey")] == [1, 2]
-    assert printed(notebook, "look-boot").count("disabled") == 2
-    assert "Created symlink" in printed(notebook, "enable")
+    assert get_cell_output(notebook, "look-boot").count("disabled") == 2
+    assert "Created symlink" in get_cell_output(notebook, "enable")

@@ -2,21 +2,21 @@
 
 import pytest
 
-from tests.support.lesson_runner import LessonRunner, printed
+from tests.support.lesson_runner import LessonRunner, get_cell_output
 
 
 @pytest.mark.slow
 def test_the_screens_tell_what_the_text_tells(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "04-screens.ipynb")
     for part in ("Node Attributes:", "Migration Summary:", "Last change:", "partition with quorum"):
-        assert part in printed(notebook, "screen")
-    assert "vip runs on node1" in printed(notebook, "stop-httpd")
-    brief, full = printed(notebook, "look-httpd").split("crm_mon -1r ")
+        assert part in get_cell_output(notebook, "screen")
+    assert "vip runs on node1" in get_cell_output(notebook, "stop-httpd")
+    brief, full = get_cell_output(notebook, "look-httpd").split("crm_mon -1r ")
     assert "httpd" not in brief
     assert "Stopped (disabled)" in full
-    assert "httpd\t(ocf:heartbeat:apache):\t Started node1" in printed(notebook, "kill-now")
-    assert "Connection refused" in printed(notebook, "kill-now")
-    log = printed(notebook, "log")
+    assert "httpd\t(ocf:heartbeat:apache):\t Started node1" in get_cell_output(notebook, "kill-now")
+    assert "Connection refused" in get_cell_output(notebook, "kill-now")
+    log = get_cell_output(notebook, "log")
     steps = (
         "expected 'ok' but got 'not running'",
         "Setting fail-count",
@@ -28,5 +28,5 @@ def test_the_screens_tell_what_the_text_tells(lessons: LessonRunner) -> None:
     )
     places = [log.index(step) for step in steps]
     assert places == sorted(places)
-    counts = [line for line in printed(notebook, "two-logs").splitlines() if line.isdecimal()]
+    counts = [line for line in get_cell_output(notebook, "two-logs").splitlines() if line.isdecimal()]
     assert int(counts[0]) > 0 == int(counts[1])

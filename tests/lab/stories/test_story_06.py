@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.lesson_runner import LessonRunner, printed
+from tests.support.lesson_runner import LessonRunner, get_cell_output
 
 
 @pytest.mark.slow
@@ -15,8 +15,8 @@ def test_order_and_colocation_do_what_the_text_tells(lessons: LessonRunner) -> N
         "ban-app": "db runs on node3",
         "stop-group": "app runs on node1",
     }
-    assert [] == [cell for cell, truth in told.items() if truth not in printed(notebook, cell)]
-    words = printed(notebook, "own-words")
+    assert [] == [cell for cell, truth in told.items() if truth not in get_cell_output(notebook, cell)]
+    words = get_cell_output(notebook, "own-words")
     assert words.count("meta target-role=Started") == 3
     assert words.count("meta target-role=Stopped") == 1
-    assert printed(notebook, "stop-group-whole").count("override") == 3
+    assert get_cell_output(notebook, "stop-group-whole").count("override") == 3

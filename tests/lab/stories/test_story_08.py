@@ -2,15 +2,15 @@
 
 import pytest
 
-from tests.support.lesson_runner import LessonRunner, printed
+from tests.support.lesson_runner import LessonRunner, get_cell_output
 
 
 @pytest.mark.slow
 def test_the_site_goes_where_the_text_tells(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "08-network.ipynb")
     told = {"lost": "on node2", "gateway": "nowhere", "lost-again": "on node2", "missing": "on node2"}
-    assert [] == [cell for cell, truth in told.items() if f"vip runs {truth}" not in printed(notebook, cell)]
-    missing = printed(notebook, "missing-screen")
+    assert [] == [cell for cell, truth in told.items() if f"vip runs {truth}" not in get_cell_output(notebook, cell)]
+    missing = get_cell_output(notebook, "missing-screen")
     assert missing.count(": 1000") == 1
     assert 'host="node1" value="1000"' in missing
-    assert printed(notebook, "refresh").count(": 1000") == 2
+    assert get_cell_output(notebook, "refresh").count(": 1000") == 2

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.lesson_runner import LessonRunner, printed
+from tests.support.lesson_runner import LessonRunner, get_cell_output
 
 
 @pytest.mark.slow
@@ -14,5 +14,5 @@ def test_one_side_two_sides_and_none(lessons: LessonRunner) -> None:
         "unplug": "db runs on node1",
         "alone": "vip runs nowhere",
     }
-    assert [] == [cell for cell, truth in told.items() if truth not in printed(notebook, cell)]
-    assert printed(notebook, "device-cut").split("vip runs on ")[1].strip() in ("node1", "node2")
+    assert [] == [cell for cell, truth in told.items() if truth not in get_cell_output(notebook, cell)]
+    assert get_cell_output(notebook, "device-cut").split("vip runs on ")[1].strip() in ("node1", "node2")

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.lesson_runner import LessonRunner, printed
+from tests.support.lesson_runner import LessonRunner, get_cell_output
 
 
 @pytest.mark.slow
@@ -14,5 +14,7 @@ def test_four_ways_to_keep_its_hands_off(lessons: LessonRunner) -> None:
         "end-maintenance": "the fail count of httpd on node2 is 1",
         "stop-software": "vip runs on node1 and node2",
     }
-    assert [] == [cell for cell, truth in told.items() if truth not in printed(notebook, cell)]
-    assert "httpd\t(ocf:heartbeat:apache):\t Started node2 (unmanaged)" in printed(notebook, "maintenance-screen")
+    assert [] == [cell for cell, truth in told.items() if truth not in get_cell_output(notebook, cell)]
+    assert "httpd\t(ocf:heartbeat:apache):\t Started node2 (unmanaged)" in get_cell_output(
+        notebook, "maintenance-screen"
+    )

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.lesson_runner import LessonRunner, printed
+from tests.support.lesson_runner import LessonRunner, get_cell_output
 
 
 @pytest.mark.slow
@@ -13,6 +13,6 @@ def test_clones_and_a_pair_do_what_the_text_tells(lessons: LessonRunner) -> None
         "crash": "vip runs on node2",
         "cleanup-alone": "pg runs on node2",
     }
-    assert [] == [cell for cell, truth in told.items() if truth not in printed(notebook, cell)]
-    assert "data may be inconsistent" in printed(notebook, "reason")
-    assert "Cleaned up pg" in printed(notebook, "rejoin")
+    assert [] == [cell for cell, truth in told.items() if truth not in get_cell_output(notebook, cell)]
+    assert "data may be inconsistent" in get_cell_output(notebook, "reason")
+    assert "Cleaned up pg" in get_cell_output(notebook, "rejoin")

@@ -7,39 +7,39 @@ import sys
 
 import pytest
 
-from hasim.i18n import say
+from hasim.i18n import translate
 from hasim.lab import Board
 from hasim.lab.widgets import cluster_view
 from hasim.session import Session
-from hasim.views.animation.outage_text import outage
-from tests.lab.board_inspection import items, request_plot
+from hasim.views.animation.outage_text import describe_outage
+from tests.lab.board_inspection import get_items, request_plot
 from tests.support import ROOT
 
 
 def test_a_step_is_a_film_and_going_back_a_still(board: Board) -> None:
-    assert board.picture.shown["still"]
+    assert board.cluster_widget.shown["still"]
     board.kill("httpd", "node1")
-    shown = board.picture.shown
+    shown = board.cluster_widget.shown
     assert not shown["still"]
     assert not shown["open"]
     assert shown["frames"][0]["nodes"] != shown["frames"][-1]["nodes"]
     assert "on node1 died" in shown["sentence"]
-    assert board.picture.timeline == board.session.timeline()
+    assert board.cluster_widget.timeline == board.session.timeline()
     board.undo()
-    assert board.picture.shown["still"]
-    assert len(board.picture.shown["frames"]) == 1
+    assert board.cluster_widget.shown["still"]
+    assert len(board.cluster_widget.shown["frames"]) == 1
     board.redo()
-    assert board.picture.shown["frames"] == shown["frames"]
+    assert board.cluster_widget.shown["frames"] == shown["frames"]
 
 
 def test_the_first_moment_is_there_while_the_rest_is_worked_out(board: Board) -> None:
     seen: list[tuple[int, bool, str]] = []
 
     def follow(event: dict[str, object]) -> None:
-        shown = board.picture.shown
+        shown = board.cluster_widget.shown
         seen.append((shown["number"], shown["open"], shown["frames"][0]["text"]))
 
-    board.picture.observe(follow, "shown")
+    board.cluster_widget.observe(follow, "shown")
     board.kill("httpd", "node1")
     (number, begun, text), (again, more, same) = seen
     assert (begun, more) == (True, False)
@@ -56,12 +56,12 @@ def test_a_picture_that_cannot_be_made_says_why_and_the_step_is_done(
         raise RuntimeError("the film is torn")
 
     with monkeypatch.context() as torn:
-        torn.setattr(cluster_view, "film", broken)
+        torn.setattr(cluster_view, "build_animation", broken)
         board.standby("node1")
-        assert "the film is torn" in board.picture.shown["veil"]
+        assert "the film is torn" in board.cluster_widget.shown["veil"]
         assert board.session.running()["httpd"] == ["node2"]
     board.undo()
-    assert "httpd" in items(board)["node1"]
+    assert "httpd" in get_items(board)["node1"]
 
 
 @pytest.mark.parametrize("lang", ["en", "ja"])
@@ -69,17 +69,17 @@ def test_while_visitors_miss_the_page_the_headline_says_so_after_a_look_and_afte
     start: Session, lang: str
 ) -> None:
     board = Board(start.fork(""), lang=lang)
-    assert board.picture.shown["words"]["hint"] == say("live.hint", lang)
+    assert board.cluster_widget.shown["words"]["hint"] == translate("live.hint", lang)
     for node in ("node1", "node2"):
         for _ in range(3):
             board.kill("httpd", node)
-    said = outage(board.picture.film.frames[-1].view, lang)
-    board.act(lambda: board.session.run("node1", "crm_mon -1"))
-    shown = board.picture.shown
+    said = describe_outage(board.cluster_widget.animation.frames[-1].view, lang)
+    board.run_actions(lambda: board.session.run("node1", "crm_mon -1"))
+    shown = board.cluster_widget.shown
     assert (shown["sentence"], shown["frames"][-1]["text"], shown["words"]["hint"]) == ("", "", said)
     board.cleanup("httpd")
     board.undo()
-    assert (board.picture.shown["sentence"], board.picture.shown["words"]["hint"]) == ("", said)
+    assert (board.cluster_widget.shown["sentence"], board.cluster_widget.shown["words"]["hint"]) == ("", said)
 
 
 def test_plot_does_not_reveal_hidden_steps(board: Board) -> None:
@@ -95,7 +95,7 @@ WITHOUT_LIBRARIES = """
 import sys
 from IPython.core.interactiveshell import InteractiveShell
 from IPython.utils.capture import capture_output
-from hasim.export.report import report
+from hasim.export.report import render_report
 from hasim.lab.libraries import LIBRARIES, get_plot_status
 from hasim.lab.panels.registry import PANELS
 from hasim.lab import Board
@@ -116,7 +116,7 @@ for name in PANELS:
     board.drawer.open(name)
     board.drawer.panel(name).refresh()
 assert status in board.drawer.panel("pictures")._picture.value
-assert "httpd on node1: 0" in report(board.session)
+assert "httpd on node1: 0" in render_report(board.session)
 """
 
 

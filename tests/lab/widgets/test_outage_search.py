@@ -6,11 +6,11 @@ from typing import Any
 
 import pytest
 
-from hasim.course.generated.base_cluster import cluster
-from hasim.i18n import LANGUAGES, join, say
-from hasim.importers import take
+from hasim.course.generated.base_cluster import choose_cluster
+from hasim.i18n import LANGUAGES, format_list, translate
+from hasim.importers import parse_config
 from hasim.lab import Board
-from hasim.lab.panels.shortcuts import press
+from hasim.lab.panels.shortcuts import handle_key
 from hasim.session import Session
 
 
@@ -25,25 +25,25 @@ def searched(board: Board, enough: int) -> None:
     """Press the button, and stop when so many findings are there."""
 
     async def search() -> None:
-        board.finder.press()
-        assert board.finder.hunt is not None
-        assert board.finder.hunt.check is None  # the click itself is over before the search begins
+        board.outage_search.toggle()
+        assert board.outage_search.search is not None
+        assert board.outage_search.search.analysis is None  # the click itself is over before the search begins
         await until(lambda: len(rows(board)) >= enough)
-        board.finder.press()
-        assert not board.finder.hunt.busy
+        board.outage_search.toggle()
+        assert not board.outage_search.search.is_running
 
     asyncio.run(search())
 
 
 def rows(board: Board) -> list[Any]:
     """The findings on the screen: a text and a button each."""
-    box = board.finder._box
+    box = board.outage_search._box
     return [each.children for each in box._found.children] if box is not None else []
 
 
 def stands(board: Board) -> str:
-    assert board.finder._box is not None
-    return str(board.finder._box._state.value)
+    assert board.outage_search._box is not None
+    return str(board.outage_search._box._state.value)
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
@@ -52,10 +52,10 @@ def test_findings_come_with_their_cause_and_the_session_is_left_alone(start: Ses
     searched(board, 1)
     assert board.session.world is start.world
     text = rows(board)[0][0].value
-    assert say("check.event.cut", lang, node="node1", other="node2") in text
-    names = join(["node1", "node2"], lang)
-    assert say("check.end.twice.address", lang, nodes=names) in text
-    assert say("check.why.unfenced", lang, blind=names) in text
+    assert translate("check.event.cut", lang, node="node1", other="node2") in text
+    names = format_list(["node1", "node2"], lang)
+    assert translate("check.end.twice.address", lang, nodes=names) in text
+    assert translate("check.why.unfenced", lang, blind=names) in text
 
 
 def test_a_finding_is_played_in_a_branch_and_the_way_back_leaves_no_trace(board: Board) -> None:
@@ -64,11 +64,11 @@ def test_a_finding_is_played_in_a_branch_and_the_way_back_leaves_no_trace(board:
     rows(board)[0][1].click()
     assert board.session is not before
     assert [["node1", "node2"]] * 2 == [board.session.running()[name] for name in ("vip", "httpd")]
-    assert "node1" in board.reel.film.sentence
+    assert "node1" in board.animator.animation.summary
     board.undo()  # one step, as everything that is done on the Board
     assert ["node1"] == board.session.running()["vip"]
-    assert board.finder._box is not None
-    board.finder._box._back.click()
+    assert board.outage_search._box is not None
+    board.outage_search._box._back.click()
     assert board.session is before
     assert ("main",) == board.branches.names
 
@@ -83,23 +83,23 @@ def test_a_finding_is_about_the_moment_of_the_search(board: Board) -> None:
 
 def test_a_stopped_search_goes_on_where_it_was(board: Board) -> None:
     searched(board, 1)
-    hunt = board.finder.hunt
+    hunt = board.outage_search.search
     assert hunt is not None
-    assert hunt.check is not None
-    done = hunt.check.table
+    assert hunt.analysis is not None
+    done = hunt.analysis.failover_table
 
     async def on() -> None:
-        hunt.go_on()
-        await until(lambda: hunt.check is not None and len(hunt.check.table) > len(done))
+        hunt.resume()
+        await until(lambda: hunt.analysis is not None and len(hunt.analysis.failover_table) > len(done))
         hunt.stop()
 
     asyncio.run(on())
-    assert done == hunt.check.table[: len(done)]
+    assert done == hunt.analysis.failover_table[: len(done)]
 
 
 def test_the_failover_table_is_one_click_away(board: Board) -> None:
     searched(board, 1)
-    box = board.finder._box
+    box = board.outage_search._box
     assert box is not None
     box._table.value = True
     assert "<td>node1 loses power</td><td>moves to node2, 3 s</td>" in box._effects.value
@@ -108,21 +108,21 @@ def test_the_failover_table_is_one_click_away(board: Board) -> None:
 def test_nothing_is_told_while_the_outcome_is_hidden(board: Board) -> None:
     searched(board, 1)
     board.hidden = True
-    assert "none" == board.finder.widget.layout.display
-    board.finder.close()
-    press(board, "x")
-    assert board.finder.hunt is None
+    assert "none" == board.outage_search.widget.layout.display
+    board.outage_search.close()
+    handle_key(board, "x")
+    assert board.outage_search.search is None
 
 
 def test_an_error_stands_where_the_findings_do(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
     def broken(_: Session) -> None:
         raise RuntimeError("the search stumbled")
 
-    monkeypatch.setattr("hasim.lab.model.background_search.Check", broken)
+    monkeypatch.setattr("hasim.lab.model.background_search.OutageSearch", broken)
 
     async def search() -> None:
-        board.finder.press()
-        await until(lambda: board.finder.hunt is not None and board.finder.hunt.ended)
+        board.outage_search.toggle()
+        await until(lambda: board.outage_search.search is not None and board.outage_search.search.is_finished)
         await asyncio.sleep(0)
 
     asyncio.run(search())
@@ -133,22 +133,22 @@ def test_without_a_service_there_is_nothing_to_take_down() -> None:
     board = Board(Session("bare"))
 
     async def search() -> None:
-        board.finder.press()
-        await until(lambda: board.finder.hunt is not None and not board.finder.hunt.busy)
+        board.outage_search.toggle()
+        await until(lambda: board.outage_search.search is not None and not board.outage_search.search.is_running)
 
     asyncio.run(search())
-    assert say("weak.idle", "en") in stands(board)
+    assert translate("weak.idle", "en") in stands(board)
 
 
 def test_a_cluster_that_no_single_fault_takes_down_is_told_so() -> None:
-    board = Board(take(cluster(1).text).session())
+    board = Board(parse_config(choose_cluster(1).text).create_session())
 
     async def search() -> None:
-        board.finder.press()
-        hunt = board.finder.hunt
+        board.outage_search.toggle()
+        hunt = board.outage_search.search
         assert hunt is not None
-        await until(lambda: hunt.check is not None and hunt.check.search.tried)
-        board.finder.press()
+        await until(lambda: hunt.analysis is not None and hunt.analysis.trace_search.injection_count)
+        board.outage_search.toggle()
 
     asyncio.run(search())
-    assert say("check.safe", "en") in stands(board)
+    assert translate("check.safe", "en") in stands(board)

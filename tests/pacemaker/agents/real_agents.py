@@ -12,9 +12,9 @@ from dataclasses import dataclass, replace
 from functools import cache
 from pathlib import Path
 
-from hasim.pacemaker import Stage, World
-from hasim.pacemaker.agents import Call, Done, find
-from hasim.pacemaker.daemon_state import Request
+from hasim.pacemaker import MutableCluster, World
+from hasim.pacemaker.agents import ActionResult, AgentCall, find_agent
+from hasim.pacemaker.daemon_state import OperationRequest
 from tests.support.clusters import servers
 
 ROOT = Path("/usr/lib/ocf")
@@ -96,7 +96,7 @@ def _pair(text: str) -> tuple[str, str, str]:
 @cache
 def _poor_world() -> World:
     """A cluster whose machines lack what this one lacks."""
-    stage = Stage(servers())
+    stage = MutableCluster(servers())
     machine = stage.machines["node1"]
     for program in PROGRAMS:
         for folder in ("/usr/sbin", "/usr/bin"):
@@ -113,12 +113,12 @@ def _poor_world() -> World:
 def simulated(case: Case) -> int:
     """The exit status of the simulated agent."""
     parameters = {name: value for name, _, value in map(_pair, case.parameters.split())}
-    request = Request(
+    request = OperationRequest(
         "x", "ocf", "heartbeat", case.agent, case.operation, case.every * 1000, TIMEOUT, "", 0, parameters
     )
-    agent = find("ocf", "heartbeat", case.agent)
+    agent = find_agent("ocf", "heartbeat", case.agent)
     assert agent is not None
-    stage = Stage(_poor_world())
-    outcome = agent.act(Call(stage, "node1", request))
-    assert isinstance(outcome, Done), outcome
+    stage = MutableCluster(_poor_world())
+    outcome = agent.execute(AgentCall(stage, "node1", request))
+    assert isinstance(outcome, ActionResult), outcome
     return outcome.rc

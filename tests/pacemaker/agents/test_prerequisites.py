@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.importers import take
+from hasim.importers import parse_config
 from hasim.session import Session
 
 NODES = "node 1: a\nnode 2: b\nproperty stonith-enabled=false no-quorum-policy=ignore\n"
@@ -26,7 +26,7 @@ order disk-first Mandatory: ms-disk:promote fs:start
 
 
 def settled(text: str) -> Session:
-    session = take(NODES + text).session()
+    session = parse_config(NODES + text).create_session()
     session.settle()
     return session
 
@@ -120,7 +120,7 @@ def test_drbd_has_one_primary_unless_it_is_to_have_two(meta: str, promoted: int)
     session.run(node, "killall -9 corosync")
     session.settle()
     holders = [name for name, one in session.world.machines.items()
-               if any(each.data.get("promoted") for each in one.processes.named("drbd"))]  # fmt: skip
+               if any(each.data.get("promoted") for each in one.processes.find_by_name("drbd"))]  # fmt: skip
     assert len(holders) == promoted
 
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.linux.mount_table import mounts
-from hasim.pacemaker import Stage, World, running, views
+from hasim.linux.mount_table import list_mounts
+from hasim.pacemaker import MutableCluster, World, find_running, read_statuses
 from tests.support.clusters import after, commit, fault, kill_daemon, servers, wait
 from tests.support.storage import BASE, FS, shared_disk
 
@@ -20,38 +20,38 @@ clone ms drbd meta promotable=true notify=true
 RESOURCE = "resource r0 {\n device /dev/drbd0;\n disk /dev/sdb1;\n}\n"
 
 
-def data_directories(stage: Stage) -> None:
+def data_directories(stage: MutableCluster) -> None:
     for node in stage.nodes:
         stage.machines[node] = stage.machines[node].with_file("/var/lib/pgsql/data/PG_VERSION", "15\n")
 
 
-def drbd_files(stage: Stage) -> None:
+def drbd_files(stage: MutableCluster) -> None:
     for node in stage.nodes:
         machine = stage.machines[node].with_file("/etc/drbd.d/r0.res", RESOURCE)
         stage.machines[node] = machine.with_file("/usr/lib/ocf/resource.d/linbit/drbd", "", mode=0o755)
 
 
 def roles(world: World, resource: str) -> dict[str, str]:
-    return dict(next(iter(views(world).values())).resources[resource])
+    return dict(next(iter(read_statuses(world).values())).resources[resource])
 
 
 def test_a_mount_moves_with_its_node() -> None:
     world = after(servers(), shared_disk, commit(BASE + FS))
-    assert running(world) == {"fs": ["node1"]}
-    assert [one.directory for one in mounts(world.machines["node1"])] == ["/mnt"]
+    assert find_running(world) == {"fs": ["node1"]}
+    assert [one.directory for one in list_mounts(world.machines["node1"])] == ["/mnt"]
     world = after(world, fault("power-off", node="node1"))
-    assert running(world) == {"fs": ["node2"]}
+    assert find_running(world) == {"fs": ["node2"]}
 
 
 def test_without_the_device_it_is_not_installed_here() -> None:
     world = after(servers(), commit(BASE + FS.replace("/dev/sdb1", "/dev/sdx1")))
-    assert running(world) == {"fs": []}
-    assert views(world)["node1"].failcounts["fs"] == {"node1": 1_000_000, "node2": 1_000_000}
+    assert find_running(world) == {"fs": []}
+    assert read_statuses(world)["node1"].failcounts["fs"] == {"node1": 1_000_000, "node2": 1_000_000}
 
 
 def test_a_split_destroys_a_file_system_that_two_machines_mount() -> None:
     world = after(servers(), shared_disk, commit(BASE + FS), fault("cut", between=["node1", "node2"]))
-    assert running(world) == {"fs": ["node1", "node2"]}
+    assert find_running(world) == {"fs": ["node1", "node2"]}
     assert [record.kind for record in world.records].count("double-mount") == 1
 
 
@@ -64,7 +64,7 @@ def test_a_crashed_primary_may_not_come_back_by_itself() -> None:
     assert roles(world, "pg") == {other: "Promoted"}
     world = after(world, fault("power-on", node=first), wait(60))
     assert roles(world, "pg") == {other: "Promoted"}
-    assert next(iter(views(world).values())).failcounts["pg"] == {first: 1_000_000}
+    assert next(iter(read_statuses(world).values())).failcounts["pg"] == {first: 1_000_000}
 
 
 def test_a_killed_standby_is_started_again() -> None:
@@ -87,7 +87,7 @@ def test_one_copy_of_a_replicated_device_is_primary_and_the_other_takes_over() -
 
 def test_a_clone_is_refused_for_a_file_system_that_one_machine_may_mount() -> None:
     world = after(servers(), shared_disk, commit(f"{BASE}{FS}\nclone c fs"))
-    assert running(world) == {"fs": []}
+    assert find_running(world) == {"fs": []}
 
 
 def test_a_monitor_that_reads_finds_that_the_disk_is_out_of_reach() -> None:
@@ -95,4 +95,4 @@ def test_a_monitor_that_reads_finds_that_the_disk_is_out_of_reach() -> None:
     for level, where in (("", "node1"), (" OCF_CHECK_LEVEL=10", "node2")):
         world = after(servers(), shared_disk, commit(f"{BASE}{FS}{level}"))
         world = after(world, fault("disk-lost", node="node1", disk="/dev/sdb"), wait(40))
-        assert running(world) == {"fs": [where]}
+        assert find_running(world) == {"fs": [where]}

@@ -10,11 +10,11 @@ import pytest
 
 from docs.generators.corosync_page import PAGE, page
 from hasim.cib import Dialect
-from hasim.pacemaker.corosync.conf import ConfError, parse, understand
-from hasim.pacemaker.corosync.conf_keys import KEYS, Part, unmodelled
+from hasim.pacemaker.corosync.conf import ConfError, parse, read_conf
+from hasim.pacemaker.corosync.conf_keys import KEYS, KeySupport, find_unsupported_settings
 from hasim.session import Session
-from hasim.session.scenarios.config_files import corosync_conf
-from tests.support import real_program
+from hasim.session.scenarios.config_files import format_corosync_conf
+from tests.support import require_program
 
 CONF = "/etc/corosync/corosync.conf"
 ODD = "7"
@@ -27,22 +27,22 @@ def document(path: str, value: str) -> str:
     return "".join(f"{name} {{\n" for name in sections) + f"{key}: {value}\n" + "}\n" * len(sections)
 
 
-@pytest.mark.parametrize("path", sorted(path for path, key in KEYS.items() if key.part is Part.REFUSED))
+@pytest.mark.parametrize("path", sorted(path for path, key in KEYS.items() if key.part is KeySupport.REFUSED))
 def test_what_would_change_behaviour_is_refused(path: str) -> None:
     key = KEYS[path]
     for dialect in Dialect:
         expected = [f"{path}: {ODD}"] if dialect in key.dialects else []
-        assert list(unmodelled(parse(document(path, ODD)), dialect)) == expected
+        assert list(find_unsupported_settings(parse(document(path, ODD)), dialect)) == expected
         for idle in key.idle:
-            assert list(unmodelled(parse(document(path, idle)), dialect)) == []
+            assert list(find_unsupported_settings(parse(document(path, idle)), dialect)) == []
 
 
-@pytest.mark.parametrize("path", sorted(path for path, key in KEYS.items() if key.part is Part.HARMLESS))
+@pytest.mark.parametrize("path", sorted(path for path, key in KEYS.items() if key.part is KeySupport.HARMLESS))
 def test_what_is_harmless_changes_nothing_that_is_understood(path: str) -> None:
     plain = "totem {\nversion: 2\n}\n"
-    with_key = understand(plain + document(path, "1"), Dialect.V1_1)
+    with_key = read_conf(plain + document(path, "1"), Dialect.V1_1)
     fields = {name: getattr(with_key, name) for name in with_key.__slots__ if name != "tree"}
-    without = understand(plain, Dialect.V1_1)
+    without = read_conf(plain, Dialect.V1_1)
     assert fields == {name: getattr(without, name) for name in fields}
 
 
@@ -132,7 +132,7 @@ BROKEN = (
 def objection(text: str) -> tuple[str, int]:
     """What is said of a file, and the exit status; nothing and 0 for a file that will do."""
     try:
-        understand(text, Dialect.V2_1)
+        read_conf(text, Dialect.V2_1)
     except ConfError as error:
         return str(error), error.status
     return "", 0
@@ -142,14 +142,14 @@ def objection(text: str) -> tuple[str, int]:
 @pytest.mark.parametrize("line", BROKEN)
 def test_corosync_itself_refuses_the_same(line: str, tmp_path: Path) -> None:
     """`corosync -t` checks a file; it needs an address of this host in the nodelist."""
-    text = corosync_conf(Dialect.V2_1, {"node1": "127.0.0.1", "node2": "192.168.0.202"})
+    text = format_corosync_conf(Dialect.V2_1, {"node1": "127.0.0.1", "node2": "192.168.0.202"})
     text = text.replace("version: 2\n", f"version: 2\n        {line}\n", 1)
     file = tmp_path / "corosync.conf"
     file.write_text(
         re.sub(r"(?s)logging \{.*?\n\}", "logging {\nto_stderr: yes\nto_syslog: no\n}", text), encoding="utf-8"
     )
     done = subprocess.run(
-        [real_program("corosync"), "-t", "-c", str(file)], capture_output=True, text=True, timeout=20, check=False
+        [require_program("corosync"), "-t", "-c", str(file)], capture_output=True, text=True, timeout=20, check=False
     )
     theirs = done.stderr.replace(str(file), CONF)
     assert done.returncode in (0, 8), theirs

@@ -6,22 +6,22 @@ import pytest
 
 from hasim.linux import power
 from hasim.linux.services import systemd
-from hasim.pacemaker import Stage, World
+from hasim.pacemaker import MutableCluster, World
 from hasim.pacemaker.corosync.conf import DeviceConf
-from hasim.pacemaker.corosync.qdevice import Side, preferred
-from hasim.session.scenarios.options import ARBITER
+from hasim.pacemaker.corosync.qdevice import PartitionInfo, choose_partition
+from hasim.session.scenarios.options import QNETD_ADDRESS
 from hasim.tools.shell_runner import run_line
 from tests.support.clusters import CONF, Deed, after, fault, servers, write
 
 
 def device(votes: str, algorithm: str) -> str:
-    net = f"net {{\n host: {ARBITER}\n algorithm: {algorithm}\n tls: off\n}}"
+    net = f"net {{\n host: {QNETD_ADDRESS}\n algorithm: {algorithm}\n tls: off\n}}"
     return f"device {{\n model: net\n{votes}{net}\n}}\n"
 
 
 def with_device(world: World, text: str) -> World:
     """Every node stopped, its corosync.conf without other quorum options but with a device, and started again."""
-    stage = Stage(world)
+    stage = MutableCluster(world)
 
     def edit(conf: str) -> str:
         head, _, _ = conf.partition("quorum {\n")
@@ -66,11 +66,11 @@ def test_the_half_that_still_has_the_arbiter_goes_on() -> None:
 
 def test_a_silent_arbiter_takes_its_vote_along() -> None:
     world = with_device(servers(), device(" votes: 1\n", "ffsplit"))
-    world = after(world, fault("host-down", host=ARBITER), wait(20), settled=False)
+    world = after(world, fault("host-down", host=QNETD_ADDRESS), wait(20), settled=False)
     assert counts(world, "node1") == (3, 2, 2, True)
     world = after(world, lambda stage: power.power_off(stage, "node2"), wait(5), settled=False)
     assert counts(world, "node1") == (3, 1, 2, False)
-    world = after(world, fault("host-up", host=ARBITER), wait(6), settled=False)
+    world = after(world, fault("host-up", host=QNETD_ADDRESS), wait(6), settled=False)
     assert counts(world, "node1") == (3, 2, 2, True)
 
 
@@ -84,7 +84,7 @@ def test_with_lms_the_last_node_stays_quorate() -> None:
 
 def test_the_tool_shows_the_device() -> None:
     world = with_device(servers(), device(" votes: 1\n", "ffsplit"))
-    text = run_line(Stage(world), "node1", "corosync-quorumtool -s").stdout
+    text = run_line(MutableCluster(world), "node1", "corosync-quorumtool -s").stdout
     assert "Flags:            Quorate Qdevice \n" in text
     assert "    Nodeid      Votes    Qdevice Name\n" in text
     assert text.endswith("         0          1            Qdevice\n")
@@ -93,7 +93,7 @@ def test_the_tool_shows_the_device() -> None:
 @pytest.mark.parametrize("algorithm", ["ffsplit", "lms"])
 @pytest.mark.parametrize("split", [[(1, 2, 3, 4)], [(1, 2), (3, 4)], [(1,), (2, 3, 4)], [(1,), (2,), (3,), (4,)]])
 def test_at_most_one_partition_gets_the_votes(algorithm: str, split: list[tuple[int, ...]]) -> None:
-    sides = [Side(ids, len(ids)) for ids in split]
-    chosen = preferred(DeviceConf(1, ARBITER, algorithm), sides, 4)
+    sides = [PartitionInfo(ids, len(ids)) for ids in split]
+    chosen = choose_partition(DeviceConf(1, QNETD_ADDRESS, algorithm), sides, 4)
     assert chosen is None or chosen in sides
     assert (chosen is None) == (algorithm == "ffsplit" and all(len(ids) < 2 for ids in split))

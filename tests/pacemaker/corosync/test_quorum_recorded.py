@@ -7,24 +7,31 @@ from dataclasses import replace
 import pytest
 
 from hasim.pacemaker.corosync.conf import ConfError
-from hasim.pacemaker.corosync.votequorum import adopted, counted, flags, may_expect, may_shrink, shrunk
-from hasim.pacemaker.daemon_state import Corosync
+from hasim.pacemaker.corosync.votequorum import (
+    adopt_expected_votes,
+    can_lower_expected_votes,
+    can_set_expected_votes,
+    list_flags,
+    lower_expected_votes,
+    recalculate_quorum,
+)
+from hasim.pacemaker.daemon_state import CorosyncState
 from tests.pacemaker.corosync.daemons import daemon, members
 
 Counts = tuple[int, int, int, bool]
 """Expected votes, total votes, quorum, quorate."""
 
 
-def counts(corosync: Corosync) -> Counts:
+def counts(corosync: CorosyncState) -> Counts:
     return corosync.expected, corosync.total, corosync.quorum, corosync.quorate
 
 
-def course(corosync: Corosync, *steps: tuple[int, ...]) -> list[Counts]:
+def course(corosync: CorosyncState, *steps: tuple[int, ...]) -> list[Counts]:
     """The counts after each membership, once last_man_standing's window is over."""
     seen = []
     for step in steps:
         corosync = members(corosync, *step)
-        corosync = shrunk(corosync) if may_shrink(corosync) else corosync
+        corosync = lower_expected_votes(corosync) if can_lower_expected_votes(corosync) else corosync
         seen.append(counts(corosync))
     return seen
 
@@ -83,27 +90,27 @@ def test_counts_as_recorded(options: str, count: int, steps: list[tuple[int, ...
 
 def test_an_orderly_leave_lowers_the_expectation_with_allow_downscale() -> None:
     three = members(daemon("allow_downscale: 1"), 1, 2, 3)
-    two = counted(three, ("n1", "n2"), [1, 2], orderly=True)
+    two = recalculate_quorum(three, ("n1", "n2"), [1, 2], orderly=True)
     assert counts(two) == (2, 2, 2, True)
-    assert flags(two) == ["Quorate", "AllowDownscale"]
+    assert list_flags(two) == ["Quorate", "AllowDownscale"]
     assert counts(members(two, 1)) == (2, 1, 2, False)
     assert counts(members(two, 1, 2, 3)) == (3, 3, 2, True)
 
 
 def test_a_tie_breaker_needs_an_even_number_or_wait_for_all() -> None:
-    assert flags(members(daemon("auto_tie_breaker: 1"), 1, 2, 3)) == ["Quorate"]
-    assert "AutoTieBreaker" in flags(members(daemon("auto_tie_breaker: 1\nwait_for_all: 1"), 1, 2, 3))
+    assert list_flags(members(daemon("auto_tie_breaker: 1"), 1, 2, 3)) == ["Quorate"]
+    assert "AutoTieBreaker" in list_flags(members(daemon("auto_tie_breaker: 1\nwait_for_all: 1"), 1, 2, 3))
 
 
 def test_a_newcomer_takes_over_what_a_quorate_partition_expects() -> None:
     quorate = replace(members(daemon("wait_for_all: 1", 5), 1, 2, 3, 4, 5), expected=4)
-    newcomer = adopted(daemon("wait_for_all: 1", 5), quorate)
+    newcomer = adopt_expected_votes(daemon("wait_for_all: 1", 5), quorate)
     assert (newcomer.expected, newcomer.waiting) == (4, False)
 
 
 @pytest.mark.parametrize(("votes", "accepted"), [(1, False), (2, True), (3, True), (4, False), (9, False)])
 def test_expected_votes_that_two_of_four_accept(votes: int, accepted: bool) -> None:
-    assert may_expect(members(daemon("", 4), 1, 2), votes) is accepted
+    assert can_set_expected_votes(members(daemon("", 4), 1, 2), votes) is accepted
 
 
 @pytest.mark.parametrize(

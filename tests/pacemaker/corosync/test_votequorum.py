@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 
-from hasim.pacemaker.corosync.votequorum import flags, may_shrink, shrunk
+from hasim.pacemaker.corosync.votequorum import can_lower_expected_votes, list_flags, lower_expected_votes
 from tests.pacemaker.corosync.daemons import daemon, members
 
 
@@ -21,13 +21,13 @@ def test_two_node_survivor_stays_quorate() -> None:
     both = members(daemon("two_node: 1", 2), 1, 2)
     alone = members(both, 2)
     assert (alone.quorum, alone.quorate) == (1, True)
-    assert flags(alone) == ["2Node", "Quorate", "WaitForAll"]
+    assert list_flags(alone) == ["2Node", "Quorate", "WaitForAll"]
 
 
 def test_wait_for_all_holds_until_all_were_there_once() -> None:
     alone = members(daemon("two_node: 1", 2), 1)
     assert (alone.quorum, alone.quorate, alone.waiting) == (1, False, True)
-    assert flags(alone) == ["2Node", "WaitForAll"]
+    assert list_flags(alone) == ["2Node", "WaitForAll"]
     assert members(members(alone, 1, 2), 1).quorate
 
 
@@ -38,8 +38,8 @@ def test_a_third_node_never_started() -> None:
 
 def test_last_man_standing_stops_at_two() -> None:
     two = members(members(daemon("wait_for_all: 1\nlast_man_standing: 1"), 1, 2, 3), 1, 2)
-    assert may_shrink(two)
-    two = shrunk(two)
+    assert can_lower_expected_votes(two)
+    two = lower_expected_votes(two)
     assert (two.expected, two.highest, two.quorum) == (2, 2, 2)
     one = members(two, 1)
     assert (one.expected, one.quorum, one.quorate) == (2, 2, False)
@@ -47,11 +47,11 @@ def test_last_man_standing_stops_at_two() -> None:
 
 def test_last_man_standing_with_a_tie_breaker_goes_down_to_one() -> None:
     options = "wait_for_all: 1\nlast_man_standing: 1\nauto_tie_breaker: 1"
-    two = shrunk(members(members(daemon(options), 1, 2, 3), 1, 2))
+    two = lower_expected_votes(members(members(daemon(options), 1, 2, 3), 1, 2))
     one = members(two, 1)
     assert one.quorate
     assert not members(two, 2).quorate
-    one = shrunk(one)
+    one = lower_expected_votes(one)
     assert (one.expected, one.quorum) == (1, 1)
 
 

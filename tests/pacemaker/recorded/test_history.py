@@ -10,7 +10,7 @@ import pytest
 
 from hasim.cib import Cib
 from hasim.pacemaker import World
-from tests.support import real_program, shared
+from tests.support import require_program, require_shared
 from tests.support.clusters import after, fault, kill_daemon, kill_httpd, tutorial
 
 VARYING = {"transition-key", "transition-magic", "call-id", "last-rc-change", "exec-time"}
@@ -32,7 +32,7 @@ def entries(cib: Cib) -> dict[tuple[str, str], Mapping[str, str]]:
 def test_after_the_failover_the_histories_are_those_recorded() -> None:
     """Operations, ids, exit statuses, digests and all."""
     recorded = Cib.parse(
-        shared("real-cluster", "13-kill-httpd-node1-3-failover", "cib.xml").read_text(encoding="utf-8")
+        require_shared("real-cluster", "13-kill-httpd-node1-3-failover", "cib.xml").read_text(encoding="utf-8")
     )
     cib = after(tutorial(), *[kill_httpd("node1")] * 3).stacks["node1"].cib
     assert cib is not None
@@ -55,7 +55,7 @@ WORLDS = {
 @pytest.mark.differential
 @pytest.mark.parametrize("name", WORLDS)
 def test_the_real_tools_accept_the_cib_and_want_nothing(name: str, tmp_path: Path) -> None:
-    real_program("crm_verify")
+    require_program("crm_verify")
     world: World = WORLDS[name]()
     cib = world.stacks["node1"].cib
     assert cib is not None
@@ -63,7 +63,7 @@ def test_the_real_tools_accept_the_cib_and_want_nothing(name: str, tmp_path: Pat
     path.write_text(cib.text(), encoding="utf-8")
     verify = subprocess.run(["crm_verify", "-x", path], capture_output=True, text=True, check=False)
     assert (verify.returncode, verify.stderr) == (0, "")
-    real_program("crm_simulate")
+    require_program("crm_simulate")
     simulate = subprocess.run(["crm_simulate", "-S", "-x", path], capture_output=True, text=True, check=False)
     wanted = simulate.stdout.partition("Transition Summary:")[2].partition("Revised Cluster Status:")[0]
     assert wanted.split() == ["Executing", "Cluster", "Transition:"]

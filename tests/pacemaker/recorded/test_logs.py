@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from docs.generators.timelines import COURSES, SETTLE, Course
+from docs.generators.timelines import COURSES, SETTLE, IncidentTimeline
 from hasim.session import Session
 from tests.support import DATA
 
@@ -60,24 +60,24 @@ def masked(lines: str) -> Iterator[str]:
             yield f"{function}: " + " ".join(re.sub(r"(?<![a-z])\d+", "N", text).split())
 
 
-def written(course: Course) -> str:
+def written(course: IncidentTimeline) -> str:
     """What the daemons of both nodes wrote from the trigger on."""
     session = Session("tutorial")
     for data in course.begin:
-        session.input(data)
+        session.apply(data)
 
     def text() -> list[str]:
         files = [session.world.machines[node].files for node in session.nodes]
         return [found.read(path) if found.exists(path) else "" for found in files for path in LOGS]
 
     before = text()
-    session.input(course.trigger)
-    session.input(SETTLE)
+    session.apply(course.trigger)
+    session.apply(SETTLE)
     return "".join(now[len(old) :] for now, old in zip(text(), before, strict=True))
 
 
 @pytest.mark.parametrize("course", [c for c in COURSES if c.step in STEPS], ids=lambda course: course.step)
-def test_every_recorded_notice_is_written(course: Course) -> None:
+def test_every_recorded_notice_is_written(course: IncidentTimeline) -> None:
     (path,) = (DATA / "timelines").glob(f"{course.step}-*")
     recorded = list(masked(path.read_text(encoding="utf-8")))
     assert recorded

@@ -14,8 +14,8 @@ from typing import Any
 import pytest
 
 from hasim.session import Session
-from hasim.session.inputs import read_input
-from hasim.session.steps import Step, play
+from hasim.session.inputs import parse_input
+from hasim.session.steps import Step, run_step
 from tests.support import ROOT
 
 FILES = sorted((ROOT / "tests" / "data" / "real-sessions").glob("*.session.jsonl"))
@@ -23,8 +23,8 @@ FILES = sorted((ROOT / "tests" / "data" / "real-sessions").glob("*.session.jsonl
 
 def failed(step: Step) -> list[str]:
     """The failed actions on node1's screen, without their times."""
-    asked = read_input({"at": "node1", "run": "crm_mon -1rAf"}, step.world.nodes)
-    listed = play(step.world, asked).result.stdout.partition("Failed Resource Actions:\n")[2]
+    asked = parse_input({"at": "node1", "run": "crm_mon -1rAf"}, step.world.nodes)
+    listed = run_step(step.world, asked).result.stdout.partition("Failed Resource Actions:\n")[2]
     return sorted(line[4:].partition(" at ")[0] for line in listed.splitlines() if line)
 
 
@@ -45,10 +45,10 @@ def test_there_are_sessions() -> None:
 @pytest.mark.parametrize("file", FILES, ids=lambda path: path.name.partition(".")[0])
 def test_a_session_goes_as_it_went_on_real_nodes(file: Path) -> None:
     head, *lines = map(json.loads, file.read_text(encoding="utf-8").splitlines())
-    world = Session.start(head).world
+    world = Session.from_header(head).world
     for number, line in enumerate(lines, 2):
         wanted = line.pop("state", None)
-        step = play(world, read_input(line, world.nodes))
+        step = run_step(world, parse_input(line, world.nodes))
         world = step.world
         if wanted is not None:
             assert (number, wanted) == (number, seen(step, wanted))

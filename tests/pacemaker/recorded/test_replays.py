@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from scripts.real_nodes.compare import differences
+from scripts.real_nodes.compare import find_differences
 from tests.support import ROOT
 
 FOLDERS = ("random-sessions", "foretold", "remote-sessions")
@@ -18,4 +18,4 @@ RECORDINGS = [path for name in FOLDERS for path in sorted((ROOT / "tests" / "dat
 
 @pytest.mark.parametrize("recording", RECORDINGS, ids=lambda path: path.name.partition(".")[0])
 def test_a_session_goes_as_it_went_on_real_nodes(recording: Path) -> None:
-    assert list(differences(recording)) == []
+    assert list(find_differences(recording)) == []

@@ -9,7 +9,7 @@ from datetime import datetime
 import pytest
 
 from docs.generators import timelines
-from docs.generators.timelines import COURSES, Course
+from docs.generators.timelines import COURSES, IncidentTimeline
 from hasim.pacemaker import World
 from tests.support import DATA, ROOT
 from tests.support.clusters import CONF, Deed, after, commit, fault, kill_daemon, kill_httpd, tutorial, write
@@ -94,7 +94,7 @@ def test_without_quorum_the_recorded_stops_come() -> None:
 
 
 @pytest.mark.parametrize("course", COURSES, ids=lambda course: course.step)
-def test_each_visible_event_comes_in_its_order_and_its_time(course: Course) -> None:
+def test_each_visible_event_comes_in_its_order_and_its_time(course: IncidentTimeline) -> None:
     found = timelines.play(course)
     assert [] == [sight.what for sight in course.sights if sight.what not in found]
     times = [found[sight.what] for sight in course.sights]
@@ -105,7 +105,7 @@ def test_each_visible_event_comes_in_its_order_and_its_time(course: Course) -> N
 
 
 @pytest.mark.parametrize("course", COURSES, ids=lambda course: course.step)
-def test_the_recorded_times_keep_their_own_ranges(course: Course) -> None:
+def test_the_recorded_times_keep_their_own_ranges(course: IncidentTimeline) -> None:
     """Else a range says nothing about the real cluster."""
     recorded = {sight.what: sight.recorded for sight in course.sights}
     assert sorted(recorded.values()) == list(recorded.values())

@@ -10,10 +10,10 @@ from hypothesis import given
 from hasim.cib import Cib
 from hasim.pacemaker.scheduler import schedule
 from hasim.pacemaker.scheduler.scores import sum_of
-from tests.support.cib_strategies import NOW, Features, clusters, often
+from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_settings
 
 
-@often(150)
+@make_settings(150)
 @given(clusters())
 def test_causes_add_up_and_change_nothing(cib: Cib) -> None:
     plain, explained = schedule(cib, NOW), schedule(cib, NOW, explain=True)
@@ -25,8 +25,8 @@ def test_causes_add_up_and_change_nothing(cib: Cib) -> None:
 
 
 @pytest.mark.slow
-@often(150)
-@given(clusters(Features(max_resources=2)))
+@make_settings(150)
+@given(clusters(ClusterFeatures(max_resources=2)))
 def test_who_does_not_ask_gets_no_causes(cib: Cib) -> None:
     assert not any(record.causes for record in schedule(cib, NOW).scores)
 
@@ -36,7 +36,7 @@ def test_explaining_costs_little() -> None:
     """Explaining takes less than three times as many function calls as a plain decision."""
     cibs: list[Cib] = []
 
-    @often(60)
+    @make_settings(60)
     @given(clusters())
     def collect(cib: Cib) -> None:
         cibs.append(cib)

@@ -8,16 +8,16 @@ from pathlib import Path
 import pytest
 
 from scripts.fetch_suite import NEWER_CASES, list_known_cases
-from tests.support.conformance import TIERS, cases, judge
+from tests.support.conformance import TIERS, evaluate_case, list_cases
 
 pytestmark = pytest.mark.conformance
-KNOWN, PRESENT = list_known_cases(), set(cases())
+KNOWN, PRESENT = list_known_cases(), set(list_cases())
 
 
 @pytest.mark.parametrize("name", sorted(PRESENT | (KNOWN - NEWER_CASES)))
 def test_regression_case(name: str, tmp_path: Path) -> None:
     if name not in PRESENT:
         pytest.skip("the regression suite is missing or incomplete: run python -m scripts.fetch_suite")
-    verdict = judge(name, tmp_path)
+    verdict = evaluate_case(name, tmp_path)
     if name in KNOWN or not verdict.refused:
         assert verdict.right == set(TIERS)

@@ -8,9 +8,9 @@ import pytest
 
 from hasim.cib import Cib
 from hasim.pacemaker.scheduler import schedule
-from tests.support import ROOT, real_program
+from tests.support import ROOT, require_program
 from tests.support.scheduler_inputs import NOW
-from tests.support.scheduler_oracle import ours, parse, real
+from tests.support.scheduler_oracle import parse, run_real, run_simulated
 
 CORPUS = sorted((ROOT / "tests" / "corpus").glob("*.xml"))
 
@@ -18,7 +18,7 @@ CORPUS = sorted((ROOT / "tests" / "corpus").glob("*.xml"))
 @pytest.mark.parametrize("case", CORPUS, ids=lambda case: case.stem)
 def test_decides_what_was_recorded(case: Path) -> None:
     recorded = parse(case.with_suffix(".txt").read_text(encoding="utf-8"), "")
-    run = ours(["crm_simulate", "-S", "-x", str(case)])
+    run = run_simulated(["crm_simulate", "-S", "-x", str(case)])
     assert run.exit == 0, run.stderr
     assert parse(run.stdout, "").differences(recorded) == {}
 
@@ -26,7 +26,7 @@ def test_decides_what_was_recorded(case: Path) -> None:
 @pytest.mark.differential
 @pytest.mark.parametrize("case", CORPUS, ids=lambda case: case.stem)
 def test_the_record_is_what_the_real_program_says(case: Path) -> None:
-    run = real(real_program("crm_simulate"), ["-S", "-x", str(case)])
+    run = run_real(require_program("crm_simulate"), ["-S", "-x", str(case)])
     assert parse(run.stdout, "").differences(parse(case.with_suffix(".txt").read_text(encoding="utf-8"), "")) == {}
 
 

@@ -7,12 +7,12 @@ import pytest
 from hasim.pacemaker.scheduler.history.failcount import FailCount, fail_count
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, ReadingPolicy
+from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 from tests.support.scheduler_inputs import NOW, cib, collective, history, operation, primitive
 
 
 def counted(
-    name: str, attributes: dict[str, object], resources: str, *, policy: ReadingPolicy = PACEMAKER_3_0, **more: object
+    name: str, attributes: dict[str, object], resources: str, *, policy: VersionPolicy = PACEMAKER_3_0, **more: object
 ) -> FailCount:
     document = cib(resources, attributes={"n1": attributes}, **more)  # type: ignore[arg-type]
     cluster = unpack_cluster(document, NOW, policy=policy)
@@ -56,7 +56,7 @@ def test_instances_of_an_anonymous_clone_share_their_counts() -> None:
 
 def test_older_feature_sets_leave_the_operation_out() -> None:
     attributes = {"fail-count-a": 2, "fail-count-a#start_0": 1}
-    assert counted("a", attributes, primitive("a"), policy=ReadingPolicy(failures_name_operation=False)).count == 2
+    assert counted("a", attributes, primitive("a"), policy=VersionPolicy(failures_name_operation=False)).count == 2
 
 
 def test_a_failure_that_blocks_is_never_forgotten() -> None:

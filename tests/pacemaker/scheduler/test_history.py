@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from hasim.cib import parse_xml
-from hasim.pacemaker.scheduler.cluster import Cluster, EarlyKind
-from hasim.pacemaker.scheduler.history.sorting import active_from, merged_by, oldest_first
+from hasim.pacemaker.scheduler.cluster import RequestedActionKind, WorkingSet
+from hasim.pacemaker.scheduler.history.sorting import find_active_range, merge_sort, sort_by_age
 from hasim.pacemaker.scheduler.history.status import read_entry
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role
@@ -15,18 +15,18 @@ from hasim.pacemaker.scheduler.version_policy import PACEMAKER_2_1, PACEMAKER_3_
 from tests.support.scheduler_inputs import NOW, cib, collective, history, operation, placed, primitive
 
 
-def seen(*operations: str, inner: str = "", options: dict[str, object] | None = None, **meta: object) -> Cluster:
+def seen(*operations: str, inner: str = "", options: dict[str, object] | None = None, **meta: object) -> WorkingSet:
     document = cib(primitive("a", inner, **meta), options=options, histories={"n1": history("a", *operations)})
     return unpack_cluster(document, NOW)
 
 
-def state(cluster: Cluster) -> tuple[Role, list[str], bool]:
+def state(cluster: WorkingSet) -> tuple[Role, list[str], bool]:
     (resource,) = cluster.resources
     return resource.role, [node.name for node in resource.active_on], resource.failed
 
 
-def requests(cluster: Cluster) -> list[str]:
-    return [request.kind.value for request in cluster.early if request.kind is not EarlyKind.STOPS_OPTIONAL]
+def requests(cluster: WorkingSet) -> list[str]:
+    return [request.kind.value for request in cluster.early if request.kind is not RequestedActionKind.STOPS_OPTIONAL]
 
 
 STOPPED = (Role.STOPPED, [], False)
@@ -131,9 +131,9 @@ def test_failures_expire_at_a_time_that_is_told() -> None:
 
 def test_the_order_of_operations() -> None:
     entries = [parse_xml(operation("a", task, call=call)) for task, call in (("start", 7), ("stop", 5), ("monitor", 9))]
-    ordered = oldest_first([read_entry(entry) for entry in entries])
+    ordered = sort_by_age([read_entry(entry) for entry in entries])
     assert [each.operation for each in ordered] == ["stop", "start", "monitor"]
-    assert active_from(ordered) == (1, 0)
+    assert find_active_range(ordered) == (1, 0)
 
 
 def test_a_migration_half_done_is_active_on_both_ends() -> None:
@@ -193,7 +193,9 @@ def test_a_stop_that_cannot_be_run_has_its_node_fenced() -> None:
     )
     cluster = unpack_cluster(document, NOW)
     assert cluster.nodes[1].unclean
-    assert [str(each.reason) for each in cluster.early if each.kind is EarlyKind.FENCE] == ["stop is unrunnable"]
+    assert [str(each.reason) for each in cluster.early if each.kind is RequestedActionKind.FENCE] == [
+        "stop is unrunnable"
+    ]
 
 
 @pytest.mark.parametrize("symmetric", [True, False])
@@ -214,7 +216,7 @@ def test_ages_that_make_no_order_are_merged_by_halves() -> None:
     """As the list library of the real programs does, so that its answer is met where there is no right one."""
     beats = {(1, 2), (2, 3), (3, 1)}
     found = [
-        merged_by(items, lambda left, right: -1 if (left, right) in beats else 1) for items in ([1, 2, 3], [3, 2, 1])
+        merge_sort(items, lambda left, right: -1 if (left, right) in beats else 1) for items in ([1, 2, 3], [3, 2, 1])
     ]
     assert found == [[1, 2, 3], [3, 1, 2]]
 

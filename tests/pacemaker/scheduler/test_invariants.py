@@ -16,19 +16,19 @@ from hasim.cib import Cib, Element
 from hasim.pacemaker.scheduler import Decision, GraphAction, schedule
 from hasim.pacemaker.scheduler.resource import Clone, Primitive
 from hasim.pacemaker.scheduler.roles import Role
-from hasim.tools.crm_simulate.graph_xml import transition_xml
+from hasim.tools.crm_simulate.graph_xml import render_transition_xml
 from tests.support import ROOT
-from tests.support.cib_strategies import NOW, Features, clusters, often
-from tests.support.scheduler_oracle import ours
+from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_settings
+from tests.support.scheduler_oracle import run_simulated
 
-CALM = Features(failures=False, node_states=False, meta=False, options=False, fencing=False)
+CALM = ClusterFeatures(failures=False, node_states=False, meta=False, options=False, fencing=False)
 """Nothing has failed, and nobody interferes."""
 
 
 def report(decision: Decision) -> str:
     """All that a decision says, as text."""
     scores = "\n".join(record.text() for record in decision.scores)
-    return f"{scores}\n{transition_xml(decision.graph)}\n{decision.summary}"
+    return f"{scores}\n{render_transition_xml(decision.graph)}\n{decision.summary}"
 
 
 def placement(decision: Decision) -> dict[str, tuple[str, Role]]:
@@ -38,7 +38,7 @@ def placement(decision: Decision) -> dict[str, tuple[str, Role]]:
     }
 
 
-@often(120)
+@make_settings(120)
 @given(clusters())
 def test_decision_is_repeatable_and_survives_serialization(cib: Cib) -> None:
     expected = report(schedule(cib, NOW))
@@ -48,7 +48,7 @@ def test_decision_is_repeatable_and_survives_serialization(cib: Cib) -> None:
 
 @pytest.mark.slow
 def test_the_order_of_hashes_does_not_matter(tmp_path: Path) -> None:
-    @often(12)
+    @make_settings(12)
     @given(clusters())
     def write(cib: Cib) -> None:
         (tmp_path / f"{len(list(tmp_path.iterdir()))}.xml").write_text(cib.text(), encoding="utf-8")
@@ -75,7 +75,7 @@ def test_the_order_of_hashes_does_not_matter(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-@often(120)
+@make_settings(120)
 @given(clusters())
 def test_other_node_names_give_the_same_decision_under_other_names(cib: Cib) -> None:
     """Where names are in the same order; that order is what breaks ties."""
@@ -95,8 +95,8 @@ def _renamed(element: Element, names: dict[str, str]) -> Element:
 
 
 @pytest.mark.slow
-@often(120)
-@given(clusters(Features(options=False, meta=False)))
+@make_settings(120)
+@given(clusters(ClusterFeatures(options=False, meta=False)))
 def test_an_unrelated_resource_changes_no_score(cib: Cib) -> None:
     """A last resource of its own takes nothing from the others: without priorities they are placed before it."""
     last = Element("primitive", {"id": "zzz", "class": "ocf", "provider": "pacemaker", "type": "Dummy"})
@@ -110,7 +110,7 @@ def test_an_unrelated_resource_changes_no_score(cib: Cib) -> None:
     assert found == placement(before)
 
 
-@often(120)
+@make_settings(120)
 @given(clusters(CALM))
 def test_nothing_starts_before_what_it_waits_for(cib: Cib) -> None:
     decision = schedule(cib, NOW)
@@ -160,8 +160,8 @@ def _before(action: int, graph: dict[int, object]) -> set[int]:
     return found
 
 
-@often(120)
-@given(clusters(Features(meta=False, options=False)))
+@make_settings(120)
+@given(clusters(ClusterFeatures(meta=False, options=False)))
 def test_nothing_is_placed_where_it_is_banned(cib: Cib) -> None:
     decision = schedule(cib, NOW)
     for leaf in decision.cluster.leaves():
@@ -172,8 +172,8 @@ def test_nothing_is_placed_where_it_is_banned(cib: Cib) -> None:
                     assert constraint.get("node") != leaf.assigned.name, (leaf.id, cib.text())
 
 
-@often(120)
-@given(clusters(Features(meta=False)))
+@make_settings(120)
+@given(clusters(ClusterFeatures(meta=False)))
 def test_clones_keep_their_limits(cib: Cib) -> None:
     decision = schedule(cib, NOW)
     for clone in decision.cluster.resources:
@@ -188,11 +188,13 @@ def test_clones_keep_their_limits(cib: Cib) -> None:
 
 
 @pytest.mark.slow
-@often(120)
+@make_settings(120)
 @given(st.data())
 def test_a_played_transition_leaves_nothing_to_do(data: st.DataObject) -> None:
     """After a transition without failures the next one is empty."""
-    cib = data.draw(clusters(Features(failures=False, node_states=False, meta=False, options=False, fencing=False)))
+    cib = data.draw(
+        clusters(ClusterFeatures(failures=False, node_states=False, meta=False, options=False, fencing=False))
+    )
     settled = _played(_played(cib))
     assume(settled is not None)
     assert settled is not None
@@ -206,7 +208,7 @@ def _played(cib: Cib | None) -> Cib | None:
     folder = Path(tempfile.gettempdir())
     before, after = folder / f"hasim-{os.getpid()}.xml", folder / f"hasim-{os.getpid()}-after.xml"
     before.write_text(cib.text(), encoding="utf-8")
-    run = ours(["crm_simulate", "-x", str(before), "-S", "-O", str(after)])
+    run = run_simulated(["crm_simulate", "-x", str(before), "-S", "-O", str(after)])
     found = Cib.parse(after.read_text(encoding="utf-8")) if run.exit == 0 else None
     before.unlink()
     after.unlink(missing_ok=True)

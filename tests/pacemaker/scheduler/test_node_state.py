@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim.cib import Cib
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 from hasim.pacemaker.scheduler.version_policy import PACEMAKER_2_1, PACEMAKER_3_0
 from tests.support.scheduler_inputs import NOW
@@ -15,7 +15,7 @@ MEMBER = {"in_ccm": "true", "crmd": "online", "join": "member", "expected": "mem
 
 def seen(
     state: dict[str, str] | None, attributes: str = "", *, fencing: bool = True, quorum: str = "1", options: str = ""
-) -> Cluster:
+) -> WorkingSet:
     text = "" if state is None else " ".join(f'{name}="{value}"' for name, value in state.items())
     transient = f'<transient_attributes id="1"><instance_attributes id="s">{attributes}</instance_attributes>'
     entry = f'<node_state id="1" uname="n1" {text}>{transient}</transient_attributes></node_state>'

@@ -6,7 +6,7 @@ import pytest
 
 from hasim.cib.score import INFINITY
 from hasim.cib.xml import parse_xml
-from hasim.pacemaker.scheduler.scores import CauseKind, Fact
+from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind
 from tests.support.scheduler_inputs import NOW, cib, history, last_scores, nodes_of, operation, placed, primitive
 
 
@@ -62,7 +62,7 @@ def test_the_cause_of_a_threshold_ban_tells_the_numbers() -> None:
     cluster = placed(cib(primitive("a", migration_threshold=3), attributes={"n1": counts}))
     (cause,) = next(record.causes for record in cluster.records if record.node == "n1")
     assert (cause.kind, cause.score) == (CauseKind.THRESHOLD, -INFINITY)
-    assert cause.detail == Fact.of("threshold", count=3, threshold=3)
+    assert cause.detail == CauseDetail.of("threshold", count=3, threshold=3)
 
 
 @pytest.mark.parametrize(("age", "count"), [(60, 3), (61, 0)])

@@ -9,20 +9,20 @@ import pytest
 
 from hasim.cib import Cib
 from hasim.cib.dates import parse_date
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.placement.assignment import assign_all, prepare
 from hasim.pacemaker.scheduler.scores import sum_of
 from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
-from tests.support import recordings, shared
+from tests.support import list_recordings, require_shared
 from tests.support.scheduler_inputs import NOW
 
-CASES = recordings("pacemaker-cts/xml", "*.xml")
+CASES = list_recordings("pacemaker-cts/xml", "*.xml")
 
 
-def decided(case: Path) -> Cluster:
+def decided(case: Path) -> WorkingSet:
     """The working set of a case, after everything was placed."""
     cib = Cib.parse(case.read_bytes())
-    arguments = json.loads(shared("pacemaker-cts", "args.json").read_text(encoding="utf-8")).get(case.stem, [])
+    arguments = json.loads(require_shared("pacemaker-cts", "args.json").read_text(encoding="utf-8")).get(case.stem, [])
     moment = parse_date(arguments[1]) if arguments else None
     now = int(moment.timestamp()) if moment else int(cib.root.get("execution-date") or NOW)
     cluster = unpack_cluster(cib, now, explain=True)
@@ -33,14 +33,14 @@ def decided(case: Path) -> Cluster:
 
 @pytest.mark.conformance
 def test_the_suite_is_there() -> None:
-    assert shared("pacemaker-cts", "xml").is_dir()
+    assert require_shared("pacemaker-cts", "xml").is_dir()
 
 
 @pytest.mark.conformance
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.stem)
 def test_score_lines_and_their_causes(case: Path) -> None:
     cluster = decided(case)
-    recorded = shared("pacemaker-cts", "scores", f"{case.stem}.scores").read_text(encoding="utf-8").splitlines()
+    recorded = require_shared("pacemaker-cts", "scores", f"{case.stem}.scores").read_text(encoding="utf-8").splitlines()
     expected = sorted(" ".join(line.split()) for line in recorded if line.strip())
     assert sorted(record.text() for record in cluster.records) == expected
     assert [sum_of(record.causes) for record in cluster.records] == [record.score for record in cluster.records]

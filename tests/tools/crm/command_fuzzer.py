@@ -16,9 +16,9 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from hasim.cib import Cib
-from tests.support import recordings
-from tests.support.crm_oracle import Call, Comparison, OurCrm, play
-from tests.tools.crm.statement_fuzzer import Author
+from tests.support import list_recordings
+from tests.support.crm_oracle import CrmCall, CrmComparison, SimulatedCrm, compare_calls
+from tests.tools.crm.statement_fuzzer import StatementFuzzer
 
 KINDS = (
     *("primitive", "group", "clone", "ms", "node", "location", "colocation", "order", "property"),
@@ -27,7 +27,7 @@ KINDS = (
 VALUES = ("1", "10s", "foo", "INFINITY", "-INFINITY", "true", "false", "0", "", "a b", "Stopped", "Master", "$id=x")
 
 
-class WideAuthor(Author):
+class CommandFuzzer(StatementFuzzer):
     """Writes about the objects that a CIB has, and about those of the other author."""
 
     def __init__(self, seed: int, cib: str) -> None:
@@ -129,7 +129,7 @@ class WideAuthor(Author):
     def shown(self, form: str) -> str:
         """The configuration as our own crm shows it."""
         with tempfile.TemporaryDirectory() as folder:
-            return OurCrm(self.cib, Path(folder)).run(("configure", "show", *form.split()), "").stdout
+            return SimulatedCrm(self.cib, Path(folder)).run(("configure", "show", *form.split()), "").stdout
 
     def damaged(self) -> str:
         """The configuration as text, edited here and there as a person would."""
@@ -159,24 +159,24 @@ class WideAuthor(Author):
                 statements[at] = " ".join(words)
         return "\n".join(statements).replace("\0", "\\\n") + "\n"
 
-    def calls(self) -> Iterator[Call]:
+    def calls(self) -> Iterator[CrmCall]:
         """Some calls on the CIB."""
         options = [["-F"], ["-n"], [], [], []]
-        makers: list[Callable[[], Call]] = [
+        makers: list[Callable[[], CrmCall]] = [
             self.batch,
             self.batch,
-            lambda: Call(("configure",), self.lines(self.edit, self.show)),
-            lambda: Call((), f"configure\n{self.lines(self.edit, self.show)}commit\nup\n{self.operate()}\n"),
-            lambda: Call(("configure", "load", self.one("update", "replace", "push"), "-"), self.damaged()),
-            lambda: Call((*self.random.choice(options), *_words(f"configure {self.edit()}"))),
-            lambda: Call(_words(f"configure {self.show()}")),
+            lambda: CrmCall(("configure",), self.lines(self.edit, self.show)),
+            lambda: CrmCall((), f"configure\n{self.lines(self.edit, self.show)}commit\nup\n{self.operate()}\n"),
+            lambda: CrmCall(("configure", "load", self.one("update", "replace", "push"), "-"), self.damaged()),
+            lambda: CrmCall((*self.random.choice(options), *_words(f"configure {self.edit()}"))),
+            lambda: CrmCall(_words(f"configure {self.show()}")),
         ]
         for _ in range(4):
             yield self.random.choice(makers)()
 
-    def batch(self) -> Call:
+    def batch(self) -> CrmCall:
         makers = (self.operate, lambda: f"configure {self.edit()}", lambda: f"configure {self.show()}")
-        return Call(("-f", "-"), self.lines(*makers))
+        return CrmCall(("-f", "-"), self.lines(*makers))
 
     def lines(self, *makers: Callable[[], str]) -> str:
         return "".join(f"{self.random.choice(makers)()}\n" for _ in range(self.random.randint(2, 7)))
@@ -206,24 +206,24 @@ def without_comments(text: str) -> str:
     return re.sub(r"(?s)<!--.*?-->", "", text)
 
 
-def found(seed: int, folder: Path) -> Iterator[Comparison]:
+def found(seed: int, folder: Path) -> Iterator[CrmComparison]:
     """Some calls on one of the recorded CIBs."""
-    paths = recordings("peer/xml", "*.xml")
+    paths = list_recordings("peer/xml", "*.xml")
     cib = without_comments(as_of_now(paths[random.Random(seed).randrange(len(paths))].read_text(encoding="utf-8")))
-    yield from play(cib, WideAuthor(seed, cib).calls(), folder)
+    yield from compare_calls(cib, CommandFuzzer(seed, cib).calls(), folder)
 
 
 HOST = ("got no meta-data", "no such resource agent")
 """What the real crm says of agents that are not installed where the test runs."""
 
 
-def kind(found: Comparison) -> str:
+def kind(found: CrmComparison) -> str:
     """What is to be said of a comparison; nothing where all is alike."""
     if found.crashed:
         return "the real crm crashed"
     if any(text in found.theirs.stderr for text in HOST):
         return "about agents of this host"
-    if found.alike:
+    if found.is_identical:
         return ""
     if "does not model" in found.ours.stderr:
         return "refused"

@@ -22,21 +22,21 @@ CIB = """\
 
 
 @dataclass(frozen=True)
-class Call:
+class SequenceStep:
     """One run of crm."""
 
     arguments: tuple[str, ...]
     stdin: str = ""
 
 
-def calls(text: str) -> list[Call]:
+def calls(text: str) -> list[SequenceStep]:
     """One call a line."""
-    return [Call(tuple(shlex.split(line))) for line in text.strip().splitlines()]
+    return [SequenceStep(tuple(shlex.split(line))) for line in text.strip().splitlines()]
 
 
 QUIET = "configure property stonith-enabled=false no-quorum-policy=ignore\n"
 
-SEQUENCES: dict[str, list[Call]] = {
+SEQUENCES: dict[str, list[SequenceStep]] = {
     "tutorial": calls(
         """
 configure property no-quorum-policy=ignore stonith-enabled=false
@@ -323,7 +323,7 @@ resource restart
 """
 )
 SEQUENCES["what others changed meanwhile"] = [
-    Call(
+    SequenceStep(
         ("-f", "-"),
         """configure property stonith-enabled=false
 configure primitive a ocf:pacemaker:Dummy
@@ -335,20 +335,20 @@ configure default-timeouts a b
 resource failcount cib-bootstrap-options delete node9
 """,
     ),
-    Call(("configure", "show")),
+    SequenceStep(("configure", "show")),
 ]
 OPERATIONS = """\
 <primitive id="x" class="ocf" provider="pacemaker" type="Dummy"><operations>
 <op id="m" name="monitor" interval="10s" timeout="5s"/><op id="s" name="start" interval="0"/>
 </operations></primitive>"""
 SEQUENCES["operations of an older hand"] = [
-    Call(
+    SequenceStep(
         ("configure", "load", "update", "-"),
         """property stonith-enabled=false
 primitive a ocf:pacemaker:Dummy op monitor interval=10s timeout=20s OCF_CHECK_LEVEL=10 op monitor interval=20s
 """,
     ),
-    Call(("configure", "xml", OPERATIONS.replace("\n", ""))),
+    SequenceStep(("configure", "xml", OPERATIONS.replace("\n", ""))),
     *calls(
         """
 resource trace x monitor
@@ -359,7 +359,7 @@ resource untrace a
 resource untrace x
 """
     ),
-    Call(("configure", "show", "xml")),
+    SequenceStep(("configure", "show", "xml")),
 ]
 SEQUENCES["nodes"] = calls(
     """
@@ -378,7 +378,7 @@ no sh
 """
 )
 SEQUENCES["lines"] = [
-    Call(
+    SequenceStep(
         ("configure",),
         """property stonith-enabled=false no-quorum-policy=ignore
 primitive a ocf:pacemaker:Dummy \\
@@ -390,7 +390,7 @@ primitive c
 show
 """,
     ),
-    Call(
+    SequenceStep(
         (),
         """configure
 primitive d ocf:pacemaker:Dummy
@@ -402,7 +402,7 @@ configure show d
 quit
 """,
     ),
-    Call(
+    SequenceStep(
         ("-f", "-"),
         """configure primitive e ocf:pacemaker:Dummy
 configure
@@ -411,12 +411,12 @@ show changed
 cd ..
 """,
     ),
-    Call(("configure", "load", "update", "-"), "primitive z1 ocf:pacemaker:Dummy\nprimitive z2\ngroup zg z1\n"),
-    Call(
+    SequenceStep(("configure", "load", "update", "-"), "primitive z1 ocf:pacemaker:Dummy\nprimitive z2\ngroup zg z1\n"),
+    SequenceStep(
         ("configure", "load", "update", "-"),
         "primitive z1 ocf:pacemaker:Dummy\n# about zg\ngroup zg z1\nproperty maintenance-mode=true\n",
     ),
-    Call(("configure", "show")),
-    Call(("-F", "configure", "erase")),
-    Call(("configure", "show")),
+    SequenceStep(("configure", "show")),
+    SequenceStep(("-F", "configure", "erase")),
+    SequenceStep(("configure", "show")),
 ]

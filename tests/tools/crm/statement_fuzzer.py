@@ -41,7 +41,7 @@ PERMISSIONS = ("xpath:/cib", "ref:a", "type:primitive", "type:op attr:timeout", 
 SCORES = ("inf:", "-inf:", "100:", "0:", "mandatory:", "x:", "+5:", "")
 
 
-class Author:
+class StatementFuzzer:
     """Writes statements that are often right."""
 
     def __init__(self, seed: int) -> None:

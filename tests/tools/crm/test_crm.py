@@ -8,9 +8,9 @@ import pytest
 
 from hasim.cib import Cib
 from hasim.session import Session
-from hasim.tools.crm.levels.common_commands import command_help
-from hasim.tools.crm.root_level import all_levels
-from tests.support import shared
+from hasim.tools.crm.levels.common_commands import format_command_help
+from hasim.tools.crm.root_level import list_levels
+from tests.support import require_shared
 
 ANSI = re.compile(r"\x1b\[[0-9;]*m")
 
@@ -31,7 +31,7 @@ def crm(session: Session, line: str) -> tuple[int, str, str]:
 
 
 def recorded(step: str) -> tuple[int, str, str]:
-    folder = shared("real-cluster", step)
+    folder = require_shared("real-cluster", step)
     status = int((folder / "exit.txt").read_text(encoding="utf-8").strip() or 0)
     return status, *(
         ANSI.sub("", (folder / f"{name}.txt").read_text(encoding="utf-8")) for name in ("stdout", "stderr")
@@ -175,11 +175,11 @@ def test_what_is_not_modelled_is_refused(cluster):
 
 
 def test_every_command_has_its_help():
-    for path, level in all_levels():
+    for path, level in list_levels():
         assert path == () or level.help
         for name, command in level.commands.items():
             assert command.help, (path, name)
-            assert "Usage:" in command_help(level, command)
+            assert "Usage:" in format_command_help(level, command)
 
 
 def test_a_shadow_is_tried_out_and_committed(cluster):

@@ -9,65 +9,65 @@ from pathlib import PurePosixPath
 
 import pytest
 
-from hasim.tools.crmsh.parser.tokenizer import logical_lines
-from tests.support import seeds, shared
-from tests.support.crm_oracle import Call, Comparison, OurCrm, play
+from hasim.tools.crmsh.parser.tokenizer import split_logical_lines
+from tests.support import generate_seeds, require_shared
+from tests.support.crm_oracle import CrmCall, CrmComparison, SimulatedCrm, compare_calls
 from tests.support.digest_file import DigestFile
 from tests.tools.crm.command_fuzzer import found, kind
 from tests.tools.crm.crm_lines import LINES
 from tests.tools.crm.crm_sequences import CIB, SEQUENCES
-from tests.tools.crm.statement_fuzzer import Author
+from tests.tools.crm.statement_fuzzer import StatementFuzzer
 
 TOGETHER = 12
 """So many lines are read by one run of crm: it need not ask each agent for its parameters once more for each line."""
 
 
-def single_calls(text: str) -> Iterator[Call]:
+def single_calls(text: str) -> Iterator[CrmCall]:
     """One call a line; a dialogue's pieces are its standard input."""
     for line in text.strip().split("\n"):
         if line.startswith("<"):
-            yield Call((), line[1:].replace("|", "\n") + "\n")
+            yield CrmCall((), line[1:].replace("|", "\n") + "\n")
         else:
-            yield Call(tuple(shlex.split(line)))
+            yield CrmCall(tuple(shlex.split(line)))
 
 
-def together(calls: Iterable[Call]) -> Iterator[Call]:
+def together(calls: Iterable[CrmCall]) -> Iterator[CrmCall]:
     """Commands without options and input go together as the lines of one batch, all else by itself."""
     waiting: list[str] = []
     for call in calls:
         alone = bool(call.stdin) or len(call.arguments) < 2 or call.arguments[0].startswith("-")
         if waiting and (alone or len(waiting) == TOGETHER):
-            yield Call(("-f", "-"), "\n".join(waiting) + "\n")
+            yield CrmCall(("-f", "-"), "\n".join(waiting) + "\n")
             waiting = []
         if alone:
             yield call
         else:
             waiting.append(shlex.join(call.arguments))
     if waiting:
-        yield Call(("-f", "-"), "\n".join(waiting) + "\n")
+        yield CrmCall(("-f", "-"), "\n".join(waiting) + "\n")
 
 
-def differences(played: Iterator[Comparison]) -> str:
-    return "\n".join(str(each) for each in played if not each.crashed and not each.alike)
+def differences(played: Iterator[CrmComparison]) -> str:
+    return "\n".join(str(each) for each in played if not each.crashed and not each.is_identical)
 
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", LINES)
 def test_lines_do_and_say_what_the_real_ones_do(name, tmp_path):
-    assert differences(play(CIB, together(single_calls(LINES[name])), tmp_path)) == ""
+    assert differences(compare_calls(CIB, together(single_calls(LINES[name])), tmp_path)) == ""
 
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", SEQUENCES)
 def test_crm_does_and_says_what_the_real_one_does(name, tmp_path):
-    calls = [Call(call.arguments, call.stdin) for call in SEQUENCES[name]]
-    assert differences(play(CIB, together(calls), tmp_path)) == ""
+    calls = [CrmCall(call.arguments, call.stdin) for call in SEQUENCES[name]]
+    assert differences(compare_calls(CIB, together(calls), tmp_path)) == ""
 
 
 @pytest.mark.differential
-@pytest.mark.parametrize("seed", seeds(8, first=1))
+@pytest.mark.parametrize("seed", generate_seeds(8, first=1))
 def test_generated_statements_have_the_same_effect(seed, tmp_path):
-    assert differences(play(CIB, [Call(("-f", "-"), Author(seed).text())], tmp_path)) == ""
+    assert differences(compare_calls(CIB, [CrmCall(("-f", "-"), StatementFuzzer(seed).text())], tmp_path)) == ""
 
 
 def verb(words: list[str]) -> str:
@@ -84,9 +84,9 @@ def test_every_kind_of_command_is_played():
     for calls in SEQUENCES.values():
         for call in calls:
             count.update([verb(list(call.arguments))])
-            count.update(verb(["configure", *line.split()]) for line in logical_lines(call.stdin))
-    for seed in seeds(8, first=1):
-        count.update(verb(line.split()) for line in Author(seed).text().splitlines())
+            count.update(verb(["configure", *line.split()]) for line in split_logical_lines(call.stdin))
+    for seed in generate_seeds(8, first=1):
+        count.update(verb(line.split()) for line in StatementFuzzer(seed).text().splitlines())
     print("\n".join(f"{number:5} {name}" for name, number in sorted(count.items())))
     print(f"{sum(count.values()):5} in all")
     assert sum(count.values()) >= 800
@@ -94,17 +94,17 @@ def test_every_kind_of_command_is_played():
 
 @pytest.mark.differential
 @pytest.mark.unpublished
-@pytest.mark.parametrize("seed", seeds(4, first=1))
+@pytest.mark.parametrize("seed", generate_seeds(4, first=1))
 def test_commands_made_up_for_a_recorded_cib(seed, tmp_path):
     """A sample of what ``python -m tests.tools.crm.command_fuzzer`` plays by the thousand."""
-    shared("peer")
+    require_shared("peer")
     wrong = [each for each in found(seed, tmp_path) if kind(each) in ("different", "refused")]
     assert "\n".join(map(str, wrong)) == ""
 
 
-def run_sequences(sequences: Iterable[Iterable[Call]]) -> Iterator[tuple[str, object]]:
+def run_sequences(sequences: Iterable[Iterable[CrmCall]]) -> Iterator[tuple[str, object]]:
     for calls in sequences:
-        crm = OurCrm(CIB, PurePosixPath("/root"))
+        crm = SimulatedCrm(CIB, PurePosixPath("/root"))
         for call in together(calls):
             yield " ".join((*call.arguments, call.stdin)), (crm.run(call.arguments, call.stdin), crm.cluster.text)
 
@@ -118,4 +118,4 @@ def test_crm_sequences_snapshot(snapshot: DigestFile) -> None:
 
 
 def test_crm_generated_snapshot(snapshot: DigestFile) -> None:
-    snapshot.check(run_sequences([Call(("-f", "-"), Author(seed).text())] for seed in range(1, 9)))
+    snapshot.check(run_sequences([CrmCall(("-f", "-"), StatementFuzzer(seed).text())] for seed in range(1, 9)))

@@ -11,8 +11,8 @@ import pytest
 
 from hasim.cli import main
 from hasim.session import Session
-from tests.support import real_program
-from tests.support.crm_oracle import real_crm
+from tests.support import require_program
+from tests.support.crm_oracle import get_real_crm
 from tests.support.digest_file import DigestFile
 
 LINES = """\
@@ -128,8 +128,8 @@ def level(text: str, folder: Path) -> str:
 
 
 def real(folder: Path, home: Path, words: list[str], stdin: str = "") -> tuple[str, str, int]:
-    real_program("crm")
-    said = real_crm().run(("-H", str(folder), *words), stdin, home)
+    require_program("crm")
+    said = get_real_crm().run(("-H", str(folder), *words), stdin, home)
     return level(said.stdout, folder), level(said.stderr, folder), said.exit
 
 

@@ -6,28 +6,28 @@ from collections import Counter
 
 import pytest
 
-from tests.support import real_program, seeds
-from tests.support.crm_oracle import Call, Comparison, crashed, named_fault, play, real_crm
-from tests.support.schema_cibs import draw, schemas
+from tests.support import generate_seeds, require_program
+from tests.support.crm_oracle import CrmCall, CrmComparison, compare_calls, find_crash_site, get_real_crm, has_crashed
+from tests.support.schema_cibs import generate_cib, list_schemas
 
-CALLS = (Call(("configure", "show")), Call(("configure", "show", "xml")))
+CALLS = (CrmCall(("configure", "show")), CrmCall(("configure", "show", "xml")))
 
 
 @pytest.mark.differential
-@pytest.mark.parametrize("schema", schemas())
+@pytest.mark.parametrize("schema", list_schemas())
 def test_show_says_what_the_real_one_says(schema, tmp_path):
     """Elements and attributes as the schema allows them, sparse and dense."""
-    real_program("crm")
-    wrong: list[Comparison] = []
+    require_program("crm")
+    wrong: list[CrmComparison] = []
     faults: Counter[str] = Counter()
-    for seed, fill in zip(seeds(3), (0.2, 0.5, 0.2), strict=True):
-        for found in play(draw(schema, seed, fill), CALLS, tmp_path):
+    for seed, fill in zip(generate_seeds(3), (0.2, 0.5, 0.2), strict=True):
+        for found in compare_calls(generate_cib(schema, seed, fill), CALLS, tmp_path):
             if "does not conform" in found.theirs.stderr:  # two of the oldest schemas allow what cibadmin does not
                 continue
-            if crashed(found.theirs):
-                assert named_fault(found.theirs), found.theirs.stderr
-                faults[named_fault(found.theirs)] += 1
-            elif not found.alike:
+            if has_crashed(found.theirs):
+                assert find_crash_site(found.theirs), found.theirs.stderr
+                faults[find_crash_site(found.theirs)] += 1
+            elif not found.is_identical:
                 wrong.append(found)
     print(f"{schema}: {dict(faults)}")
     assert "\n".join(map(str, wrong)) == ""
@@ -38,8 +38,8 @@ def test_the_server_says_what_the_program_says(tmp_path):
     """The real crm is started once for all these tests; what that answers is what a fresh start answers."""
     import subprocess
 
-    program = real_program("crm")
-    (tmp_path / "cib.xml").write_text(draw("pacemaker-3.7", 5, plain=True), encoding="utf-8")
+    program = require_program("crm")
+    (tmp_path / "cib.xml").write_text(generate_cib("pacemaker-3.7", 5, plain=True), encoding="utf-8")
     environment = {
         "PATH": "/usr/sbin:/usr/bin:/sbin:/bin",
         "HOME": str(tmp_path),
@@ -50,5 +50,5 @@ def test_the_server_says_what_the_program_says(tmp_path):
         done = subprocess.run(
             [program, *arguments], env=environment, cwd=tmp_path, capture_output=True, text=True, input="", check=False
         )
-        said = real_crm().run(arguments, "", tmp_path)
+        said = get_real_crm().run(arguments, "", tmp_path)
         assert (said.exit, said.stdout, said.stderr) == (done.returncode, done.stdout, done.stderr)

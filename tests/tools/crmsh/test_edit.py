@@ -5,13 +5,13 @@ import pytest
 from hasim.cib import Cib, Dialect, Element, write_xml
 from hasim.tools.crmsh.create import create
 from hasim.tools.crmsh.delete import delete, erase, rename
-from hasim.tools.crmsh.draft_cib import Draft
-from hasim.tools.crmsh.formatter.configuration import show
+from hasim.tools.crmsh.draft_cib import DraftCib
+from hasim.tools.crmsh.formatter.configuration import format_configuration
 from hasim.tools.crmsh.load import load
-from hasim.tools.crmsh.message import Messages
-from hasim.tools.crmsh.schema import Schema
-from hasim.tools.crmsh.validation import check
-from tests.support import recordings
+from hasim.tools.crmsh.message import DiagnosticList
+from hasim.tools.crmsh.schema import CibSchema
+from hasim.tools.crmsh.validation import check_objects
+from tests.support import list_recordings
 
 BASE = """
 node 1: node1
@@ -23,34 +23,34 @@ primitive d ocf:pacemaker:Dummy
 """
 
 
-def draft_of(text: str = "", **options) -> Draft:
-    draft = Draft(Cib.empty(), **options)
+def draft_of(text: str = "", **options) -> DraftCib:
+    draft = DraftCib(Cib.empty(), **options)
     assert load(draft, BASE + text), [message.text for message in draft.messages]
     draft.messages.clear()
     draft.changed.clear()
     return draft
 
 
-def run(draft: Draft, line: str) -> bool:
+def run(draft: DraftCib, line: str) -> bool:
     return create(draft, line.split())
 
 
-def shown(draft: Draft) -> str:
-    return show(draft.cib.configuration, Schema(draft.cib.root.get("validate-with") or ""))
+def shown(draft: DraftCib) -> str:
+    return format_configuration(draft.cib.configuration, CibSchema(draft.cib.root.get("validate-with") or ""))
 
 
-def said(draft: Draft) -> list[str]:
+def said(draft: DraftCib) -> list[str]:
     return [f"{message.level}: {message.text}" for message in draft.messages]
 
 
-def element(draft: Draft, id_: str) -> str:
+def element(draft: DraftCib, id_: str) -> str:
     found = draft.cib.by_id(id_)
     assert found is not None
     return "".join(part.strip() for part in write_xml(found).split("\n"))
 
 
 def test_the_articles_commands_give_the_recorded_ids():
-    draft = Draft(Cib.empty())
+    draft = DraftCib(Cib.empty())
     command = (
         "primitive httpd ocf:heartbeat:apache params configfile=/etc/httpd/conf/httpd.conf op monitor interval=10s"
     )
@@ -187,11 +187,11 @@ def test_a_text_is_loaded_whole_or_not_at_all():
 
 @pytest.mark.conformance
 @pytest.mark.unpublished
-@pytest.mark.parametrize("path", recordings("peer", "xml/*.xml")[::8], ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", list_recordings("peer", "xml/*.xml")[::8], ids=lambda path: path.stem)
 def test_an_edit_leaves_all_other_objects_alone(path):
     """Of a hundred configurations: one more primitive, nothing else in the document is another object."""
     cib = Cib.parse(path.read_text(encoding="utf-8"))
-    draft = Draft(cib)
+    draft = DraftCib(cib)
     assert run(draft, "primitive one-more ocf:pacemaker:Dummy params fake=1")
     assert list(draft.cib.resources.children[:-1]) == list(cib.resources.children)
     assert all(new is old for new, old in zip(draft.cib.resources.children, cib.resources.children, strict=False))
@@ -222,16 +222,16 @@ def test_an_edit_leaves_all_other_objects_alone(path):
 def test_what_is_unwise_is_told(statement, level, expected):
     draft = draft_of()
     assert run(draft, statement)
-    messages = Messages()
-    assert check(draft, messages, list(draft.changed)) == level
+    messages = DiagnosticList()
+    assert check_objects(draft, messages, list(draft.changed)) == level
     assert expected in [f"{message.level}: {message.text}" for message in messages]
 
 
 def test_two_resources_do_not_share_what_must_differ():
     draft = draft_of("primitive v1 IPaddr2 ip=10.0.0.1\n")
     assert run(draft, "primitive v2 IPaddr2 ip=10.0.0.1")
-    messages = Messages()
-    assert check(draft, messages, list(draft.changed)) == 2
+    messages = DiagnosticList()
+    assert check_objects(draft, messages, list(draft.changed)) == 2
     assert [message.text for message in messages] == [
         'Resources v1,v2 violate uniqueness for parameter "ip": "10.0.0.1"'
     ]
@@ -247,7 +247,7 @@ def test_a_hyphen_in_a_parameter_becomes_what_the_agent_calls_it():
 
 def test_edits_return_new_documents():
     cib = Cib.empty()
-    draft = Draft(cib)
+    draft = DraftCib(cib)
     run(draft, "property a=b")
     assert cib.crm_config == Element("crm_config")
 

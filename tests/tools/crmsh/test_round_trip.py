@@ -7,26 +7,26 @@ from pathlib import Path
 import pytest
 
 from hasim.cib import Cib, Element, write_xml
-from hasim.tools.crmsh.draft_cib import Draft
-from hasim.tools.crmsh.formatter.configuration import show
+from hasim.tools.crmsh.draft_cib import DraftCib
+from hasim.tools.crmsh.formatter.configuration import format_configuration
 from hasim.tools.crmsh.load import METHODS, load
-from hasim.tools.crmsh.normalize import alike, as_crm_stores, tidy
-from hasim.tools.crmsh.schema import Schema
-from tests.support import recordings, seeds
-from tests.support.schema_cibs import draw, schemas
+from hasim.tools.crmsh.normalize import is_equivalent, normalize_element, normalize_for_storage
+from hasim.tools.crmsh.schema import CibSchema
+from tests.support import generate_seeds, list_recordings
+from tests.support.schema_cibs import generate_cib, list_schemas
 
-DRAWN = [(schema, seed) for schema in schemas() for seed in seeds(2)]
-RECORDED = recordings("peer", "xml/*.xml")
+DRAWN = [(schema, seed) for schema in list_schemas() for seed in generate_seeds(2)]
+RECORDED = list_recordings("peer", "xml/*.xml")
 
 
 def read(text: str) -> Cib:
     """A CIB as crm takes it up."""
     cib = Cib.parse(text)
-    return cib.with_section(as_crm_stores(cib.configuration))
+    return cib.with_section(normalize_for_storage(cib.configuration))
 
 
 def text_of(cib: Cib) -> str:
-    return show(cib.configuration, Schema(cib.root.get("validate-with") or ""))
+    return format_configuration(cib.configuration, CibSchema(cib.root.get("validate-with") or ""))
 
 
 def says_a_name_twice(configuration: Element) -> bool:
@@ -41,21 +41,21 @@ def holds_comments(configuration: Element) -> bool:
 
 
 def check(cib: Cib, methods: tuple[str, ...] = METHODS) -> None:
-    draft = Draft(cib)
+    draft = DraftCib(cib)
     assert load(draft, text_of(cib)), [each.text for each in draft.messages]
     if not says_a_name_twice(cib.configuration) and not holds_comments(cib.configuration):
-        assert alike(tidy(cib.configuration), tidy(draft.cib.configuration))
+        assert is_equivalent(normalize_element(cib.configuration), normalize_element(draft.cib.configuration))
     for method in methods:
-        draft = Draft(cib)
+        draft = DraftCib(cib)
         assert load(draft, write_xml(cib.root), method, xml=True), [each.text for each in draft.messages]
-        assert alike(tidy(cib.configuration), tidy(draft.cib.configuration)), method
+        assert is_equivalent(normalize_element(cib.configuration), normalize_element(draft.cib.configuration)), method
 
 
 @pytest.mark.differential
 @pytest.mark.skipif(not DRAWN, reason="Pacemaker's schemas are not installed")
 @pytest.mark.parametrize(("schema", "seed"), DRAWN)
 def test_a_drawn_configuration_comes_back(schema, seed):
-    check(read(draw(schema, seed, plain=True)))
+    check(read(generate_cib(schema, seed, plain=True)))
 
 
 @pytest.mark.conformance

@@ -3,33 +3,33 @@
 import pytest
 
 from hasim.cib import Cib
-from hasim.tools.crmsh.draft_cib import Draft
-from hasim.tools.crmsh.formatter.configuration import show
+from hasim.tools.crmsh.draft_cib import DraftCib
+from hasim.tools.crmsh.formatter.configuration import format_configuration
 from hasim.tools.crmsh.load import load
-from hasim.tools.crmsh.schema import Schema
-from tests.support import RECORDINGS, recordings, shared
+from hasim.tools.crmsh.schema import CibSchema
+from tests.support import RECORDINGS, list_recordings, require_shared
 
 ADDRESSES = "unrecognized CIB element <cyfunction Comment at 0x"
 """crmsh names a comment between objects by an address in its memory: such a line cannot be foretold."""
 
 
-def schema_of(cib: Cib) -> Schema:
-    return Schema(cib.root.get("validate-with") or "")
+def schema_of(cib: Cib) -> CibSchema:
+    return CibSchema(cib.root.get("validate-with") or "")
 
 
 def text_of(cib: Cib, hidden: tuple[str, ...] = ()) -> str:
-    return show(cib.configuration, schema_of(cib), hidden)
+    return format_configuration(cib.configuration, schema_of(cib), hidden)
 
 
 def lines(text: str) -> list[str]:
     return [line.rstrip() for line in text.splitlines() if line.strip() and ADDRESSES not in line]
 
 
-CASES = [path.stem for path in recordings("peer", "show/*.txt")]
+CASES = [path.stem for path in list_recordings("peer", "show/*.txt")]
 
 
 def read(name: str) -> Cib:
-    return Cib.parse(shared("peer", "xml", f"{name}.xml").read_text(encoding="utf-8"))
+    return Cib.parse(require_shared("peer", "xml", f"{name}.xml").read_text(encoding="utf-8"))
 
 
 @pytest.mark.conformance
@@ -39,7 +39,7 @@ def test_every_configuration_is_shown_as_crmsh_shows_it():
     """All of the scheduler's regression suite."""
     wrong = []
     for name in CASES:
-        expected = lines(shared("peer", "show", f"{name}.txt").read_text(encoding="utf-8"))
+        expected = lines(require_shared("peer", "show", f"{name}.txt").read_text(encoding="utf-8"))
         if lines(text_of(read(name), ("passw*",))) != expected:
             wrong.append(name)
     assert wrong == []
@@ -55,11 +55,11 @@ def test_what_is_shown_can_be_read_again(first):
     for name in CASES[first::4]:
         cib = read(name)
         text = text_of(cib)
-        same = Draft(cib)
+        same = DraftCib(cib)
         commented = any(element.tag == "#comment" for element in cib.configuration.walk())  # these get a sign
         if not load(same, text) or not (commented or same.cib.configuration == cib.configuration):
             changed.append(name)
-        empty = Draft(Cib.empty(validate_with=schema_of(cib).name))
+        empty = DraftCib(Cib.empty(validate_with=schema_of(cib).name))
         if not load(empty, text) or text_of(empty.cib) != text:
             different.append(name)
     assert changed == []
@@ -70,7 +70,7 @@ def test_what_is_shown_can_be_read_again(first):
 @pytest.mark.unpublished
 def test_recorded_cluster_is_shown_as_it_was():
     for step in ("23-configure-show", "08-config-location", "n2-standby-node2"):
-        folder = shared("real-cluster", step)
+        folder = require_shared("real-cluster", step)
         cib = Cib.parse((folder / "cib.xml").read_text(encoding="utf-8"))
         recorded = (folder / "crm_configure_show.txt").read_text(encoding="utf-8")
         expected = [line for line in recorded.splitlines() if not line.startswith("[")]
@@ -78,7 +78,7 @@ def test_recorded_cluster_is_shown_as_it_was():
 
 
 def test_values_that_match_a_pattern_are_hidden():
-    draft = Draft(Cib.empty())
+    draft = DraftCib(Cib.empty())
     assert load(draft, "primitive p ocf:pacemaker:Dummy passwd=secret fake=x")
     assert 'passwd="******"' in text_of(draft.cib, ("passw*",))
     assert "secret" in text_of(draft.cib)

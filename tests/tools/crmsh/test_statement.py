@@ -3,13 +3,13 @@
 import pytest
 
 from hasim.cib import write_xml
-from hasim.tools.crmsh.parser.cursor import Surroundings, SyntaxFault
+from hasim.tools.crmsh.parser.cursor import ParseContext, StatementSyntaxError
 from hasim.tools.crmsh.parser.statement import parse_line
-from hasim.tools.crmsh.schema import Schema
+from hasim.tools.crmsh.schema import CibSchema
 
 
 def xml(line: str, schema: str = "pacemaker-3.9") -> str:
-    return "".join(part.strip() for part in write_xml(parse_line(line, Surroundings(Schema(schema)))).split("\n"))
+    return "".join(part.strip() for part in write_xml(parse_line(line, ParseContext(CibSchema(schema)))).split("\n"))
 
 
 @pytest.mark.parametrize(
@@ -129,15 +129,15 @@ def test_what_is_no_statement_is_told_with_its_place(line, message):
     if message is None:
         assert 'name="foo"' in xml(line)  # a name alone is a pair without value
         return
-    with pytest.raises(SyntaxFault) as caught:
+    with pytest.raises(StatementSyntaxError) as caught:
         xml(line)
     assert str(caught.value) == message
 
 
 def test_a_fault_knows_its_word():
     line = "location l9 p1 100 node1"
-    with pytest.raises(SyntaxFault) as caught:
-        parse_line(line, Surroundings())
+    with pytest.raises(StatementSyntaxError) as caught:
+        parse_line(line, ParseContext())
     word = caught.value.word
     assert word is not None
     assert (word.start, word.end) == (line.index("100"), line.index("100") + 3)
@@ -145,7 +145,7 @@ def test_a_fault_knows_its_word():
 
 def test_roles_are_called_as_the_schema_calls_them():
     """Before schema 3.7 a promoted resource is a master, and that is said."""
-    around = Surroundings(Schema("pacemaker-3.0"))
+    around = ParseContext(CibSchema("pacemaker-3.0"))
     element = parse_line("colocation c inf: a:Promoted b", around)
     assert element.get("rsc-role") == "Master"
     assert [message.level for message in around.messages] == ["WARNING"]

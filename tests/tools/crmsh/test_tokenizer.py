@@ -6,11 +6,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from hasim.tools.crmsh.parser.tokenizer import QuoteError, logical_lines, split_words
+from hasim.tools.crmsh.parser.tokenizer import QuoteError, split_logical_lines, tokenize
 
 
 def test_a_backslash_continues_a_line():
-    assert logical_lines("group g \\\n  a \\\n  b\n\n  show  \n") == ["group g a b", "show"]
+    assert split_logical_lines("group g \\\n  a \\\n  b\n\n  show  \n") == ["group g a b", "show"]
 
 
 @given(st.text(alphabet="ab '\"\\=\t", max_size=12))
@@ -20,14 +20,14 @@ def test_words_are_quoted_as_in_a_posix_shell(line):
         expected = shlex.split(line)
     except ValueError as error:
         with pytest.raises(QuoteError, match=str(error)):
-            split_words(line)
+            tokenize(line)
         return
-    assert [word.text for word in split_words(line)] == expected
+    assert [word.text for word in tokenize(line)] == expected
 
 
 def test_words_know_their_place():
     line = 'params configfile="/etc/x y" name=z'
-    assert [line[word.start : word.end] for word in split_words(line)] == [
+    assert [line[word.start : word.end] for word in tokenize(line)] == [
         "params",
         'configfile="/etc/x y"',
         "name=z",

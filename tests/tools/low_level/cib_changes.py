@@ -7,14 +7,14 @@ from __future__ import annotations
 
 from tests.tools.low_level import cib_changes_configuration as configuration
 from tests.tools.low_level import cib_changes_status as status
-from tests.tools.low_level.cib_draft import Draft
+from tests.tools.low_level.cib_draft import MutableCib
 
 __all__ = ["changed"]
 
 
 def changed(text: str, seed: int, most: int = 8) -> str:
     """A CIB with some changes."""
-    draft = Draft(text, seed)
+    draft = MutableCib(text, seed)
     for _ in range(draft.random.randint(1, most)):
         draft.one(*draft.one(configuration.CHANGES, status.CHANGES))(draft)
     return draft.text()

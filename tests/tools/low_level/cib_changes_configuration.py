@@ -7,7 +7,7 @@ import re
 import xml.etree.ElementTree as ET
 from collections.abc import Callable
 
-from tests.tools.low_level.cib_draft import NOW, Draft
+from tests.tools.low_level.cib_draft import NOW, MutableCib
 
 __all__ = ["CHANGES"]
 
@@ -89,7 +89,7 @@ AGENTS = (
 )
 
 
-def meta(draft: Draft) -> None:
+def meta(draft: MutableCib) -> None:
     """A meta attribute of a resource is set."""
     owners = [*draft.resources(), *draft.section("resources").findall("template")]
     if owners:
@@ -97,7 +97,7 @@ def meta(draft: Draft) -> None:
         draft.set_pair(draft.one(*owners), "meta_attributes", name, draft.one(*META[name]))
 
 
-def defaults(draft: Draft) -> None:
+def defaults(draft: MutableCib) -> None:
     """Defaults of resources or operations are set, perhaps under a rule."""
     tag = draft.one("rsc_defaults", "rsc_defaults", "op_defaults")
     section = draft.section(tag)
@@ -111,7 +111,7 @@ def defaults(draft: Draft) -> None:
     draft.add(block, "nvpair", name=name, value=value)
 
 
-def less(draft: Draft) -> None:
+def less(draft: MutableCib) -> None:
     """A name/value pair, or a whole set, goes."""
     found = [each for each in draft.configuration.iter() if each.tag in ("nvpair", "meta_attributes", "op")]
     if found:
@@ -120,7 +120,7 @@ def less(draft: Draft) -> None:
         parent.remove(gone)
 
 
-def option(draft: Draft) -> None:
+def option(draft: MutableCib) -> None:
     """A cluster option is set."""
     name = draft.one(*OPTIONS)
     section = draft.section("crm_config")
@@ -133,7 +133,7 @@ def option(draft: Draft) -> None:
     pair.set("value", draft.one(*OPTIONS[name]))
 
 
-def node_attribute(draft: Draft) -> None:
+def node_attribute(draft: MutableCib) -> None:
     """A permanent attribute or a utilization of a node is set."""
     for node in draft.some(draft.nodes(), 2):
         name = draft.one(*NODE_ATTRIBUTES)
@@ -142,7 +142,7 @@ def node_attribute(draft: Draft) -> None:
             draft.set_pair(node, "utilization", draft.one("cpu", "memory"), draft.one("8", "0", "1024"))
 
 
-def node(draft: Draft) -> None:
+def node(draft: MutableCib) -> None:
     """A node comes, goes, or is of another type."""
     nodes = draft.nodes()
     what = draft.one("new", "gone", "type", "name")
@@ -157,14 +157,14 @@ def node(draft: Draft) -> None:
         draft.one(*nodes).set("description", draft.one(*DESCRIPTIONS))
 
 
-def utilization(draft: Draft) -> None:
+def utilization(draft: MutableCib) -> None:
     """What a resource uses."""
     primitives = draft.resources("primitive")
     if primitives:
         draft.set_pair(draft.one(*primitives), "utilization", draft.one("cpu", "memory"), draft.one("2", "99"))
 
 
-def parameter(draft: Draft) -> None:
+def parameter(draft: MutableCib) -> None:
     """A parameter of a resource or of an operation."""
     owners = [*draft.resources("primitive"), *draft.section("resources").iter("op")]
     if owners:
@@ -173,7 +173,7 @@ def parameter(draft: Draft) -> None:
         draft.set_pair(draft.one(*owners), "instance_attributes", name, draft.one(*values))
 
 
-def operation(draft: Draft) -> None:
+def operation(draft: MutableCib) -> None:
     """An operation is configured, or differently."""
     primitives = [*draft.resources("primitive"), *draft.section("resources").findall("template")]
     if not primitives:
@@ -191,7 +191,7 @@ def operation(draft: Draft) -> None:
         op.set(name, draft.one(*values.get(name, ("true", "false", "0"))) if name != "start-delay" else "5s")
 
 
-def agent(draft: Draft) -> None:
+def agent(draft: MutableCib) -> None:
     """A primitive is of another kind."""
     primitives = [each for each in draft.resources("primitive") if each.get("class")]
     if primitives:
@@ -203,12 +203,12 @@ def agent(draft: Draft) -> None:
         chosen.set("type", kind)
 
 
-def resource(draft: Draft) -> None:
+def resource(draft: MutableCib) -> None:
     """A new primitive."""
     _new_primitive(draft, draft.section("resources"))
 
 
-def _new_primitive(draft: Draft, parent: ET.Element, id: str = "") -> ET.Element:
+def _new_primitive(draft: MutableCib, parent: ET.Element, id: str = "") -> ET.Element:
     standard, provider, kind = draft.one(*AGENTS)
     attributes = {"id": id or draft.new_id("new"), "class": standard, "type": kind}
     if provider:
@@ -216,7 +216,7 @@ def _new_primitive(draft: Draft, parent: ET.Element, id: str = "") -> ET.Element
     return ET.SubElement(parent, "primitive", attributes)
 
 
-def removed(draft: Draft) -> None:
+def removed(draft: MutableCib) -> None:
     """A resource goes from the configuration, with what refers to it; its histories stay."""
     tops = list(draft.section("resources"))
     inner = [each for each in draft.resources("primitive") if draft.parent(each).tag == "group"]
@@ -231,7 +231,7 @@ def removed(draft: Draft) -> None:
         _forget(draft, each.get("id", ""))
 
 
-def _forget(draft: Draft, id: str) -> None:
+def _forget(draft: MutableCib, id: str) -> None:
     for parent in list(draft.configuration.iter()):
         for child in list(parent):
             named = [child.get(name) for name in ("rsc", "with-rsc", "first", "then", "template")]
@@ -256,7 +256,7 @@ def _forget(draft: Draft, id: str) -> None:
             draft.section("constraints").remove(each)
 
 
-def cloned(draft: Draft) -> None:
+def cloned(draft: MutableCib) -> None:
     """A top-level primitive or group becomes a clone's."""
     tops = [each for each in draft.section("resources") if each.tag in ("primitive", "group")]
     if tops:
@@ -268,7 +268,7 @@ def cloned(draft: Draft) -> None:
                 draft.set_pair(clone, "meta_attributes", name, draft.one(*META[name]))
 
 
-def grouped(draft: Draft) -> None:
+def grouped(draft: MutableCib) -> None:
     """A primitive becomes a group's member, perhaps not the only one."""
     free = [each for each in draft.resources("primitive") if draft.parent(each).tag in ("resources", "clone")]
     if free:
@@ -279,13 +279,13 @@ def grouped(draft: Draft) -> None:
             _new_primitive(draft, group)
 
 
-def _wrap(draft: Draft, inner: ET.Element, outer: ET.Element) -> None:
+def _wrap(draft: MutableCib, inner: ET.Element, outer: ET.Element) -> None:
     parent = draft.parent(inner)
     parent[list(parent).index(inner)] = outer
     outer.append(inner)
 
 
-def unwrapped(draft: Draft) -> None:
+def unwrapped(draft: MutableCib) -> None:
     """What was in a clone or group stands alone; what referred to that goes."""
     outer = [each for each in draft.section("resources") if each.tag in ("clone", "group", "master")]
     if outer:
@@ -296,7 +296,7 @@ def unwrapped(draft: Draft) -> None:
         section.extend(each for each in chosen if each.tag in ("primitive", "group"))
 
 
-def bundle(draft: Draft) -> None:
+def bundle(draft: MutableCib) -> None:
     """A container bundle, with or without something in it."""
     made = draft.add(draft.section("resources"), "bundle", id=draft.new_id("bun"))
     container = ET.SubElement(made, draft.one("docker", "podman"), {"image": draft.one("pcmk:http", "x")})
@@ -323,7 +323,7 @@ def bundle(draft: Draft) -> None:
         draft.set_pair(made, "meta_attributes", name, draft.one(*META[name]))
 
 
-def remote(draft: Draft) -> None:
+def remote(draft: MutableCib) -> None:
     """A remote node, or a guest node inside a primitive."""
     if draft.likely(0.5):
         made = ET.SubElement(draft.section("resources"), "primitive", {"id": draft.new_id("rem"), "class": "ocf"})
@@ -337,7 +337,7 @@ def remote(draft: Draft) -> None:
             draft.set_pair(chosen, "meta_attributes", "remote-port", "3121")
 
 
-def template(draft: Draft) -> None:
+def template(draft: MutableCib) -> None:
     """A template, and a primitive that takes after it."""
     section = draft.section("resources")
     made = ET.Element(
@@ -359,7 +359,7 @@ def template(draft: Draft) -> None:
 # constraints
 
 
-def location(draft: Draft) -> None:
+def location(draft: MutableCib) -> None:
     """A location constraint of one form or another."""
     ids = draft.ids()
     if not ids:
@@ -387,7 +387,7 @@ def location(draft: Draft) -> None:
         _rule(draft, ET.SubElement(made, "lifetime"), scored=False, kind="lifetime")
 
 
-def _set(draft: Draft, parent: ET.Element, ids: list[str], **attributes: str) -> None:
+def _set(draft: MutableCib, parent: ET.Element, ids: list[str], **attributes: str) -> None:
     made = draft.add(parent, "resource_set", **attributes)
     for id in draft.some(ids):
         ET.SubElement(made, "resource_ref", {"id": id})
@@ -396,7 +396,7 @@ def _set(draft: Draft, parent: ET.Element, ids: list[str], **attributes: str) ->
             made.set(name, draft.one(*values))
 
 
-def _rule(draft: Draft, parent: ET.Element, *, scored: bool = True, kind: str = "") -> None:
+def _rule(draft: MutableCib, parent: ET.Element, *, scored: bool = True, kind: str = "") -> None:
     rule = draft.add(parent, "rule")
     if scored:
         if draft.likely(0.15):
@@ -420,7 +420,7 @@ def _rule(draft: Draft, parent: ET.Element, *, scored: bool = True, kind: str = 
         _expression(draft, inner, kind)
 
 
-def _expression(draft: Draft, rule: ET.Element, kind: str) -> None:
+def _expression(draft: MutableCib, rule: ET.Element, kind: str) -> None:
     choices = ["date", "date"] if kind else ["attribute", "attribute", "attribute", "date"]
     if kind == "rsc_defaults":
         choices += ["rsc", "rsc"]
@@ -440,7 +440,7 @@ def _expression(draft: Draft, rule: ET.Element, kind: str) -> None:
         _attribute(draft, rule)
 
 
-def _attribute(draft: Draft, rule: ET.Element) -> None:
+def _attribute(draft: MutableCib, rule: ET.Element) -> None:
     name = draft.one("#uname", "#uname", "site", "score", "#kind", "#ra-version", "standby", "#id", "#cluster-name")
     operation = draft.one("eq", "ne", "lt", "gte", "gt", "lte", "defined", "not_defined")
     made = draft.add(rule, "expression", attribute=name, operation=operation)
@@ -453,7 +453,7 @@ def _attribute(draft: Draft, rule: ET.Element) -> None:
             made.set("value-source", draft.one("literal", "param", "meta"))
 
 
-def _date(draft: Draft, rule: ET.Element) -> None:
+def _date(draft: MutableCib, rule: ET.Element) -> None:
     operation = draft.one("gt", "lt", "in_range", "in_range", "date_spec")
     made = draft.add(rule, "date_expression", operation=operation)
     past, future = (
@@ -481,7 +481,7 @@ def _date(draft: Draft, rule: ET.Element) -> None:
         draft.add(made, "duration", years=draft.one("1", "90"))
 
 
-def colocation(draft: Draft) -> None:
+def colocation(draft: MutableCib) -> None:
     """A colocation of two, or of sets."""
     if len(ids := draft.ids()) > 1:
         made = draft.add(draft.section("constraints"), "rsc_colocation")
@@ -495,7 +495,7 @@ def colocation(draft: Draft) -> None:
         made.set("score", draft.one("INFINITY", "-INFINITY", "100", "-5"))
 
 
-def order(draft: Draft) -> None:
+def order(draft: MutableCib) -> None:
     """An order of two, or of sets."""
     if len(ids := draft.ids()) > 1:
         made = draft.add(draft.section("constraints"), "rsc_order")
@@ -512,7 +512,7 @@ def order(draft: Draft) -> None:
             made.set("symmetrical", draft.one("true", "false"))
 
 
-def ticket(draft: Draft) -> None:
+def ticket(draft: MutableCib) -> None:
     """A resource depends on a ticket, whose state may be known."""
     name = draft.one("ticketA", "ticketB", "T1", "\u00e9")
     if ids := draft.ids():
@@ -542,7 +542,7 @@ def ticket(draft: Draft) -> None:
 # rarer sections
 
 
-def topology(draft: Draft) -> None:
+def topology(draft: MutableCib) -> None:
     """Fencing levels for nodes by name, pattern or attribute."""
     section = draft.section("fencing-topology")
     devices = [each.get("id", "") for each in draft.resources("primitive") if each.get("class") == "stonith"]
@@ -556,7 +556,7 @@ def topology(draft: Draft) -> None:
             level.set(form, draft.one(*draft.names()) if form == "target" else "node.*")
 
 
-def tag(draft: Draft) -> None:
+def tag(draft: MutableCib) -> None:
     """A tag for some things that have ids."""
     if ids := [*draft.ids(), *(each.get("id", "") for each in draft.section("constraints"))]:
         made = draft.add(draft.section("tags"), "tag", id=draft.new_id("tag"))
@@ -564,7 +564,7 @@ def tag(draft: Draft) -> None:
             ET.SubElement(made, "obj_ref", {"id": id})
 
 
-def alert(draft: Draft) -> None:
+def alert(draft: MutableCib) -> None:
     """An alert with what may belong to one."""
     made = draft.add(draft.section("alerts"), "alert", path=draft.one("/usr/bin/x", "/a b/c"))
     if draft.likely(0.4):
@@ -582,7 +582,7 @@ def alert(draft: Draft) -> None:
             draft.set_pair(recipient, "meta_attributes", "timeout", "15s")
 
 
-def acl(draft: Draft) -> None:
+def acl(draft: MutableCib) -> None:
     """A role with permissions, and who has it."""
     section = draft.section("acls")
     role = draft.add(section, "acl_role", id=draft.new_id("role"))
@@ -601,7 +601,7 @@ def acl(draft: Draft) -> None:
         ET.SubElement(target, "role", {"id": role.get("id", "")})
 
 
-def description(draft: Draft) -> None:
+def description(draft: MutableCib) -> None:
     """Things are described, or two by the same words."""
     kinds = ("primitive", "group", "clone", "bundle", "node", "template")
     owners = [each for each in draft.configuration.iter() if each.tag in kinds]
@@ -610,7 +610,7 @@ def description(draft: Draft) -> None:
         owner.set("description", text)
 
 
-def renamed(draft: Draft) -> None:
+def renamed(draft: MutableCib) -> None:
     """A resource has a name that is rare, wherever it is named."""
     ids = draft.ids()
     if not ids:
@@ -627,7 +627,7 @@ def renamed(draft: Draft) -> None:
                 element.set(name, value.replace(old, new, 1))
 
 
-def references(draft: Draft) -> None:
+def references(draft: MutableCib) -> None:
     """A set of attributes is another one's, by reference."""
     for kind in draft.some(("meta_attributes", "instance_attributes", "operations")):
         found = [each for each in draft.section("resources").iter(kind) if each.get("id") and not each.get("id-ref")]
@@ -637,7 +637,7 @@ def references(draft: Draft) -> None:
             draft.one(*primitives).insert(0, made)
 
 
-def ruled(draft: Draft) -> None:
+def ruled(draft: MutableCib) -> None:
     """A set of attributes holds under a rule only, or has a score."""
     owners = draft.resources("primitive")
     if owners:
@@ -653,7 +653,7 @@ def ruled(draft: Draft) -> None:
         draft.one(*owners).insert(0, block)
 
 
-def doubled(draft: Draft) -> None:
+def doubled(draft: MutableCib) -> None:
     """A resource is there once more, under other ids."""
     tops = [each for each in draft.section("resources") if each.tag in ("primitive", "group", "clone")]
     if tops:
@@ -664,7 +664,7 @@ def doubled(draft: Draft) -> None:
         draft.section("resources").append(made)
 
 
-def emptied(draft: Draft) -> None:
+def emptied(draft: MutableCib) -> None:
     """A section is empty, or absent where it may be."""
     name = draft.one("constraints", "crm_config", "rsc_defaults", "op_defaults", "fencing-topology", "tags", "alerts")
     draft.section(name).clear()
@@ -672,7 +672,7 @@ def emptied(draft: Draft) -> None:
         draft.configuration.remove(draft.section(name))
 
 
-CHANGES: tuple[Callable[[Draft], None], ...] = (
+CHANGES: tuple[Callable[[MutableCib], None], ...] = (
     *(meta, meta, meta, meta, defaults, less, less, option, option, option, node_attribute, node_attribute, node),
     *(utilization, parameter, operation, agent, resource, removed, removed, cloned, grouped, unwrapped, bundle, remote),
     *(template, location, location, location, colocation, order, ticket, topology, tag, alert, acl, description),

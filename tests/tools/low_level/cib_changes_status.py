@@ -6,7 +6,7 @@ import copy
 import xml.etree.ElementTree as ET
 from collections.abc import Callable
 
-from tests.tools.low_level.cib_draft import NOW, Draft
+from tests.tools.low_level.cib_draft import NOW, MutableCib
 
 __all__ = ["CHANGES"]
 
@@ -28,7 +28,7 @@ TRANSIENT = {
 }
 
 
-def node_state(draft: Draft) -> None:
+def node_state(draft: MutableCib) -> None:
     """A node is seen differently."""
     for state in draft.some(draft.states(), 2):
         for name in draft.some(("in_ccm", "crmd", "join", "expected", "uname", "in_ccm"), 3):
@@ -44,7 +44,7 @@ def node_state(draft: Draft) -> None:
             state.attrib.pop(draft.one("in_ccm", "crmd", "join", "expected"), None)
 
 
-def state_gone(draft: Draft) -> None:
+def state_gone(draft: MutableCib) -> None:
     """A node was never seen, or nothing is known of its histories or attributes."""
     if states := draft.states():
         state = draft.one(*states)
@@ -55,7 +55,7 @@ def state_gone(draft: Draft) -> None:
             state.remove(part)
 
 
-def state_new(draft: Draft) -> None:
+def state_new(draft: MutableCib) -> None:
     """A node has a state that had none; also one that is in no list of nodes, or a remote node."""
     known = {each.get("id") for each in draft.states()}
     free = [each for each in draft.nodes() if each.get("id") not in known]
@@ -70,7 +70,7 @@ def state_new(draft: Draft) -> None:
     ET.SubElement(draft.status, "node_state", attributes)
 
 
-def remote_state(draft: Draft) -> None:
+def remote_state(draft: MutableCib) -> None:
     """A remote or guest node has a state."""
     names = [each.get("id", "") for each in draft.resources("primitive") if each.get("type") == "remote"]
     pairs = draft.section("resources").iter("nvpair")
@@ -85,21 +85,21 @@ def remote_state(draft: Draft) -> None:
                 state.set(key, draft.one(*values))
 
 
-def transient(draft: Draft) -> None:
+def transient(draft: MutableCib) -> None:
     """A transient attribute is set."""
     for state in draft.some(draft.states(), 2):
         name = draft.one(*TRANSIENT)
         _set_transient(draft, state, name, draft.one(*TRANSIENT[name]))
 
 
-def _set_transient(draft: Draft, state: ET.Element, name: str, value: str) -> None:
+def _set_transient(draft: MutableCib, state: ET.Element, name: str, value: str) -> None:
     holder = state.find("transient_attributes")
     if holder is None:
         holder = ET.SubElement(state, "transient_attributes", {"id": state.get("id", "")})
     draft.set_pair(holder, "instance_attributes", name, value)
 
 
-def fail_count(draft: Draft) -> None:
+def fail_count(draft: MutableCib) -> None:
     """A fail count, with or without the time of the last failure."""
     ids = draft.ids("primitive")
     if not ids:
@@ -114,7 +114,7 @@ def fail_count(draft: Draft) -> None:
             _set_transient(draft, state, f"last-failure-{name}{suffix}", when)
 
 
-def result(draft: Draft) -> None:
+def result(draft: MutableCib) -> None:
     """An operation ended otherwise; its magic may say so too."""
     for entry in draft.some(draft.operations(), 3):
         if draft.likely(0.8):
@@ -133,7 +133,7 @@ def _magic(entry: ET.Element) -> None:
     entry.set("transition-magic", f"{entry.get('op-status', '0')}:{entry.get('rc-code', '0')};{key}")
 
 
-def pending(draft: Draft) -> None:
+def pending(draft: MutableCib) -> None:
     """An operation is under way."""
     if entries := draft.operations():
         entry = draft.one(*entries)
@@ -150,7 +150,7 @@ def _task(entry: ET.Element, task: str) -> None:
         entry.set("operation_key", key.replace(f"_{old}_", f"_{task}_"))
 
 
-def otherwise(draft: Draft) -> None:
+def otherwise(draft: MutableCib) -> None:
     """An operation was another one, of another interval, at another time, in another order."""
     for entry in draft.some(draft.operations(), 2):
         match draft.one("task", "interval", "time", "call", "less", "times"):
@@ -169,7 +169,7 @@ def otherwise(draft: Draft) -> None:
                 entry.attrib.pop(draft.one(*optional, "transition-key", "operation_key"), None)
 
 
-def entry(draft: Draft) -> None:
+def entry(draft: MutableCib) -> None:
     """One more operation in a history."""
     if not (histories := draft.histories()):
         return
@@ -195,13 +195,13 @@ def entry(draft: Draft) -> None:
         _migration(draft, made)
 
 
-def _migration(draft: Draft, entry: ET.Element) -> None:
+def _migration(draft: MutableCib, entry: ET.Element) -> None:
     if entry.get("operation", "").startswith("migrate"):
         entry.set("migrate_source", draft.one(*draft.names(), "nosuch"))
         entry.set("migrate_target", draft.one(*draft.names(), "nosuch"))
 
 
-def migration(draft: Draft) -> None:
+def migration(draft: MutableCib) -> None:
     """A live migration that ended, failed or is under way."""
     states = [each for each in draft.states() if each.find("lrm/lrm_resources") is not None]
     if len(states) < 2 or not (ids := draft.ids("primitive")):
@@ -218,7 +218,7 @@ def migration(draft: Draft) -> None:
                     break
 
 
-def _migrated(draft: Draft, history: ET.Element, name: str, task: str, source: str, target: str) -> None:
+def _migrated(draft: MutableCib, history: ET.Element, name: str, task: str, source: str, target: str) -> None:
     rc, status = draft.one(("0", "0"), ("0", "0"), ("1", "0"), ("1", "4"), ("193", "-1"), ("1", "2"))
     attributes = {"id": name, "operation_key": f"{history.get('id')}_{task}_0", "operation": task, "interval": "0"}
     attributes |= {"call-id": draft.one("60", "999"), "rc-code": rc, "op-status": status, "last-rc-change": str(NOW)}
@@ -229,7 +229,7 @@ def _migrated(draft: Draft, history: ET.Element, name: str, task: str, source: s
     _magic(made)
 
 
-def _history(draft: Draft, state: ET.Element, id: str) -> ET.Element:
+def _history(draft: MutableCib, state: ET.Element, id: str) -> ET.Element:
     holder = state.find("lrm/lrm_resources")
     if holder is None:
         lrm = state.find("lrm")
@@ -247,7 +247,7 @@ def _history(draft: Draft, state: ET.Element, id: str) -> ET.Element:
     return found
 
 
-def copied(draft: Draft) -> None:
+def copied(draft: MutableCib) -> None:
     """What happened on one node happened on another too."""
     if (histories := draft.histories()) and (states := draft.states()):
         history, state = draft.one(*histories), draft.one(*states)
@@ -260,7 +260,7 @@ def copied(draft: Draft) -> None:
             holder.append(made)
 
 
-def running(draft: Draft) -> None:
+def running(draft: MutableCib) -> None:
     """A resource runs on a node, or is found not to."""
     ids = draft.ids("primitive")
     if not ids or not draft.states():
@@ -288,7 +288,7 @@ def running(draft: Draft) -> None:
         _magic(made)
 
 
-def orphaned(draft: Draft) -> None:
+def orphaned(draft: MutableCib) -> None:
     """A history belongs to a resource, or an instance, that is not configured."""
     if histories := draft.histories():
         history = draft.one(*histories)
@@ -304,14 +304,14 @@ def orphaned(draft: Draft) -> None:
                     each.set(name, new + each.get(name, "")[len(old) :])
 
 
-def forgotten(draft: Draft) -> None:
+def forgotten(draft: MutableCib) -> None:
     """A history, or an entry of one, is gone."""
     if found := [*draft.histories(), *draft.operations()]:
         gone = draft.one(*found)
         draft.parent(gone).remove(gone)
 
 
-def container(draft: Draft) -> None:
+def container(draft: MutableCib) -> None:
     """Parts of a bundle run: its containers, addresses, connections, and what is inside."""
     bundles = draft.resources("bundle")
     if not bundles or not draft.states():
@@ -340,7 +340,7 @@ def container(draft: Draft) -> None:
                 _magic(made)
 
 
-def root(draft: Draft) -> None:
+def root(draft: MutableCib) -> None:
     """Quorum, the DC, who changed what last."""
     for name, values in (
         ("have-quorum", ("0", "1")),
@@ -357,7 +357,7 @@ def root(draft: Draft) -> None:
             draft.root.attrib.pop(name, None)
 
 
-CHANGES: tuple[Callable[[Draft], None], ...] = (
+CHANGES: tuple[Callable[[MutableCib], None], ...] = (
     *(node_state, node_state, state_gone, state_new, remote_state, transient, transient, fail_count, fail_count),
     *(result, result, result, pending, pending, otherwise, otherwise, entry, entry, migration, migration, copied),
     *(running, running, running, orphaned, orphaned, forgotten, container, root),

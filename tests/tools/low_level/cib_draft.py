@@ -7,7 +7,7 @@ import xml.etree.ElementTree as ET
 from collections.abc import Sequence
 from typing import TypeVar
 
-__all__ = ["COLLECTIVES", "NOW", "RESOURCES", "Draft"]
+__all__ = ["COLLECTIVES", "NOW", "RESOURCES", "MutableCib"]
 
 NOW = 1_700_000_000
 COLLECTIVES = ("group", "clone", "master", "bundle")
@@ -20,7 +20,7 @@ _AFTER = (
 Value = TypeVar("Value")
 
 
-class Draft:
+class MutableCib:
     """The document, and chance."""
 
     def __init__(self, text: str, seed: int) -> None:

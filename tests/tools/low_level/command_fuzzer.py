@@ -15,11 +15,11 @@ _ATTRIBUTES = ("rack", "standby", "maintenance", "stonith-enabled", "cpu", "ping
 
 def draw(seed: int, length: int = 6) -> list[str]:
     """A sequence of commands; the same seed gives the same one."""
-    drawer = _Drawer(Random(seed))
+    drawer = _CommandLineFuzzer(Random(seed))
     return [drawer.command() for _ in range(length)]
 
 
-class _Drawer:
+class _CommandLineFuzzer:
     def __init__(self, random: Random) -> None:
         self.random = random
         self.one = random.choice

@@ -53,7 +53,7 @@ def _with_value(cib: Cib, holder: Element, tag: str, set_id: str, name: str, val
     return set_pair(cib, holder, tag, name, value, set_id=set_id)[0]
 
 
-class Changer:
+class ConfigChangeFuzzer:
     """Draws changes. Each method takes a configuration and gives a changed one (or the same, where it does not fit)."""
 
     def __init__(self, seed: int) -> None:
@@ -302,4 +302,4 @@ class Changer:
 
 def drawn_change(seed: int) -> Cib:
     """`BASE` after a few changes drawn by chance."""
-    return Changer(seed).change(BASE)
+    return ConfigChangeFuzzer(seed).change(BASE)

@@ -8,11 +8,11 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from hasim.cib import Cib, Dialect, Element, parse_xml
-from hasim.cib.connection import Launcher
-from hasim.linux.programs.context import Context
+from hasim.cib.connection import PacemakerdStatus
+from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import run_program
 from hasim.tools.cib_file import CibFile, MemoryFiles
-from tests.support import oracle_cache, real_program
+from tests.support import oracle_cache, require_program
 
 NOW = 1_588_498_631
 """Sun May  3 09:37:11 2020 UTC."""
@@ -117,7 +117,7 @@ def tutorial_cib(
 
 
 @dataclass
-class Ran:
+class ToolResult:
     """What a program said, its exit status, and the CIB after it."""
 
     out: str
@@ -126,7 +126,7 @@ class Ran:
     cib: Element
 
 
-class LiveFile(CibFile):
+class FakeLiveCluster(CibFile):
     """A CIB file that claims to be a live cluster; requests to controllers are answered after `delay` seconds."""
 
     live = True  # type: ignore[assignment]
@@ -141,8 +141,8 @@ class LiveFile(CibFile):
     def wait(self, seconds: float) -> None:
         self.time += seconds
 
-    def launcher(self) -> Launcher:
-        return Launcher("Pacemaker is running", self.time)
+    def launcher(self) -> PacemakerdStatus:
+        return PacemakerdStatus("Pacemaker is running", self.time)
 
     def clear_failures(
         self, resource: str | None, node: str | None, operation: str | None = None, interval_ms: int | None = None
@@ -159,14 +159,14 @@ class LiveFile(CibFile):
         return arrived
 
 
-def run(line: str, cib: str | CibFile, dialect: Dialect = Dialect.V2_1, now: int = NOW) -> Ran:
+def run(line: str, cib: str | CibFile, dialect: Dialect = Dialect.V2_1, now: int = NOW) -> ToolResult:
     """Run one of hasim's programs on a CIB."""
     name, *arguments = shlex.split(line)
     access = cib if isinstance(cib, CibFile) else CibFile(cib)
     out: list[str] = []
     err: list[str] = []
-    pause = access.wait if isinstance(access, LiveFile) else (lambda seconds: None)
-    context = Context(
+    pause = access.wait if isinstance(access, FakeLiveCluster) else (lambda seconds: None)
+    context = ProgramContext(
         out.append,
         err.append,
         MemoryFiles(),
@@ -177,7 +177,7 @@ def run(line: str, cib: str | CibFile, dialect: Dialect = Dialect.V2_1, now: int
         node="node1" if access.live else "",
     )
     status = run_program(context, name, arguments)
-    return Ran("".join(out), "".join(err), status, access.query().root)
+    return ToolResult("".join(out), "".join(err), status, access.query().root)
 
 
 def _undated(text: str) -> str:
@@ -193,7 +193,7 @@ def compare_with_real(line: str, file: Path, *, cib_changes: bool = True) -> Non
     name, *arguments = shlex.split(line)
     before = file.read_text(encoding="utf-8")
     environment = {"CIB_file": str(file), "PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "TZ": "UTC", "LC_ALL": "C.UTF-8"}
-    real = oracle_cache.run([real_program(name), *arguments], [file], environment, timeout=30)
+    real = oracle_cache.run([require_program(name), *arguments], [file], environment, timeout=30)
     ours = run(line, before)
     assert (_undated(ours.out).rstrip(), ours.status) == (_undated(real.stdout).rstrip(), real.returncode)
     if cib_changes:

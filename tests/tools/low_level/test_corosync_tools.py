@@ -7,15 +7,15 @@ import re
 import pytest
 
 from hasim.cib import Dialect
-from hasim.pacemaker import Stage, World
-from hasim.tools.shell_runner import Result, run_line
-from tests.support import shared
+from hasim.pacemaker import MutableCluster, World
+from hasim.tools.shell_runner import CommandResult, run_line
+from tests.support import require_shared
 from tests.support.clusters import after, fault, kill_daemon, servers
 
 
-def say(world: World, line: str, node: str = "node1") -> Result:
+def say(world: World, line: str, node: str = "node1") -> CommandResult:
     """What a line answers on a node."""
-    return run_line(Stage(world), node, line)
+    return run_line(MutableCluster(world), node, line)
 
 
 def masked(text: str) -> list[str]:
@@ -27,7 +27,7 @@ def masked(text: str) -> list[str]:
 @pytest.mark.conformance
 @pytest.mark.unpublished
 def test_quorumtool_of_two_nodes_as_recorded() -> None:
-    recorded = shared("real-cluster", "00-fresh", "quorumtool.txt").read_text(encoding="utf-8")
+    recorded = require_shared("real-cluster", "00-fresh", "quorumtool.txt").read_text(encoding="utf-8")
     answer = say(servers(), "corosync-quorumtool -s")
     assert masked(answer.stdout) == masked(recorded)
     assert answer.exit == 0
@@ -36,7 +36,7 @@ def test_quorumtool_of_two_nodes_as_recorded() -> None:
 @pytest.mark.conformance
 @pytest.mark.unpublished
 def test_quorumtool_of_a_node_booted_alone_as_recorded() -> None:
-    recorded = shared("real-cluster", "m1-cold-start-one-node-stop-policy", "quorumtool.txt").read_text(
+    recorded = require_shared("real-cluster", "m1-cold-start-one-node-stop-policy", "quorumtool.txt").read_text(
         encoding="utf-8"
     )
     off = [fault("power-off", node="node1"), fault("power-off", node="node2"), fault("power-on", node="node1")]
@@ -101,26 +101,26 @@ def test_cmapctl_shows_the_configuration() -> None:
 
 
 def test_keygen_writes_a_key_of_mode_0400() -> None:
-    stage = Stage(servers(Dialect.V1_1))
+    stage = MutableCluster(servers(Dialect.V1_1))
     answer = run_line(stage, "node1", "corosync-keygen -l")
     assert answer.stdout == (
         "Corosync Cluster Engine Authentication key generator.\n"
         "Gathering 1024 bits for key from /dev/urandom.\n"
         "Writing corosync key to /etc/corosync/authkey.\n"
     )
-    entry = stage.machines["node1"].files.entry("/etc/corosync/authkey")
+    entry = stage.machines["node1"].files.get_entry("/etc/corosync/authkey")
     assert (entry.mode, len(entry.content)) == (0o400, 128)
 
 
 def test_new_expected_votes_count_at_once() -> None:
-    stage = Stage(servers())
+    stage = MutableCluster(servers())
     run_line(stage, "node1", "corosync-quorumtool -e 3")
     text = run_line(stage, "node2", "corosync-quorumtool").stdout
     assert "Expected votes:   3" in text
 
 
 def test_expected_votes_that_would_lose_quorum_are_refused() -> None:
-    stage = Stage(servers())
+    stage = MutableCluster(servers())
     answer = run_line(stage, "node1", "corosync-quorumtool -e 5")
     assert ("Unable to set expected votes: CS_ERR_INVALID_PARAM\n", 1) == (answer.stderr, answer.exit)
     assert "Expected votes:   2" in run_line(stage, "node2", "corosync-quorumtool").stdout
@@ -149,7 +149,7 @@ quorum {
 
 
 def test_knet_tells_of_each_peer() -> None:
-    stage = Stage(servers())
+    stage = MutableCluster(servers())
     for node in stage.nodes:
         run_line(stage, node, "systemctl stop corosync")
         stage.machines[node] = stage.machines[node].with_file("/etc/corosync/corosync.conf", KNET)

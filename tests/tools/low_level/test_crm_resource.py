@@ -9,9 +9,9 @@ import pytest
 
 from hasim.cib import Cib, Dialect
 from hasim.pacemaker.scheduler.model import Node
-from hasim.tools.crm_resource.program import running_on
-from hasim.tools.hash_order import hash_order
-from tests.tools.low_level.harness import NOW, LiveFile, compare_with_real, run, tutorial_cib
+from hasim.tools.crm_resource.program import find_active_nodes
+from hasim.tools.hash_order import sort_in_hash_order
+from tests.tools.low_level.harness import NOW, FakeLiveCluster, compare_with_real, run, tutorial_cib
 
 SEQUENCES = {
     "locate": ["-W -r httpd", "-W -r web", "-W -r clone_ping", "-W -r ping", "-W -r ping:0", "-W -r nosuch", "-W"],
@@ -140,7 +140,7 @@ def test_promoted_role_is_called_as_in_the_generation() -> None:
 
 
 def test_cleanup_asks_the_controller_only_where_something_failed() -> None:
-    live = LiveFile(tutorial_cib(failures=1, failed_at=NOW - 60))
+    live = FakeLiveCluster(tutorial_cib(failures=1, failed_at=NOW - 60))
     ran = run("crm_resource -C -r httpd -N node1", live)
     assert ran.out == (
         "Cleaned up vip on node1\nCleaned up httpd on node1\n"
@@ -150,12 +150,14 @@ def test_cleanup_asks_the_controller_only_where_something_failed() -> None:
 
 
 def test_cleanup_of_a_healthy_resource_waits_for_nobody() -> None:
-    ran = run("crm_resource -C -r httpd -N node1", LiveFile(tutorial_cib()))
+    ran = run("crm_resource -C -r httpd -N node1", FakeLiveCluster(tutorial_cib()))
     assert ran.out == "Cleaned up vip on node1\nCleaned up httpd on node1\n"
 
 
 def test_old_cleanup_counts_the_greeting_of_the_controller() -> None:
-    ran = run("crm_resource -C -r httpd -N node1", LiveFile(tutorial_cib(failures=1, failed_at=NOW - 60)), Dialect.V1_1)
+    ran = run(
+        "crm_resource -C -r httpd -N node1", FakeLiveCluster(tutorial_cib(failures=1, failed_at=NOW - 60)), Dialect.V1_1
+    )
     assert (ran.out, ran.err) == (
         "Cleaned up vip on node1\nCleaned up httpd on node1\n",
         "Waiting for 2 replies from the CRMd.. OK\n",
@@ -163,13 +165,13 @@ def test_old_cleanup_counts_the_greeting_of_the_controller() -> None:
 
 
 def test_refresh_asks_for_every_resource_and_tells_each_reply() -> None:
-    ran = run("crm_resource -R -r web -N node1", LiveFile(tutorial_cib()))
+    ran = run("crm_resource -R -r web -N node1", FakeLiveCluster(tutorial_cib()))
     replies = "Waiting for 2 replies from the controller\n... got reply\n... got reply (done)\n"
     assert ran.out == f"Cleaned up vip on node1\nCleaned up httpd on node1\n{replies}"
 
 
 def test_reply_that_never_comes_ends_after_a_minute() -> None:
-    ran = run("crm_resource -R -r vip -N node1 -f", LiveFile(tutorial_cib(), delay=1e9))
+    ran = run("crm_resource -R -r vip -N node1 -f", FakeLiveCluster(tutorial_cib(), delay=1e9))
     assert (ran.err, ran.status) == ("No messages received in 60 seconds\n", 1)
 
 
@@ -186,17 +188,17 @@ def test_reply_that_never_comes_ends_after_a_minute() -> None:
 def test_nodes_come_in_the_order_of_the_real_hash_table(ids: list[str], order: list[str]) -> None:
     """Orders seen in what the real crm_resource printed."""
     nodes = [Node(id, f"n{id}", position=position) for position, id in enumerate(ids)]
-    assert [node.id for node in hash_order(nodes, lambda node: node.id, as_list=True)] == order
+    assert [node.id for node in sort_in_hash_order(nodes, lambda node: node.id, as_list=True)] == order
 
 
 def test_running_on_names_nodes() -> None:
     cib = Cib.parse(tutorial_cib())
-    found = [running_on(cib, name, NOW) for name in ("web", "clone_ping", "nosuch")]
+    found = [find_active_nodes(cib, name, NOW) for name in ("web", "clone_ping", "nosuch")]
     assert found == [["node1"], ["node2", "node1"], []]
 
 
 def test_move_removes_only_the_ban_on_its_target() -> None:
-    cluster = LiveFile(tutorial_cib())
+    cluster = FakeLiveCluster(tutorial_cib())
     for options in ("--ban -N node1", "--ban -N node2", "--move -N node2"):
         assert run(f"crm_resource -r web {options}", cluster).status == 0
     ids = {each.id for each in cluster.query().constraints.children if each.id.startswith("cli-")}

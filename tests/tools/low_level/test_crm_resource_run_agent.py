@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from hasim import Session
-from tests.support import real_program
+from tests.support import require_program
 from tests.tools.runner import ENVIRONMENT
 
 CIB = """\
@@ -50,7 +50,7 @@ def test_an_agent_says_what_the_real_one_says(tmp_path: Path) -> None:
     for line in LINES:
         done = subprocess.run(
             ["crm_resource", *shlex.split(line)],
-            executable=real_program("crm_resource"),
+            executable=require_program("crm_resource"),
             env={**ENVIRONMENT, "CIB_file": str(tmp_path / "cib.xml"), "PATH": "/usr/sbin:/usr/bin:/sbin:/bin"},
             capture_output=True,
             text=True,
@@ -74,7 +74,7 @@ def test_what_is_active_elsewhere_is_started_by_hand_all_the_same() -> None:
     session = Session("tutorial")
     said = session.run("node2", "crm_resource --force-start -r httpd").stdout
     assert said == "Operation force-start for httpd (ocf:heartbeat:apache) returned 0 (ok)\n"
-    assert session.world.machines["node2"].processes.named("httpd")
+    assert session.world.machines["node2"].processes.find_by_name("httpd")
 
 
 def test_1_1_has_its_own_words() -> None:

@@ -7,11 +7,11 @@ import subprocess
 import pytest
 
 from hasim.cib import Cib, Dialect
-from hasim.linux.programs.context import Context
+from hasim.linux.programs.context import ProgramContext
 from hasim.tools.cib_file import CibFile, MemoryFiles
 from hasim.tools.low_level.crm_verify import crm_verify
 from hasim.tools.low_level.verify_config import verify_configuration
-from tests.support import real_program, recordings
+from tests.support import list_recordings, require_program
 from tests.support.digest_file import DigestFile
 
 PLAIN = """\
@@ -36,7 +36,7 @@ def options(**values: str) -> str:
 def run(text: str, *arguments: str) -> tuple[int, str, str]:
     out: list[str] = []
     err: list[str] = []
-    context = Context(
+    context = ProgramContext(
         out=out.append, err=err.append, files=MemoryFiles(), cluster=CibFile(text), clock=lambda: 0.0, stdin=text
     )
     return crm_verify(context, list(arguments)), "".join(out), "".join(err)
@@ -72,7 +72,7 @@ CASES = {
 @pytest.mark.parametrize("name", CASES)
 @pytest.mark.parametrize("arguments", [("-p",), ("-V", "-p"), ("-VV", "-p")])
 def test_it_says_what_the_real_one_says(name, arguments):
-    program = real_program("crm_verify")
+    program = require_program("crm_verify")
     done = subprocess.run([program, *arguments], input=CASES[name], capture_output=True, text=True, check=False)
     assert run(CASES[name], *arguments) == (done.returncode, done.stdout, done.stderr)
 
@@ -92,7 +92,7 @@ def test_what_is_no_configuration_is_not_checked():
 def test_no_configuration_of_the_suite_is_refused_wrongly():
     """These are all accepted by the real program."""
     wrong = []
-    for path in recordings("peer", "xml/*.xml")[::5]:
+    for path in list_recordings("peer", "xml/*.xml")[::5]:
         lines, _ = verify_configuration(Cib.parse(path.read_text(encoding="utf-8")), Dialect.V2_1)
         if any("did not pass schema" in line for line in lines):
             wrong.append((path.stem, lines))

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from hasim import Session
-from tests.support import real_program
+from tests.support import require_program
 from tests.tools.low_level.fenced_cluster import cluster
 
 SCHEMA = Path("/usr/share/pacemaker/api/api-result-2.25.rng")
@@ -41,7 +41,7 @@ def faults(texts: list[str]) -> list[str]:
     """What the real tools' schema finds wrong with each document."""
     if not SCHEMA.exists():
         pytest.skip("the schema of formatted output is absent")
-    real_program("crm")  # which brings the library that can check
+    require_program("crm")  # which brings the library that can check
     command = ["/usr/bin/python3", "-c", CHECKER, str(SCHEMA)]
     done = subprocess.run(command, input=json.dumps(texts), capture_output=True, text=True, check=True)
     found = json.loads(done.stdout)

@@ -9,31 +9,33 @@ from pathlib import Path
 
 import pytest
 
-from tests.support import oracle_cache, real_program, seeds
+from tests.support import generate_seeds, oracle_cache, require_program
 from tests.support.digest_file import DigestFile
 from tests.tools.low_level.command_fuzzer import draw
-from tests.tools.low_level.tool_differences import DIFFERENCES, Outcome, accepted
+from tests.tools.low_level.tool_differences import DIFFERENCES, ToolOutcome, accepted
 from tests.tools.low_level.tool_sequences import sequences
-from tests.tools.runner import ENVIRONMENT, FILES, PATH, Ours, document, level
+from tests.tools.runner import ENVIRONMENT, FILES, PATH, SimulatedTools, document, level
 
 SEQUENCES = sequences()
 DRAWN = int(os.environ.get("HASIM_EXAMPLES", "40"))
 
 
-def real(folder: Path, line: str) -> Outcome:
+def real(folder: Path, line: str) -> ToolOutcome:
     name, *arguments = shlex.split(line)
     file = folder / "cib.xml"
-    real_program(name)
+    require_program(name)
     environment = {**ENVIRONMENT, "CIB_file": str(file), "CIB_shadow_dir": str(folder), "PATH": PATH}
     done = oracle_cache.run([name, *arguments], [folder], environment, folder=folder)
-    return Outcome(done.returncode, level(done.stdout), level(done.stderr), document(file.read_text(encoding="utf-8")))
+    return ToolOutcome(
+        done.returncode, level(done.stdout), level(done.stderr), document(file.read_text(encoding="utf-8"))
+    )
 
 
 def play(sequence: list[str], tmp_path: Path) -> None:
     """The same commands on the same files, one after the other."""
     for name, text in FILES.items():
         (tmp_path / name).write_text(text, encoding="utf-8")
-    ours = Ours(tmp_path)
+    ours = SimulatedTools(tmp_path)
     for line in sequence:
         theirs, mine = real(tmp_path, line), ours.run(line)
         for part in sorted(theirs.differing(mine) - accepted(line, theirs)):
@@ -49,7 +51,7 @@ def test_a_sequence_is_the_same(sequence: str, tmp_path: Path) -> None:
 
 
 @pytest.mark.differential
-@pytest.mark.parametrize("seed", seeds(DRAWN))
+@pytest.mark.parametrize("seed", generate_seeds(DRAWN))
 def test_a_drawn_sequence_is_the_same(seed: int, tmp_path: Path) -> None:
     """`HASIM_EXAMPLES=500` draws that many."""
     play(draw(seed), tmp_path)
@@ -57,7 +59,7 @@ def test_a_drawn_sequence_is_the_same(seed: int, tmp_path: Path) -> None:
 
 def test_how_many(capsys: pytest.CaptureFixture[str]) -> None:
     """At least 200 sequences, and each tool has some; the numbers are printed."""
-    drawn = [draw(seed) for seed in seeds(DRAWN)]
+    drawn = [draw(seed) for seed in generate_seeds(DRAWN)]
     listed = [*(sequence.split("; ") for sequence in SEQUENCES), *drawn]
     counted = Counter(line.split()[0] for sequence in listed for line in sequence)
     with capsys.disabled():
@@ -75,4 +77,4 @@ def test_differences_are_few_and_named() -> None:
 
 
 def test_low_level_tools_snapshot(snapshot: DigestFile) -> None:
-    snapshot.check((sequence, list(map(Ours().run, sequence.split("; ")))) for sequence in SEQUENCES)
+    snapshot.check((sequence, list(map(SimulatedTools().run, sequence.split("; ")))) for sequence in SEQUENCES)

@@ -9,11 +9,11 @@ import re
 from collections.abc import Callable
 from dataclasses import dataclass
 
-__all__ = ["DIFFERENCES", "Difference", "Outcome", "accepted"]
+__all__ = ["DIFFERENCES", "ToolDifference", "ToolOutcome", "accepted"]
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome:
+class ToolOutcome:
     """What a command did: exit status, what it wrote, and the CIB after it."""
 
     status: int
@@ -21,47 +21,51 @@ class Outcome:
     err: str
     cib: object
 
-    def differing(self, other: Outcome) -> set[str]:
+    def differing(self, other: ToolOutcome) -> set[str]:
         """The parts in which two outcomes are not the same."""
         return {part for part in ("status", "out", "err", "cib") if getattr(self, part) != getattr(other, part)}
 
 
 @dataclass(frozen=True, slots=True)
-class Difference:
+class ToolDifference:
     """A rule: for which commands and outcomes of the real tool it holds, and which parts it excuses."""
 
     name: str
-    holds: Callable[[str, Outcome], bool]
+    holds: Callable[[str, ToolOutcome], bool]
     parts: frozenset[str]
 
 
-def _command(pattern: str) -> Callable[[str, Outcome], bool]:
+def _command(pattern: str) -> Callable[[str, ToolOutcome], bool]:
     return lambda line, real: re.search(pattern, line) is not None
 
 
 EVERYTHING = frozenset({"status", "out", "err", "cib"})
 DIFFERENCES = (
     # The program is killed by a signal once it has done its work, or before it has said anything.
-    Difference("cleanup-of-a-file-crashes", lambda line, real: real.status in (-11, 139), frozenset({"status", "err"})),
+    ToolDifference(
+        "cleanup-of-a-file-crashes", lambda line, real: real.status in (-11, 139), frozenset({"status", "err"})
+    ),
     # Its own usage text, worded by each project for itself.
-    Difference("usage-texts", lambda line, real: "Usage" in real.out + real.err, frozenset({"out", "err"})),
+    ToolDifference("usage-texts", lambda line, real: "Usage" in real.out + real.err, frozenset({"out", "err"})),
     # It waits for a cluster that is not there, loses the CIB it works on, and cannot write it back.
-    Difference("restart-on-a-file", _command("crm_resource --restart -r vip$"), EVERYTHING),
+    ToolDifference("restart-on-a-file", _command("crm_resource --restart -r vip$"), EVERYTHING),
     # "id=(null)" for an id that was given, even where there is nothing of it to delete.
-    Difference(
+    ToolDifference(
         "id-of-a-pair-is-not-told", _command("crm_resource -p .* -i |crm_attribute .*-D.* -i "), frozenset({"out"})
     ),
     # Text that is no XML is read as far as it goes; hasim refuses it.
-    Difference("broken-xml-is-read", _command("-X '<primitive'$"), EVERYTHING),
+    ToolDifference("broken-xml-is-read", _command("-X '<primitive'$"), EVERYTHING),
     # An element that is created on the way changes the configuration, but counts as a change of the status.
-    Difference("created-by-modify-is-no-new-epoch", _command("cibadmin -M (-c|--allow-create) "), frozenset({"cib"})),
+    ToolDifference(
+        "created-by-modify-is-no-new-epoch", _command("cibadmin -M (-c|--allow-create) "), frozenset({"cib"})
+    ),
     # The scheduler's log beside the verdict: hasim tells each finding once, and no failed operations.
-    Difference("verify-writes-the-whole-log", _command("crm_verify .*VV"), frozenset({"err"})),
+    ToolDifference("verify-writes-the-whole-log", _command("crm_verify .*VV"), frozenset({"err"})),
     # The agents and standards that are installed on this host.
-    Difference("agents-of-the-host", _command("--list-(standards|agents|ocf)"), frozenset({"out"})),
+    ToolDifference("agents-of-the-host", _command("--list-(standards|agents|ocf)"), frozenset({"out"})),
 )
 
 
-def accepted(line: str, real: Outcome) -> set[str]:
+def accepted(line: str, real: ToolOutcome) -> set[str]:
     """The parts of an outcome that a difference excuses."""
     return {part for difference in DIFFERENCES if difference.holds(line, real) for part in difference.parts}

@@ -14,14 +14,14 @@ from pathlib import Path
 
 from hasim.cib import Unsupported, write_xml
 from hasim.tools.cib_file import MemoryFiles
-from tests.support.pcs_fuzzer import drawn_sequence
-from tests.support.pcs_oracle import Answer, Real, ours
+from tests.support.pcs_fuzzer import generate_sequence
+from tests.support.pcs_oracle import PcsOutput, RealPcs, run_simulated
 
 _CANNOT = ("Traceback", "Application of update diff", "validation of configuration is disabled", "not installed")
 _LENGTH = 7
 
 
-def difference(theirs: Answer, mine: Answer) -> str:
+def difference(theirs: PcsOutput, mine: PcsOutput) -> str:
     """In what two answers differ, as a few lines; empty if they do not."""
     one, other = (
         "\n".join([str(each.status), each.out, each.err, write_xml(each.configuration)]) for each in (theirs, mine)
@@ -36,17 +36,17 @@ def difference(theirs: Answer, mine: Answer) -> str:
     return "\n".join(list(unified_diff(one.split("\n"), other.split("\n"), "real", "hasim", lineterm="", n=0))[:12])
 
 
-def play(real: Real, path: Path, seed: int) -> str:
+def play(real: RealPcs, path: Path, seed: int) -> str:
     """Play a sequence on a file: its first difference, or nothing."""
     cib = path.read_text(encoding="utf-8")
     real.path.write_text(cib, encoding="utf-8")
     files = MemoryFiles({"/cib.xml": cib})
-    for line in drawn_sequence(seed, cib, _LENGTH):
+    for line in generate_sequence(seed, cib, _LENGTH):
         theirs = real.run(line)
         if theirs.status > 2 or any(each in theirs.err for each in _CANNOT):
             return ""
         try:
-            found = difference(theirs, ours(files, line))
+            found = difference(theirs, run_simulated(files, line))
         except Unsupported:
             return ""
         if found:
@@ -56,7 +56,7 @@ def play(real: Real, path: Path, seed: int) -> str:
 
 def main(folder: str, sequences: int = 100, seed: int = 0) -> int:
     """Play sequences; returns how many differ."""
-    real = Real(Path(tempfile.mkdtemp()))
+    real = RealPcs(Path(tempfile.mkdtemp()))
     paths, different = sorted(Path(folder).glob("*.xml")), 0
     for number in range(seed, seed + sequences):
         found = play(real, paths[number % len(paths)], number)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
-from hasim.tools.completion import Scene, complete, help_at
+from hasim.tools.completion import CompletionSource, complete, get_help_at
 
 
 @pytest.fixture
@@ -97,7 +97,7 @@ def test_what_is_not_modelled_is_refused_by_name(tutorial: Session) -> None:
 
 
 def test_completion_and_help_come_from_the_definitions(tutorial: Session) -> None:
-    scene = Scene(tutorial.world, "node1")
+    scene = CompletionSource(tutorial.world, "node1")
     for line, wanted in [
         ("pcs resource mo", {"move", "move-with-constraint"}),
         ("pcs -f x.xml constraint loc", {"location"}),
@@ -105,7 +105,7 @@ def test_completion_and_help_come_from_the_definitions(tutorial: Session) -> Non
         ("pcs resource move we", {"web", "web_location"}),
     ]:
         assert {each.text for each in complete(line, len(line), scene)[1]} == wanted, line
-    assert "move <resource id> [<node>]" in help_at("pcs resource move", 17, scene)
+    assert "move <resource id> [<node>]" in get_help_at("pcs resource move", 17, scene)
 
 
 def test_what_else_is_affected_keeps_a_resource_from_being_stopped_safely(tutorial: Session) -> None:

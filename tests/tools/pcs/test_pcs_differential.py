@@ -10,28 +10,28 @@ from collections.abc import Iterable, Iterator
 import pytest
 
 from hasim.tools.cib_file import MemoryFiles
-from tests.support import seeds
+from tests.support import generate_seeds
 from tests.support.digest_file import DigestFile
 from tests.support.pcs_extra_sequences import SECTIONS
-from tests.support.pcs_fuzzer import STARTED, drawn_sequence
-from tests.support.pcs_oracle import Real, ours
+from tests.support.pcs_fuzzer import STARTED, generate_sequence
+from tests.support.pcs_oracle import RealPcs, run_simulated
 from tests.support.pcs_sequences import BASE, SEQUENCES
 
 
 @pytest.fixture(scope="module")
-def real(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Real]:
+def real(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RealPcs]:
     """The real program."""
-    program = Real(tmp_path_factory.mktemp("pcs"))
+    program = RealPcs(tmp_path_factory.mktemp("pcs"))
     yield program
     program.close()
 
 
-def same(real: Real, lines: list[str], cib: str = BASE) -> None:
+def same(real: RealPcs, lines: list[str], cib: str = BASE) -> None:
     """Play commands on both sides, from the same file on."""
     real.begin(cib)
     files = MemoryFiles({"/cib.xml": cib})
     for line in lines:
-        theirs, mine = real.run(line), ours(files, line)
+        theirs, mine = real.run(line), run_simulated(files, line)
         assert (mine.status, mine.out, mine.err) == (theirs.status, theirs.out, theirs.err), line
         assert mine.configuration == theirs.configuration, line
         assert mine.corosync == theirs.corosync, line
@@ -39,18 +39,18 @@ def same(real: Real, lines: list[str], cib: str = BASE) -> None:
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", SEQUENCES)
-def test_every_verb_does_and_says_the_same(real: Real, name: str) -> None:
+def test_every_verb_does_and_says_the_same(real: RealPcs, name: str) -> None:
     same(real, [line for line in SEQUENCES[name].split("\n") if line])
 
 
 @pytest.mark.differential
 @pytest.mark.parametrize("name", SECTIONS)
-def test_verbs_used_less_do_and_say_the_same(real: Real, name: str) -> None:
+def test_verbs_used_less_do_and_say_the_same(real: RealPcs, name: str) -> None:
     same(real, [line for line in SECTIONS[name].split("\n") if line], STARTED)
 
 
 @pytest.mark.differential
-def test_older_schemas_have_older_names_of_roles(real: Real) -> None:
+def test_older_schemas_have_older_names_of_roles(real: RealPcs) -> None:
     lines = [
         "resource create s ocf:pacemaker:Stateful op monitor interval=7 role=Promoted promotable",
         "resource op add a monitor interval=8 role=Unpromoted",
@@ -66,15 +66,15 @@ def test_older_schemas_have_older_names_of_roles(real: Real) -> None:
 
 
 @pytest.mark.differential
-@pytest.mark.parametrize("seed", seeds(120))
-def test_drawn_commands_do_and_say_the_same(real: Real, seed: int) -> None:
-    same(real, drawn_sequence(seed), STARTED)
+@pytest.mark.parametrize("seed", generate_seeds(120))
+def test_drawn_commands_do_and_say_the_same(real: RealPcs, seed: int) -> None:
+    same(real, generate_sequence(seed), STARTED)
 
 
 def run_sequences(sequences: Iterable[list[str]], cib: str) -> Iterator[tuple[str, object]]:
     for lines in sequences:
         files = MemoryFiles({"/cib.xml": cib})
-        yield from ((line, ours(files, line)) for line in lines if line)
+        yield from ((line, run_simulated(files, line)) for line in lines if line)
 
 
 def test_pcs_verbs_snapshot(snapshot: DigestFile) -> None:
@@ -86,4 +86,4 @@ def test_pcs_sections_snapshot(snapshot: DigestFile) -> None:
 
 
 def test_pcs_generated_snapshot(snapshot: DigestFile) -> None:
-    snapshot.check(run_sequences(map(drawn_sequence, range(120)), STARTED))
+    snapshot.check(run_sequences(map(generate_sequence, range(120)), STARTED))

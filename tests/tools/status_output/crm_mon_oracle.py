@@ -11,7 +11,7 @@ from pathlib import Path
 
 from hasim.cib import Unsupported
 from hasim.tools.cib_file import CibFile
-from tests.support import oracle_cache, real_program
+from tests.support import oracle_cache, require_program
 from tests.tools.low_level.harness import run
 
 __all__ = ["WAYS", "named", "screen_difference"]
@@ -79,7 +79,7 @@ def _undated(text: str) -> str:
 def _real(path: Path, line: str) -> tuple[int, str]:
     """The exit status and the screen of the real one; a signal's negative number where it ends so or hangs."""
     environment = {"CIB_file": str(path), "PATH": "/usr/sbin:/usr/bin", "TZ": "UTC", "LC_ALL": "C.UTF-8"}
-    real_program("crm_mon")
+    require_program("crm_mon")
     done = oracle_cache.run(["crm_mon", *shlex.split(line)], [path], environment, timeout=30)
     return done.returncode, _undated(done.stdout)
 

@@ -22,18 +22,18 @@ import hypothesis
 from hypothesis import Phase, given, settings
 
 from hasim.cib import Cib
-from tests.support import ROOT, recordings
-from tests.support.cib_strategies import clusters, often
-from tests.support.crm_oracle import Call, crashed, named_fault, play
-from tests.support.schema_cibs import draw, schemas
+from tests.support import ROOT, list_recordings
+from tests.support.cib_strategies import clusters, make_settings
+from tests.support.crm_oracle import CrmCall, compare_calls, find_crash_site, has_crashed
+from tests.support.schema_cibs import generate_cib, list_schemas
 from tests.tools.low_level.cib_changes import changed
 from tests.tools.status_output.crm_mon_oracle import WAYS, named, screen_difference
 
-__all__ = ["Difference", "differences"]
+__all__ = ["OutputMismatch", "differences"]
 
 
 @dataclass(frozen=True)
-class Difference:
+class OutputMismatch:
     """Where hasim does not say what the real program says."""
 
     source: str
@@ -48,7 +48,7 @@ class Difference:
 @cache
 def _sources() -> list[Path]:
     own = sorted((ROOT / "tests" / "corpus").glob("*.xml"))
-    return [*own, *recordings("peer", "xml/*.xml")]
+    return [*own, *list_recordings("peer", "xml/*.xml")]
 
 
 @cache
@@ -56,7 +56,7 @@ def _drawn() -> list[str]:
     found: list[str] = []
 
     @hypothesis.seed(0)
-    @settings(often(100), phases=(Phase.generate,))
+    @settings(make_settings(100), phases=(Phase.generate,))
     @given(clusters())
     def collect(cib: Cib) -> None:
         found.append(cib.text())
@@ -71,30 +71,30 @@ def changed_cib(seed: int, *, drawn: bool = False) -> tuple[str, str]:
     if drawn:
         source, text = "strategies", chance.choice(_drawn())
     elif chance.random() < 0.1:
-        source = chance.choice(schemas())
-        text = draw(source, seed, chance.choice((0.1, 0.2)), plain=chance.random() < 0.5)
+        source = chance.choice(list_schemas())
+        text = generate_cib(source, seed, chance.choice((0.1, 0.2)), plain=chance.random() < 0.5)
     else:
         path = chance.choice(_sources())
         source, text = path.stem, path.read_text(encoding="utf-8")
     return source, changed(text, seed)
 
 
-def differences(seed: int, folder: Path, *, drawn: bool = False) -> Iterator[Difference]:
+def differences(seed: int, folder: Path, *, drawn: bool = False) -> Iterator[OutputMismatch]:
     """What differs about the CIB of that number; one that does not conform to its schema is not compared."""
     source, text = changed_cib(seed, drawn=drawn)
-    for found in play(text, (Call(("configure", "show")),), folder):
+    for found in compare_calls(text, (CrmCall(("configure", "show")),), folder):
         if "does not conform" in found.theirs.stderr:
             return
-        if crashed(found.theirs):
-            assert named_fault(found.theirs), found.theirs.stderr
-        elif not found.alike:
-            yield Difference(source, seed, "crm configure show", str(found))
+        if has_crashed(found.theirs):
+            assert find_crash_site(found.theirs), found.theirs.stderr
+        elif not found.is_identical:
+            yield OutputMismatch(source, seed, "crm configure show", str(found))
     path = folder / "cib.xml"
     path.write_text(text, encoding="utf-8")
     for way in ("-1rAf", *random.Random(seed).sample(WAYS, 2)):
         line = named(way, text, seed)
         if difference := screen_difference(path, line):
-            yield Difference(source, seed, f"crm_mon {line}", difference)
+            yield OutputMismatch(source, seed, f"crm_mon {line}", difference)
 
 
 def main() -> None:

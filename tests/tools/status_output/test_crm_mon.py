@@ -9,9 +9,9 @@ import pytest
 
 from hasim.cib import Dialect, Unsupported
 from hasim.tools.cib_file import CibFile
-from tests.support import RECORDINGS, recordings
+from tests.support import RECORDINGS, list_recordings
 from tests.support.digest_file import DigestFile
-from tests.tools.low_level.harness import NOW, LiveFile, compare_with_real, run, tutorial_cib
+from tests.tools.low_level.harness import NOW, FakeLiveCluster, compare_with_real, run, tutorial_cib
 
 FAILED_AT = NOW - 300
 RECORDED_AT = 1_795_344_300
@@ -79,13 +79,13 @@ def test_empty_resource_list_in_both_forms() -> None:
 
 def test_only_a_live_cluster_tells_of_its_launcher() -> None:
     first = "Status of pacemakerd: 'Pacemaker is running' (last updated 2020-05-03 09:37:11Z)"
-    assert run("crm_mon -1", LiveFile(tutorial_cib())).out.splitlines()[0] == first
+    assert run("crm_mon -1", FakeLiveCluster(tutorial_cib())).out.splitlines()[0] == first
     assert run("crm_mon -1", tutorial_cib()).out.splitlines()[0] == "Cluster Summary:"
 
 
 def test_a_web_page_begins_with_the_launcher_too() -> None:
     """On a live cluster; the pages of other generations are not known."""
-    page = run("crm_mon --output-as=html --html-title=Mine", LiveFile(tutorial_cib())).out
+    page = run("crm_mon --output-as=html --html-title=Mine", FakeLiveCluster(tutorial_cib())).out
     first = "<li>Status of pacemakerd: 'Pacemaker is running' (last updated 2020-05-03 09:37:11Z)</li>"
     assert f"<body>\n{first}\n<h2>Cluster Summary</h2>\n<ul>\n" in page
     assert "<title>Mine</title>" in page
@@ -96,7 +96,9 @@ def test_a_web_page_begins_with_the_launcher_too() -> None:
 def test_a_web_page_for_a_file_is_renewed_by_the_browser() -> None:
     ran = run("crm_mon -h page.html -i 1min", tutorial_cib())
     assert (ran.out, ran.status) == ("", 0)
-    assert run("crm_mon -w", LiveFile(tutorial_cib())).out.startswith("Content-Type: text/html\n\n<!DOCTYPE html>\n")
+    assert run("crm_mon -w", FakeLiveCluster(tutorial_cib())).out.startswith(
+        "Content-Type: text/html\n\n<!DOCTYPE html>\n"
+    )
 
 
 def test_unknown_option_is_a_usage_error() -> None:
@@ -124,7 +126,9 @@ def _screen(cib: Path) -> list[str] | None:
 @pytest.mark.unpublished
 def test_recorded_screens_of_2_1_5() -> None:
     """Every CIB gives the real program's screen."""
-    recorded = {path.stem: _comparable(path.read_text(encoding="utf-8")) for path in recordings("peer", "mon/*.txt")}
+    recorded = {
+        path.stem: _comparable(path.read_text(encoding="utf-8")) for path in list_recordings("peer", "mon/*.txt")
+    }
     ours = {name: _screen(RECORDINGS / "peer" / "xml" / f"{name}.xml") for name in recorded}
     different = [name for name, screen in ours.items() if screen is not None and screen != recorded[name]]
     assert different == []
@@ -142,12 +146,14 @@ def _without_attributes(text: str) -> list[str]:
 @pytest.mark.parametrize("options", ["-1", "-Af1", "-Afr1"])
 def test_recorded_screens_of_a_real_cluster(options: str) -> None:
     steps = [
-        path for path in recordings("real-cluster", "*/cib.xml") if (path.parent / f"crm_mon_{options}.txt").exists()
+        path
+        for path in list_recordings("real-cluster", "*/cib.xml")
+        if (path.parent / f"crm_mon_{options}.txt").exists()
     ]
     different = []
     for cib in steps:
         want = (cib.parent / f"crm_mon_{options}.txt").read_text(encoding="utf-8")
-        got = run(f"crm_mon {options}", LiveFile(cib.read_text(encoding="utf-8"))).out
+        got = run(f"crm_mon {options}", FakeLiveCluster(cib.read_text(encoding="utf-8"))).out
         if _without_attributes(got) != _without_attributes(want):
             different.append(cib.parent.name)
     assert different == []
@@ -191,7 +197,7 @@ def test_options_as_in_the_real_program(options: str, healthy: bool, tmp_path: P
 
 
 def test_since_2_1_6_the_launcher_stands_beside_the_stack() -> None:
-    lines = run("crm_mon -1", LiveFile(tutorial_cib()), Dialect.V3_0).out.splitlines()
+    lines = run("crm_mon -1", FakeLiveCluster(tutorial_cib()), Dialect.V3_0).out.splitlines()
     assert lines[:2] == ["Cluster Summary:", "  * Stack: corosync (Pacemaker is running)"]
     assert "  * Last updated: Sun May  3 09:37:11 2020 on node1" in lines
 

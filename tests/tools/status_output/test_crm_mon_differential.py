@@ -6,14 +6,14 @@ from pathlib import Path
 
 import pytest
 
-from tests.support import ROOT, real_program, recordings, seeds
+from tests.support import ROOT, generate_seeds, list_recordings, require_program
 from tests.support.digest_file import DigestFile
 from tests.tools.low_level.harness import run
 from tests.tools.status_output.crm_mon_oracle import WAYS, named, screen_difference
 from tests.tools.status_output.output_sweep import differences
 
 CIBS = sorted((ROOT / "tests" / "corpus").glob("*.xml"))
-PEERS = recordings("peer", "xml/*.xml")
+PEERS = list_recordings("peer", "xml/*.xml")
 
 
 def choose_cibs(way: str) -> list[Path]:
@@ -37,11 +37,11 @@ def test_the_projects_own_clusters(way: str) -> None:
 
 @pytest.mark.differential
 @pytest.mark.unpublished
-@pytest.mark.parametrize("first", seeds(40)[::10])
+@pytest.mark.parametrize("first", generate_seeds(40)[::10])
 def test_changed_clusters(first: int, tmp_path: Path) -> None:
     """Clusters changed by chance; `python -m tests.tools.status_output.output_sweep` goes on with as many as one likes."""
-    real_program("crm")
-    real_program("crm_mon")
+    require_program("crm")
+    require_program("crm_mon")
     found = [each for seed in range(first, first + 10) for each in differences(seed, tmp_path)]
     assert "\n".join(map(str, found)) == ""
 

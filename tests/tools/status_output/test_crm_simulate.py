@@ -13,9 +13,9 @@ import pytest
 from hasim.cib import Cib
 from hasim.cli import main
 from hasim.tools.crm_simulate.options import TOOL, SimulateOptions
-from hasim.tools.options import UsageError, parse
-from tests.support import ROOT, recordings
-from tests.support.scheduler_oracle import ours
+from hasim.tools.options import UsageError, parse_args
+from tests.support import ROOT, list_recordings
+from tests.support.scheduler_oracle import run_simulated
 
 CORPUS = ROOT / "tests" / "corpus"
 CASE = str(CORPUS / "failed-monitor-recovers.xml")
@@ -52,12 +52,12 @@ Revised Cluster Status:
 
 
 def _options(arguments: list[str]) -> SimulateOptions:
-    return SimulateOptions.of(parse(TOOL.options, arguments))
+    return SimulateOptions.from_parsed(parse_args(TOOL.options, arguments))
 
 
 def simulate(*arguments: str) -> str:
     """What hasim's program prints; it must succeed."""
-    run = ours(["crm_simulate", *arguments])
+    run = run_simulated(["crm_simulate", *arguments])
     assert run.exit == 0, run.stderr
     return run.stdout
 
@@ -128,7 +128,7 @@ def test_graph_and_picture_are_saved(tmp_path: Path) -> None:
     ],
 )
 def test_what_is_wrong_is_said(arguments: list[str], message: str, exit: int) -> None:
-    run = ours(["crm_simulate", *arguments])
+    run = run_simulated(["crm_simulate", *arguments])
     assert (run.stderr, run.exit) == (message, exit)
 
 
@@ -154,7 +154,7 @@ def test_the_same_input_gives_the_same_bytes_under_any_hash_seed() -> None:
 
 @pytest.mark.conformance
 @pytest.mark.unpublished
-@pytest.mark.parametrize("case", recordings("real-cluster", "*/pe/*.xml"), ids=lambda case: case.stem)
+@pytest.mark.parametrize("case", list_recordings("real-cluster", "*/pe/*.xml"), ids=lambda case: case.stem)
 def test_the_decisions_of_a_real_cluster(case: Path) -> None:
     recorded = case.with_name(case.stem + ".simulate.txt").read_text(encoding="utf-8").splitlines()
     words = ("Resource action:", "Pseudo action:", "Cluster action:", "Fencing ")

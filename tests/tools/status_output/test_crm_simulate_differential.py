@@ -18,10 +18,10 @@ from pathlib import Path, PurePath
 import pytest
 
 from hasim.cib import Element, parse_xml
-from tests.support import oracle_cache, real_program, shared
+from tests.support import oracle_cache, require_program, require_shared
 from tests.support.digest_file import DigestFile
 from tests.tools.low_level import tool_sequences
-from tests.tools.runner import ENVIRONMENT, HOME, PATH, Ours, level
+from tests.tools.runner import ENVIRONMENT, HOME, PATH, SimulatedTools, level
 
 SHORT = {"fc": "fail-count", "lf": "last-failure"}
 PAIRS = {f"status-1-{short}": f"status-1-{name}-httpd.monitor_10000" for short, name in SHORT.items()}
@@ -79,19 +79,19 @@ def read(path: Path) -> str | None:
     return path.read_text(encoding="utf-8") if path.exists() else None
 
 
-def ours_in(files: Ours, path: PurePath) -> str | None:
+def ours_in(files: SimulatedTools, path: PurePath) -> str | None:
     try:
         return files.files.read(str(path))
     except OSError:
         return None
 
 
-def on_file(line: str, cib_text: str, folder: Path) -> tuple[subprocess.CompletedProcess[str], Ours]:
+def on_file(line: str, cib_text: str, folder: Path) -> tuple[subprocess.CompletedProcess[str], SimulatedTools]:
     """What the real program did with a file, and ours, before it does the same."""
     (folder / "cib.xml").write_text(cib_text, encoding="utf-8")
-    real_program("crm_simulate")
+    require_program("crm_simulate")
     done = oracle_cache.run(shlex.split(line), [folder], {**ENVIRONMENT, "PATH": PATH}, folder=folder)
-    ours = Ours(folder)
+    ours = SimulatedTools(folder)
     ours.files.write(f"{folder}/cib.xml", cib_text)
     return done, ours
 
@@ -147,7 +147,7 @@ CASES = (
 @pytest.mark.differential
 @pytest.mark.parametrize("name", CASES)
 def test_the_document_of_a_case_is_the_same(name: str, tmp_path: Path) -> None:
-    text = shared("pacemaker-cts", "xml", f"{name}.xml").read_text(encoding="utf-8")
+    text = require_shared("pacemaker-cts", "xml", f"{name}.xml").read_text(encoding="utf-8")
     theirs, mine = both("crm_simulate -x cib.xml -S --output-as=xml", text, tmp_path)
     assert mine == theirs
 
@@ -171,20 +171,20 @@ def test_scores_are_told_of_the_same(options: str, tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("change", ["-d nosuch", "-f nosuch", "-i vip_monitor_0@nosuch=0"])
 def test_an_unknown_node_is_refused_where_the_real_one_aborts(change: str) -> None:
-    ours = Ours()
+    ours = SimulatedTools()
     ours.files.write(f"{HOME}/cib.xml", cib())
     assert ours.run(f"crm_simulate -x cib.xml -S {change}").status == 105
 
 
 def test_quorum_has_its_effect_though_2_1_5_forgets_it() -> None:
-    ours = Ours()
+    ours = SimulatedTools()
     ours.files.write(f"{HOME}/cib.xml", cib())
     assert ours.run("crm_simulate -x cib.xml -q false -I out.xml -Q").status == 0
     assert 'have-quorum="false"' in ours.files.read(f"{HOME}/out.xml")
 
 
 def test_output_goes_where_it_is_sent() -> None:
-    ours = Ours()
+    ours = SimulatedTools()
     said = ours.run(f"crm_simulate -L --output-to={HOME}/said.txt")
     assert (said.status, said.out) == (0, "")
     assert "Current cluster status" in ours.files.read(f"{HOME}/said.txt")
@@ -192,7 +192,7 @@ def test_output_goes_where_it_is_sent() -> None:
 
 def test_crm_simulate_snapshot(snapshot: DigestFile) -> None:
     def simulate(options: str) -> object:
-        ours = Ours()
+        ours = SimulatedTools()
         ours.files.write(f"{HOME}/cib.xml", cib())
         result = ours.run(f"crm_simulate -x cib.xml {options}")
         return result.status, result.out, ours_in(ours, HOME / "out.xml")

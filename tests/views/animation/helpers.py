@@ -4,39 +4,39 @@ import json
 import re
 
 from hasim.session import Session
-from hasim.views.animation import Film, film
+from hasim.views.animation import ClusterAnimation, build_animation
 from hasim.views.collect import build_cluster_view
 from tests.support.input_strategies import Data
 
-MOST, WHOLE = 8, 10_000
-RAW = re.compile(r"[{}\[\]|]|None|\bfilm\.|\.\.|。。|、。| [,.;。、]|1000000|  |^ |^[がをにはで]")
+MAX_FRAMES, MAX_DURATION_MS = 8, 10_000
+FORMATTING_ARTIFACT = re.compile(r"[{}\[\]|]|None|\bfilm\.|\.\.|。。|、。| [,.;。、]|1000000|  |^ |^[がをにはで]")
 """Traces of a program in a text."""
 
 
-def made(session: Session, *given: Data, lang: str = "en") -> Film:
+def animate(session: Session, *given: Data, lang: str = "en") -> ClusterAnimation:
     """The film of some inputs, played on."""
     before, begun = session.world, len(session.history)
     for each in given:
-        session.input(each)
-    return film(before, session.history[begun:], lang)
+        session.apply(each)
+    return build_animation(before, session.history[begun:], lang)
 
 
-def typed(line: str, node: str = "node1") -> tuple[Data, Data]:
+def run_and_settle(line: str, node: str = "node1") -> tuple[Data, Data]:
     """What a cell does: a command, and the cluster left to settle."""
     return {"at": node, "run": line}, {"settle": True}
 
 
-def check(found: Film, session: Session, lang: str) -> None:
+def check_invariants(found: ClusterAnimation, session: Session, lang: str) -> None:
     """What holds of every film."""
     frames = found.frames
-    assert 1 <= len(frames) <= MOST
-    assert sum(frame.pause for frame in frames) <= WHOLE
+    assert 1 <= len(frames) <= MAX_FRAMES
+    assert sum(frame.pause for frame in frames) <= MAX_DURATION_MS
     assert frames[-1].view == build_cluster_view(session.world)
     assert frames[-1].view.time == session.world.time
     times = [frame.view.time for frame in frames]
     assert times == sorted(times)
-    for text in (found.sentence, *(frame.text for frame in frames)):
-        assert not RAW.search(text.replace(" | ", " ")), text
+    for text in (found.summary, *(frame.text for frame in frames)):
+        assert not FORMATTING_ARTIFACT.search(text.replace(" | ", " ")), text
     assert all(frame.text for frame in frames) or len(frames) == 1
-    assert bool(found.sentence) == bool(frames[-1].text)
+    assert bool(found.summary) == bool(frames[-1].text)
     json.dumps([frame.to_json(lang) for frame in frames])

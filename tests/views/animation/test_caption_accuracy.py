@@ -8,15 +8,15 @@ from typing import Final
 
 import pytest
 
-from hasim.analysis.faults import Event, deeds, faults, small_faults, steps
+from hasim.analysis.faults import Disturbance, build_inputs, iter_admin_actions, iter_major_faults, iter_minor_faults
 from hasim.i18n.film import MESSAGES
-from hasim.pacemaker.cluster_status import running
+from hasim.pacemaker.cluster_status import find_running
 from hasim.session import Session
-from hasim.views.animation import Film
-from hasim.views.animation.caption_context import cast
+from hasim.views.animation import ClusterAnimation
+from hasim.views.animation.caption_context import build_caption_context
 from hasim.views.cluster import CLONE, FENCE, ClusterView
-from tests.support.input_strategies import Data, begin
-from tests.views.animation.helpers import made, typed
+from tests.support.input_strategies import Data, start_session
+from tests.views.animation.helpers import animate, run_and_settle
 
 RUNS: Final = (
     *("again.failure", "over.failure", "gone.failure", "started", "again", "over", "single", "double", "brain"),
@@ -61,15 +61,15 @@ def _places(view: ClusterView) -> dict[str, set[str]]:
     return found
 
 
-def check(found: Film, session: Session) -> None:
+def check(found: ClusterAnimation, session: Session) -> None:
     """Hold what a film says of places against its pictures, and against the machines at its end."""
-    kinds = cast(session.world).kinds
-    truth = {name: set(where) for name, where in running(session.world).items()}
-    said = {name: (key, where) for name, key, where in claims(found.sentence)}
+    kinds = build_caption_context(session.world).kinds
+    truth = {name: set(where) for name, where in find_running(session.world).items()}
+    said = {name: (key, where) for name, key, where in claims(found.summary)}
     for name, (key, where) in said.items():
         now = truth.get(name, set())
         part = kinds.get(name) in QUIET or key == "too"  # which are said to have started on some of their machines
-        assert where.isdisjoint(now) if key == "briefly" else where <= now if part else where == now, found.sentence
+        assert where.isdisjoint(now) if key == "briefly" else where <= now if part else where == now, found.summary
     for frame in found.frames:
         seen = _places(frame.view)
         for name, key, where in claims(frame.text):
@@ -78,25 +78,25 @@ def check(found: Film, session: Session) -> None:
             assert key != "too" or len(now) > 1, frame.text
 
 
-def _events(session: Session) -> list[Event]:
+def _events(session: Session) -> list[Disturbance]:
     world = session.world
-    return [*faults(world), *small_faults(world), *steps(world, [*running(world)])]
+    return [*iter_major_faults(world), *iter_minor_faults(world), *iter_admin_actions(world, [*find_running(world)])]
 
 
 @pytest.mark.parametrize("name", ["tutorial 2.1", "four 2.1", "rich 2.1", "fenced 2.1"])
 def test_whatever_happens_the_sentence_is_true_at_the_end(name: str) -> None:
-    origin = begin(name)
+    origin = start_session(name)
     origin.settle()
     kinds = set()
     for event in _events(origin):
         session = origin.fork("")
-        done = deeds(session.world, event)
+        done = build_inputs(session.world, event)
         if done:
-            check(made(session, *done, {"settle": True}), session)
+            check(animate(session, *done, {"settle": True}), session)
             if event.kind in kinds:
                 continue
             kinds.add(event.kind)
-            check(made(session, *(each for node in session.nodes for each in typed(STOP, node))), session)
+            check(animate(session, *(each for node in session.nodes for each in run_and_settle(STOP, node))), session)
 
 
 def _three() -> Session:
@@ -112,32 +112,32 @@ location db-on-3 db 100: node3
 
 def test_what_moved_and_was_stopped_then_has_come_to_a_stop() -> None:
     session = Session("tutorial")
-    found = made(session, *({"at": node, "run": STOP} for node in session.nodes))
-    assert found.sentence.endswith("the address vip and httpd came to a stop.")
+    found = animate(session, *({"at": node, "run": STOP} for node in session.nodes))
+    assert found.summary.endswith("the address vip and httpd came to a stop.")
 
 
 def test_what_runs_in_one_place_in_the_picture_did_not_start_there_as_well() -> None:
     session = _three()
-    found = made(session, {"fault": "unplug", "node": "node3"}, {"settle": True})
+    found = animate(session, {"fault": "unplug", "node": "node3"}, {"settle": True})
     assert found.frames[-1].text.startswith("db crossed over to node1.")
     assert not [frame for frame in found.frames if "as well" in frame.text]
 
 
 def test_what_goes_on_without_cluster_software_is_in_the_picture() -> None:
     session = Session("tutorial")
-    made(session, *typed("crm configure property maintenance-mode=true"))
-    found = made(session, *({"at": node, "run": STOP} for node in session.nodes))
+    animate(session, *run_and_settle("crm configure property maintenance-mode=true"))
+    found = animate(session, *({"at": node, "run": STOP} for node in session.nodes))
     assert _places(found.frames[-1].view)["httpd"] == {"node1"}
-    assert found.sentence == "The cluster software stopped on node1 and node2."
+    assert found.summary == "The cluster software stopped on node1 and node2."
 
 
 def test_cluster_software_that_systemd_starts_again_has_not_stopped() -> None:
     session = Session("tutorial")
     done: Data = {"at": "node2", "run": "kill -9 $(pidof pacemakerd)"}
-    assert "stopped" not in made(session, done, {"settle": True}).sentence
+    assert "stopped" not in animate(session, done, {"settle": True}).summary
 
 
 def test_several_that_start_on_different_machines_are_not_said_to_run_on_each() -> None:
-    session = begin("rich 2.1")
-    found = made(session, *typed("kill -9 $(pidof pacemaker-based)"))
+    session = start_session("rich 2.1")
+    found = animate(session, *run_and_settle("kill -9 $(pidof pacemaker-based)"))
     assert "started on different nodes: " in " ".join(frame.text for frame in found.frames)

@@ -4,7 +4,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from hasim.session import Session
-from hasim.session.steps import moments
+from hasim.session.steps import replay_snapshots
 
 INPUTS = (
     {"at": "node1", "run": "pkill -9 httpd"},
@@ -26,9 +26,9 @@ def test_each_moment_is_where_its_record_was_made(inputs: list[dict[str, object]
     session = Session("tutorial")
     for each in inputs:
         before = session.world
-        step = session.input(each)
+        step = session.apply(each)
         counts = range(1, len(step.records) + 1, every)
-        seen = moments(before, step.input, counts)
+        seen = replay_snapshots(before, step.input, counts)
         assert list(seen) == list(counts)
         for count, world in seen.items():
             assert world.records == step.records[: len(world.records)]
@@ -39,6 +39,6 @@ def test_each_moment_is_where_its_record_was_made(inputs: list[dict[str, object]
 def test_a_command_cannot_hold_up_the_end_of_the_search() -> None:
     session = Session("tutorial")
     before = session.world
-    step = session.input({"at": "node1", "run": "pkill -9 httpd; sleep 60 || sleep 60; crm_mon -1"})
-    (world,) = moments(before, step.input, [1]).values()
+    step = session.apply({"at": "node1", "run": "pkill -9 httpd; sleep 60 || sleep 60; crm_mon -1"})
+    (world,) = replay_snapshots(before, step.input, [1]).values()
     assert world.time < before.time + 1000

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from hasim.session import Session
-from hasim.views.animation.outage_text import outage
+from hasim.views.animation.outage_text import describe_outage
 from hasim.views.collect import build_cluster_view
-from tests.support.untranslated_text import english_in
+from tests.support.untranslated_text import find_english
 
 KILLS = [("node1", "pkill -9 httpd")] * 3 + [("node2", "pkill -9 httpd")] * 3
 
@@ -44,12 +44,12 @@ def after(*lines: tuple[str, str], settle: bool = True) -> Session:
 )
 def test_what_keeps_the_site_down(lines: list[tuple[str, str]], said: str) -> None:
     session = after(*lines)
-    assert outage(build_cluster_view(session.world), "en") == said
-    japanese = outage(build_cluster_view(session.world), "ja")
+    assert describe_outage(build_cluster_view(session.world), "en") == said
+    japanese = describe_outage(build_cluster_view(session.world), "ja")
     assert bool(japanese) == bool(said)
-    assert english_in(japanese) == []
+    assert find_english(japanese) == []
 
 
 def test_a_death_that_nobody_has_noticed() -> None:
     session = after(KILLS[0], settle=False)
-    assert outage(build_cluster_view(session.world), "en") == "Visitors are refused. Nobody has noticed yet."
+    assert describe_outage(build_cluster_view(session.world), "en") == "Visitors are refused. Nobody has noticed yet."

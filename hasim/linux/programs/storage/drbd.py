@@ -10,10 +10,10 @@ from collections.abc import Callable
 
 from hasim.cib import Unsupported
 from hasim.linux import drbd
-from hasim.linux.drbd import DOWN, PRIMARY, SECONDARY, Copy
+from hasim.linux.drbd import DOWN, PRIMARY, SECONDARY, DrbdReplica
 from hasim.linux.fast_replace import replace
-from hasim.linux.mount_table import mounts, with_device
-from hasim.linux.programs.command import UsageFault, command, getopt
+from hasim.linux.mount_table import list_mounts, with_device
+from hasim.linux.programs.command import CommandUsageError, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
 
 _FAILED = 17
@@ -32,12 +32,14 @@ def drbdadm(context: MachineContext, arguments: list[str]) -> int:
         known = verb in _REFUSED
         if known:
             raise Unsupported(f"drbdadm {verb}")
-        raise UsageFault(f"drbdadm: Unknown command '{verb}'", 20)
-    configured = drbd.resources(context.machine)
+        raise CommandUsageError(f"drbdadm: Unknown command '{verb}'", 20)
+    configured = drbd.list_resources(context.machine)
     if names == ["all"] or (not names and verb in ("status", "role", "adjust")):
         names = configured
     if not names:
-        raise UsageFault(f"drbdadm: missing arguments for '{verb}'" if configured else "no resources defined!", 20)
+        raise CommandUsageError(
+            f"drbdadm: missing arguments for '{verb}'" if configured else "no resources defined!", 20
+        )
     for name in names:
         name = name.partition("/")[0]
         if name not in configured:
@@ -66,16 +68,16 @@ _REFUSED = frozenset(
 )
 
 
-def _copy(context: MachineContext, name: str) -> Copy:
+def _copy(context: MachineContext, name: str) -> DrbdReplica:
     return drbd.load(context.machine, name)
 
 
-def _store(context: MachineContext, name: str, copy: Copy) -> None:
+def _store(context: MachineContext, name: str, copy: DrbdReplica) -> None:
     context.stage.machines[context.node] = drbd.save(context.machine, name, copy, context.now)
 
 
 def _has_metadata(context: MachineContext, name: str) -> bool:
-    return context.tree.is_file(drbd.path_of(name))
+    return context.tree.is_file(drbd.get_state_path(name))
 
 
 def _refused(context: MachineContext, name: str, text: str) -> int:
@@ -91,23 +93,23 @@ def _create(context: MachineContext, name: str, options: frozenset[str]) -> int:
 
 
 def _minor(context: MachineContext, name: str) -> str:
-    return (drbd.device_of(context.machine, name) or "").removeprefix("/dev/drbd")
+    return (drbd.get_device(context.machine, name) or "").removeprefix("/dev/drbd")
 
 
 def _up(context: MachineContext, name: str, options: frozenset[str]) -> int:
     if not _has_metadata(context, name):
         return context.fail(f"{name}: Failure: (119) No valid meta-data signature found.", 10)
     if _copy(context, name).role == DOWN:
-        device = drbd.device_of(context.machine, name)
+        device = drbd.get_device(context.machine, name)
         if device and not context.tree.exists(device):
             context.stage.machines[context.node] = with_device(context.machine, device)
         drbd.set_role(context.stage, context.node, name, SECONDARY)
-    drbd.meet(context.stage, context.node, name)
+    drbd.synchronize(context.stage, context.node, name)
     return 0
 
 
 def _busy(context: MachineContext, name: str) -> bool:
-    return any(one.device == drbd.device_of(context.machine, name) for one in mounts(context.machine))
+    return any(one.device == drbd.get_device(context.machine, name) for one in list_mounts(context.machine))
 
 
 def _down(context: MachineContext, name: str, options: frozenset[str]) -> int:
@@ -122,7 +124,7 @@ def _primary(context: MachineContext, name: str, options: frozenset[str]) -> int
     copy = _copy(context, name)
     if copy.role == DOWN:
         return context.fail(f"{name}: Failure: (158) Unknown resource", 10)
-    linked = drbd.connected(context.stage, context.node, name)
+    linked = drbd.list_connected_peers(context.stage, context.node, name)
     if any(drbd.load(context.stage.machines[peer], name).role == PRIMARY for peer in linked):
         return _refused(context, name, "(-1) Multiple primaries not allowed by config")
     if not copy.fresh and "force" not in options:
@@ -131,7 +133,7 @@ def _primary(context: MachineContext, name: str, options: frozenset[str]) -> int
         newest = max(copy.generations) + 1
         _store(context, name, replace(copy, fresh=True, generations=(*copy.generations, newest)))
     drbd.set_role(context.stage, context.node, name, PRIMARY)
-    drbd.meet(context.stage, context.node, name)
+    drbd.synchronize(context.stage, context.node, name)
     return 0
 
 
@@ -153,7 +155,7 @@ def _connect(context: MachineContext, name: str, options: frozenset[str]) -> int
         drbd.discard(context.stage, context.node, name)
     elif copy.alone:
         _store(context, name, replace(copy, alone=False))
-    drbd.meet(context.stage, context.node, name)
+    drbd.synchronize(context.stage, context.node, name)
     return 0
 
 
@@ -164,7 +166,7 @@ def _disconnect(context: MachineContext, name: str, options: frozenset[str]) -> 
 
 def _invalidate(context: MachineContext, name: str, options: frozenset[str]) -> int:
     drbd.discard(context.stage, context.node, name)
-    drbd.meet(context.stage, context.node, name)
+    drbd.synchronize(context.stage, context.node, name)
     return 0
 
 
@@ -172,7 +174,7 @@ def _clear(context: MachineContext, name: str, options: frozenset[str]) -> int:
     """Declare two new and equally empty copies to be the same, without a synchronization."""
     if "clear-bitmap" not in options:
         raise Unsupported("drbdadm new-current-uuid without --clear-bitmap")
-    for node in (context.node, *drbd.connected(context.stage, context.node, name)):
+    for node in (context.node, *drbd.list_connected_peers(context.stage, context.node, name)):
         copy = drbd.load(context.stage.machines[node], name)
         context.stage.machines[node] = drbd.save(
             context.stage.machines[node], name, replace(copy, fresh=True), context.now
@@ -183,13 +185,13 @@ def _clear(context: MachineContext, name: str, options: frozenset[str]) -> int:
 # -- looking -----------------------------------------------------------------------------------------------------------
 
 
-def _disk(copy: Copy) -> str:
+def _disk(copy: DrbdReplica) -> str:
     return "UpToDate" if copy.fresh else "Inconsistent" if copy.generations == (0,) else "Outdated"
 
 
 def _peers(context: MachineContext, name: str) -> list[str]:
     """The other machines in the resource's configuration, by its sections ``on NAME``."""
-    text = drbd.text_of(context.machine, name)
+    text = drbd.read_config(context.machine, name)
     named = re.findall(r"^\s*on\s+([\w.-]+)\s*\{", text, re.MULTILINE) or list(context.stage.machines)
     return [one for one in named if one != context.node]
 
@@ -198,10 +200,10 @@ def _status(context: MachineContext, name: str, options: frozenset[str]) -> int:
     copy = _copy(context, name)
     if copy.role == DOWN:
         return context.fail(f"{name}: No such resource", 10)
-    drbd.meet(context.stage, context.node, name)
+    drbd.synchronize(context.stage, context.node, name)
     copy = _copy(context, name)
     context.out(f"{name} role:{copy.role}\n  disk:{_disk(copy)}\n")
-    linked = drbd.connected(context.stage, context.node, name)
+    linked = drbd.list_connected_peers(context.stage, context.node, name)
     for peer in _peers(context, name):
         if peer in linked:
             other = drbd.load(context.stage.machines[peer], name)
@@ -218,14 +220,14 @@ def _role(context: MachineContext, name: str, options: frozenset[str]) -> int:
 
 
 def _dstate(context: MachineContext, name: str, options: frozenset[str]) -> int:
-    linked = drbd.connected(context.stage, context.node, name)
+    linked = drbd.list_connected_peers(context.stage, context.node, name)
     others = [_disk(drbd.load(context.stage.machines[peer], name)) for peer in linked] or ["DUnknown"]
     context.out("/".join((_disk(_copy(context, name)), *others)) + "\n")
     return 0
 
 
 def _cstate(context: MachineContext, name: str, options: frozenset[str]) -> int:
-    linked = drbd.connected(context.stage, context.node, name)
+    linked = drbd.list_connected_peers(context.stage, context.node, name)
     context.out(("Connected" if linked else "StandAlone" if _copy(context, name).alone else "Connecting") + "\n")
     return 0
 

@@ -10,23 +10,30 @@ from collections.abc import Callable, Sequence
 
 from hasim.linux.fast_replace import replace
 from hasim.linux.mount_table import is_block_device
-from hasim.linux.programs.command import Given, command, getopt
+from hasim.linux.programs.command import ParsedOptions, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.storage.lvm_reports import REPORTS
-from hasim.linux.storage.device_paths import contents, is_system, place_of, reached_groups, reaches, resolved
-from hasim.linux.storage.disks import EXTENT, LVM_MEMBER, Group, Volume, partitions
+from hasim.linux.storage.device_paths import (
+    can_reach,
+    get_volume_key,
+    is_system,
+    list_reachable_groups,
+    read_volume,
+    resolve_device,
+)
+from hasim.linux.storage.disks import EXTENT, LVM_MEMBER, Volume, VolumeGroup, list_partitions
 from hasim.linux.storage.lvm import (
     LvmError,
     activate,
-    complaint,
     deactivate,
-    foreign,
-    group_of,
+    format_foreign_error,
+    get_group,
+    get_system_id,
     is_active,
-    setting,
+    is_foreign,
+    make_uuid,
+    read_setting,
     start_locks,
-    system_id,
-    uuid_of,
 )
 
 YES = "yes y force f quiet q verbose v noudevsync config= debug d"
@@ -65,7 +72,7 @@ def lvm(context: MachineContext, arguments: list[str]) -> int:
     """lvm COMMAND [ARGUMENTS]: any of LVM's commands, and `systemid` and `version`."""
     name = arguments[0] if arguments else ""
     if name == "systemid":
-        context.out(f"  system ID: {system_id(context.machine)}\n")
+        context.out(f"  system ID: {get_system_id(context.machine)}\n")
         return 0
     if name == "version":
         context.out("  LVM version:     2.03.16(2) (2022-05-18)\n")
@@ -79,7 +86,7 @@ def lvm(context: MachineContext, arguments: list[str]) -> int:
     return _run(context, name, arguments[1:])
 
 
-def _options(name: str, arguments: list[str], short: str, long: Sequence[str] = (), idle: str = "") -> Given:
+def _options(name: str, arguments: list[str], short: str, long: Sequence[str] = (), idle: str = "") -> ParsedOptions:
     return getopt(name, arguments, short, long, idle=f"{YES} {idle}", status=3)
 
 
@@ -96,22 +103,22 @@ def _syntax(name: str) -> LvmError:
 
 def _place(context: MachineContext, device: str) -> str:
     """The place of a device that may become a physical volume. Raises LvmError."""
-    path = resolved(context.machine, device)
+    path = resolve_device(context.machine, device)
     if not is_block_device(context.machine, path):
         raise LvmError(f"No device found for {device}.")
-    place = place_of(context.stage, context.node, path)
-    if not reaches(context.stage, context.node, place):
+    place = get_volume_key(context.stage, context.node, path)
+    if not can_reach(context.stage, context.node, place):
         raise LvmError(
             f"Error reading device {device} at 0 length 4096.\n  Cannot use {device}: device is not readable"
         )
-    if partitions(path):
+    if list_partitions(path):
         raise LvmError(f"Cannot use {device}: device is partitioned")
     if is_system(path):
         raise LvmError(f"Can't open {device} exclusively.  Mounted filesystem?")
     return place
 
 
-def _owner(context: MachineContext, place: str) -> Group | None:
+def _owner(context: MachineContext, place: str) -> VolumeGroup | None:
     return next((one for one in context.stage.storage.groups.values() if place in one.places), None)
 
 
@@ -132,7 +139,7 @@ def _initialize(context: MachineContext, device: str) -> str:
     if owner is not None:
         text = f'Can\'t initialize physical volume "{device}" of volume group "{owner.name}" without -ff'
         raise LvmError(f"{text}\n  {device}: physical volume not initialized.")
-    volume = Volume(LVM_MEMBER, uuid_of(place, context.stage.time))
+    volume = Volume(LVM_MEMBER, make_uuid(place, context.stage.time))
     context.stage.storage = context.stage.storage.with_volume(place, volume)
     return place
 
@@ -145,7 +152,7 @@ def pvremove(context: MachineContext, arguments: list[str]) -> None:
         owner = _owner(context, place)
         if owner is not None:
             raise LvmError(f"PV {device} is used by VG {owner.name} so please use vgreduce first.")
-        if contents(context.stage, context.node, device).fstype != LVM_MEMBER:
+        if read_volume(context.stage, context.node, device).fstype != LVM_MEMBER:
             raise LvmError(f"No PV found on device {device}.")
         context.stage.storage = context.stage.storage.without_volumes(place)
         _said(context, f'Labels on physical volume "{device}" successfully wiped.')
@@ -155,8 +162,8 @@ def pvremove(context: MachineContext, arguments: list[str]) -> None:
 def lvmdevices(context: MachineContext, arguments: list[str]) -> None:
     """lvmdevices [--adddev DEVICE]: the devices that LVM uses; here it uses all that a machine reaches."""
     given = _options("lvmdevices", arguments, "", ["adddev=", "deldev="])
-    device = given.value("adddev")
-    if device and not is_block_device(context.machine, resolved(context.machine, device)):
+    device = given.get("adddev")
+    if device and not is_block_device(context.machine, resolve_device(context.machine, device)):
         raise LvmError(f"No device found for {device}.")
 
 
@@ -171,24 +178,24 @@ def vgcreate(context: MachineContext, arguments: list[str]) -> None:
     if len(given.operands) < 2:
         raise _syntax("vgcreate")
     name, *devices = given.operands
-    if any(one.name == name for one in reached_groups(context.stage, context.node)):
+    if any(one.name == name for one in list_reachable_groups(context.stage, context.node)):
         raise LvmError(f"A volume group called {name} already exists.")
-    shared = given.has("shared") or given.value("locktype") == "dlm"
+    shared = given.has("shared") or given.get("locktype") == "dlm"
     if shared:
         _need_lockd(context)
     places = [_member(context, device) for device in devices]
     host = "" if all(":" not in place for place in places) else context.node
-    own = "" if shared else given.value("systemid", system_id(context.machine))
-    automatic = given.value("setautoactivation", "y") != "n"
-    group = Group(
+    own = "" if shared else given.get("systemid", get_system_id(context.machine))
+    automatic = given.get("setautoactivation", "y") != "n"
+    group = VolumeGroup(
         name,
-        uuid_of(name, *places, context.stage.time),
+        make_uuid(name, *places, context.stage.time),
         tuple(places),
         host,
         system_id=own,
         lock_type="dlm" if shared else "",
         autoactivation=automatic,
-        tags=frozenset(given.values("addtag")),
+        tags=frozenset(given.get_all("addtag")),
     )
     context.stage.storage = context.stage.storage.with_group(group)
     suffix = f" with system ID {own}" if own else ""
@@ -210,7 +217,7 @@ def _member(context: MachineContext, device: str) -> str:
             f"{device}: physical volume not initialized.",
         )
         raise LvmError("\n  ".join(lines))
-    if contents(context.stage, context.node, device).fstype != LVM_MEMBER:
+    if read_volume(context.stage, context.node, device).fstype != LVM_MEMBER:
         _initialize(context, device)
         _said(context, f'Physical volume "{device}" successfully created.')
     return place
@@ -218,10 +225,10 @@ def _member(context: MachineContext, device: str) -> str:
 
 def _need_lockd(context: MachineContext) -> None:
     """Raise LvmError unless lvm.conf wants lvmlockd and it runs."""
-    if setting(context.machine, "use_lvmlockd", "0") != "1":
+    if read_setting(context.machine, "use_lvmlockd", "0") != "1":
         text = "Using a shared lock type requires lvmlockd (lvm.conf use_lvmlockd.)"
         raise LvmError(f"{text}\n  Run `vgcreate --help' for more information.", 3)
-    if not context.machine.processes.named("lvmlockd"):
+    if not context.machine.processes.find_by_name("lvmlockd"):
         raise LvmError("Using a shared lock type requires lvmlockd.\n  Run `vgcreate --help' for more information.", 3)
 
 
@@ -232,19 +239,19 @@ def vgchange(context: MachineContext, arguments: list[str]) -> None:
     given = _options(
         "vgchange", arguments, "a:", long, idle="partial P sysinit ignorelockingfailure lock-opt= nolocking"
     )
-    names = given.operands or [one.name for one in reached_groups(context.stage, context.node)]
+    names = given.operands or [one.name for one in list_reachable_groups(context.stage, context.node)]
     extra = re.findall(r'"([^"]*)"', " ".join(value for name, value in given.options if name == "config"))
     for name in names:
-        group = group_of(context.stage, context.node, name, others=not given.operands or bool(extra))
-        if foreign(context.machine, group) and group.system_id not in extra:
+        group = get_group(context.stage, context.node, name, others=not given.operands or bool(extra))
+        if is_foreign(context.machine, group) and group.system_id not in extra:
             if given.operands:
-                raise LvmError(complaint(context.machine, group))
+                raise LvmError(format_foreign_error(context.machine, group))
             continue
         _change(context, given, group)
 
 
-def _change(context: MachineContext, given: Given, group: Group) -> None:
-    mode = given.value("a") or given.value("activate")
+def _change(context: MachineContext, given: ParsedOptions, group: VolumeGroup) -> None:
+    mode = given.get("a") or given.get("activate")
     if given.has("lockstart"):
         if group.lock_type:
             _need_lockd(context)
@@ -261,9 +268,9 @@ def _change(context: MachineContext, given: Given, group: Group) -> None:
         _said(context, f'Volume group "{group.name}" successfully changed')
 
 
-def _altered(context: MachineContext, given: Given, group: Group) -> Group:
+def _altered(context: MachineContext, given: ParsedOptions, group: VolumeGroup) -> VolumeGroup:
     if given.has("systemid"):
-        wanted, own = given.value("systemid"), system_id(context.machine)
+        wanted, own = given.get("systemid"), get_system_id(context.machine)
         if wanted != own:
             text = (
                 f"Requested system ID {wanted} does not match local system ID {own}."
@@ -276,13 +283,13 @@ def _altered(context: MachineContext, given: Given, group: Group) -> Group:
                 raise LvmError(f"Volume group {group.name} system ID not changed.")
         return replace(group, system_id=wanted)
     if given.has("setautoactivation"):
-        return replace(group, autoactivation=given.value("setautoactivation") != "n")
+        return replace(group, autoactivation=given.get("setautoactivation") != "n")
     if given.has("addtag", "deltag"):
-        return replace(group, tags=(group.tags | {*given.values("addtag")}) - {*given.values("deltag")})
+        return replace(group, tags=(group.tags | {*given.get_all("addtag")}) - {*given.get_all("deltag")})
     raise _syntax("vgchange")
 
 
-def _activate_all(context: MachineContext, group: Group, mode: str) -> None:
+def _activate_all(context: MachineContext, group: VolumeGroup, mode: str) -> None:
     """Activate (``y``, ``ey``, ``sy``, ``ay``) or deactivate (``n``) all volumes of a group, and count them."""
     busy = 0
     for volume in group.volumes:
@@ -299,7 +306,7 @@ def _activate_all(context: MachineContext, group: Group, mode: str) -> None:
         raise LvmError("")
 
 
-def _switch(context: MachineContext, group: Group, volume: str, mode: str) -> None:
+def _switch(context: MachineContext, group: VolumeGroup, volume: str, mode: str) -> None:
     if mode.endswith("n"):
         deactivate(context.stage, context.node, group, volume)
     elif mode != "ay" or group.autoactivation:
@@ -312,7 +319,7 @@ def vgextend(context: MachineContext, arguments: list[str]) -> None:
     given = _options("vgextend", arguments, "")
     if len(given.operands) < 2:
         raise _syntax("vgextend")
-    group = group_of(context.stage, context.node, given.operands[0])
+    group = get_group(context.stage, context.node, given.operands[0])
     places = tuple(_member(context, device) for device in given.operands[1:])
     context.stage.storage = context.stage.storage.with_group(replace(group, places=(*group.places, *places)))
     _said(context, f'Volume group "{group.name}" successfully extended')
@@ -323,7 +330,7 @@ def vgremove(context: MachineContext, arguments: list[str]) -> None:
     """vgremove [-f] NAME...: remove groups; those with volumes only with -f or -y."""
     given = _options("vgremove", arguments, "")
     for name in given.operands:
-        group = group_of(context.stage, context.node, name)
+        group = get_group(context.stage, context.node, name)
         if group.volumes and not given.has("f", "force", "y", "yes"):
             question = (
                 f'Do you really want to remove volume group "{name}" containing {len(group.volumes)} logical volumes?'
@@ -331,7 +338,7 @@ def vgremove(context: MachineContext, arguments: list[str]) -> None:
             context.err(f"{question} [y/n]: [n]\n")
             raise LvmError(f'Volume group "{name}" not removed')
         for volume in group.volumes:
-            _remove_volume(context, group_of(context.stage, context.node, name), volume)
+            _remove_volume(context, get_group(context.stage, context.node, name), volume)
         context.stage.storage = context.stage.storage.without_group(group)
         _said(context, f'Volume group "{name}" successfully removed')
 
@@ -347,10 +354,10 @@ def lvcreate(context: MachineContext, arguments: list[str]) -> None:
     given = _options("lvcreate", arguments, "L:l:n:a:", long, idle=idle)
     if not given.operands:
         raise _syntax("lvcreate")
-    name = given.value("n") or given.value("name")
-    group = group_of(context.stage, context.node, given.operands[0].removeprefix("/dev/").partition("/")[0])
-    size = given.value("L") or given.value("size")
-    extents = _size(context, size) if size else _share(group, given.value("l") or given.value("extents"))
+    name = given.get("n") or given.get("name")
+    group = get_group(context.stage, context.node, given.operands[0].removeprefix("/dev/").partition("/")[0])
+    size = given.get("L") or given.get("size")
+    extents = _size(context, size) if size else _share(group, given.get("l") or given.get("extents"))
     name = name or next(f"lvol{number}" for number in range(999) if f"lvol{number}" not in group.volumes)
     if name in group.volumes:
         raise LvmError(f'Logical Volume "{name}" already exists in volume group "{group.name}"')
@@ -359,7 +366,7 @@ def lvcreate(context: MachineContext, arguments: list[str]) -> None:
         raise LvmError(f'Volume group "{group.name}" has {text}')
     group = replace(group, volumes={**group.volumes, name: extents})
     context.stage.storage = context.stage.storage.with_group(group)
-    mode = given.value("a") or given.value("activate") or "y"
+    mode = given.get("a") or given.get("activate") or "y"
     _switch(context, group, name, mode)
     _said(context, f'Logical volume "{name}" created.')
 
@@ -376,7 +383,7 @@ def _size(context: MachineContext, text: str) -> int:
     return extents
 
 
-def _share(group: Group, text: str) -> int:
+def _share(group: VolumeGroup, text: str) -> int:
     """A number of extents, or a part of the group such as ``100%FREE`` or ``50%VG``."""
     found = re.fullmatch(r"(\d+)(?:%(FREE|VG|PVS))?", text)
     if not found:
@@ -385,10 +392,10 @@ def _share(group: Group, text: str) -> int:
     return int(found[1]) * whole[found[2]] // 100 if found[2] else int(found[1])
 
 
-def _split(context: MachineContext, text: str) -> tuple[Group, str]:
+def _split(context: MachineContext, text: str) -> tuple[VolumeGroup, str]:
     """The group and the name in ``vg/lv`` or ``/dev/vg/lv``. Raises LvmError."""
     name, _, volume = text.removeprefix("/dev/").partition("/")
-    group = group_of(context.stage, context.node, name)
+    group = get_group(context.stage, context.node, name)
     if volume and volume not in group.volumes:
         raise LvmError(f'Failed to find logical volume "{name}/{volume}"')
     return group, volume
@@ -398,7 +405,7 @@ def _split(context: MachineContext, text: str) -> tuple[Group, str]:
 def lvchange(context: MachineContext, arguments: list[str]) -> None:
     """lvchange -ay|-an GROUP[/NAME]...: activate or deactivate logical volumes."""
     given = _options("lvchange", arguments, "a:", ["activate="], idle="partial P K ignoreactivationskip")
-    mode = given.value("a") or given.value("activate")
+    mode = given.get("a") or given.get("activate")
     if not mode or not given.operands:
         raise _syntax("lvchange")
     for operand in given.operands:
@@ -407,7 +414,7 @@ def lvchange(context: MachineContext, arguments: list[str]) -> None:
             _switch(context, group, name, mode)
 
 
-def _remove_volume(context: MachineContext, group: Group, name: str) -> None:
+def _remove_volume(context: MachineContext, group: VolumeGroup, name: str) -> None:
     for node in context.stage.machines:
         if is_active(context.stage.machines[node], group, name) and (node == context.node or group.lock_type):
             deactivate(context.stage, node, group, name)
@@ -427,7 +434,7 @@ def lvremove(context: MachineContext, arguments: list[str]) -> None:
             if is_active(context.machine, group, name) and not given.has("f", "force", "y", "yes"):
                 context.err(f"Do you really want to remove active logical volume {group.name}/{name}? [y/n]: [n]\n")
                 raise LvmError(f"Logical volume {group.name}/{name} not removed.")
-            _remove_volume(context, group_of(context.stage, context.node, group.name), name)
+            _remove_volume(context, get_group(context.stage, context.node, group.name), name)
 
 
 @_verb("lvextend")
@@ -439,7 +446,7 @@ def lvextend(context: MachineContext, arguments: list[str]) -> None:
     group, name = _split(context, given.operands[0])
     if not name:
         raise _syntax("lvextend")
-    size, extents = given.value("L") or given.value("size"), given.value("l") or given.value("extents")
+    size, extents = given.get("L") or given.get("size"), given.get("l") or given.get("extents")
     amount = _size(context, size.lstrip("+")) if size else _share(group, extents.lstrip("+"))
     old = group.volumes[name]
     new = old + amount if (size or extents).startswith("+") else amount
@@ -462,7 +469,7 @@ def _mib(extents: int) -> str:
 def lvmconfig(context: MachineContext, arguments: list[str]) -> None:
     """lvmconfig SECTION/NAME...: settings of lvm.conf."""
     for name in _options("lvmconfig", arguments, "", idle="type= typeconfig=").operands:
-        value = setting(context.machine, name.rpartition("/")[2])
+        value = read_setting(context.machine, name.rpartition("/")[2])
         if not value:
             raise LvmError(f"Configuration node {name} not found")
         shown = value if value.isdecimal() or value.startswith("[") else f'"{value}"'
@@ -479,6 +486,6 @@ def pvscan(context: MachineContext, arguments: list[str]) -> None:
 def vgscan(context: MachineContext, arguments: list[str]) -> None:
     """vgscan: the volume groups that are found."""
     _options("vgscan", arguments, "", ["cache", "mknodes"])
-    for group in reached_groups(context.stage, context.node):
-        if not foreign(context.machine, group):
+    for group in list_reachable_groups(context.stage, context.node):
+        if not is_foreign(context.machine, group):
             _said(context, f'Found volume group "{group.name}" using metadata type lvm2')

@@ -6,42 +6,42 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from hasim.cib import Unsupported
-from hasim.linux.programs.command import Given, command, getopt
+from hasim.linux.programs.command import ParsedOptions, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.storage.device_paths import reached_groups, reaches
-from hasim.linux.storage.disks import EXTENT, LVM_MEMBER, Group, extents_on, size_of
-from hasim.linux.storage.lvm import LvmError, complaint, foreign, group_of, is_active, is_open
+from hasim.linux.storage.device_paths import can_reach, list_reachable_groups
+from hasim.linux.storage.disks import EXTENT, LVM_MEMBER, VolumeGroup, count_extents, get_size
+from hasim.linux.storage.lvm import LvmError, format_foreign_error, get_group, is_active, is_foreign, is_open
 
 UNITS = (("t", 1024 * 1024), ("g", 1024), ("m", 1))
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
+class ReportRow:
     """What a line of a report is about: a group, one of its volumes, or a physical volume (by its device)."""
 
     context: MachineContext
-    group: Group | None = None
+    group: VolumeGroup | None = None
     volume: str = ""
     device: str = ""
 
     @property
-    def known(self) -> Group:
+    def known(self) -> VolumeGroup:
         """The group, of a line that has one."""
         assert self.group is not None
         return self.group
 
 
 @dataclass(frozen=True, slots=True)
-class Field:
+class ReportColumn:
     """A column: its heading, its least width, how its value is made, and whether that is set to the right."""
 
     heading: str
-    value: Callable[[Row], str]
+    value: Callable[[ReportRow], str]
     width: int = 0
     right: bool = False
 
 
-def size(mib: int) -> str:
+def format_size(mib: int) -> str:
     """A size as LVM prints it: ``452.00m``, or ``<10.00g`` for a little less than 10 GiB."""
     if not mib:
         return "0 "
@@ -50,22 +50,22 @@ def size(mib: int) -> str:
     return f"{'<' if float(shown) * unit > mib else ''}{shown}{letter}"
 
 
-def _vg_attr(row: Row) -> str:
+def _vg_attr(row: ReportRow) -> str:
     return "wz--ns" if row.known.lock_type else "wz--n-"
 
 
-def _lv_attr(row: Row) -> str:
+def _lv_attr(row: ReportRow) -> str:
     context, group = row.context, row.known
     active = is_active(context.machine, group, row.volume)
     busy = active and is_open(context.stage, context.node, group, row.volume)
     return f"-wi-{'a' if active else '-'}{'o' if busy else '-'}----"
 
 
-def _active(row: Row) -> str:
+def _active(row: ReportRow) -> str:
     return "active" if is_active(row.context.machine, row.known, row.volume) else ""
 
 
-def _devices(row: Row) -> str:
+def _devices(row: ReportRow) -> str:
     group, first = row.known, 0
     for name in group.volumes:
         if name == row.volume:
@@ -74,59 +74,59 @@ def _devices(row: Row) -> str:
     return f"{group.places[0].rpartition(':')[2]}({first})"
 
 
-def _pv_size(row: Row) -> int:
-    return extents_on(row.device) * EXTENT if row.group else size_of(row.device)
+def _pv_size(row: ReportRow) -> int:
+    return count_extents(row.device) * EXTENT if row.group else get_size(row.device)
 
 
-def _pv_free(row: Row) -> int:
+def _pv_free(row: ReportRow) -> int:
     """What is free on a physical volume; the first ones of a group are filled first."""
     if row.group is None:
-        return size_of(row.device)
+        return get_size(row.device)
     used = sum(row.group.volumes.values())
     for place in row.group.places:
-        own = extents_on(place)
+        own = count_extents(place)
         if place.rpartition(":")[2] == row.device:
             return (own - min(used, own)) * EXTENT
         used -= min(used, own)
     return 0
 
 
-GROUP_FIELDS: Mapping[str, Field] = {
-    "vg_name": Field("VG", lambda row: row.group.name if row.group else ""),
-    "pv_count": Field("#PV", lambda row: str(len(row.known.places)), right=True),
-    "lv_count": Field("#LV", lambda row: str(len(row.known.volumes)), right=True),
-    "snap_count": Field("#SN", lambda row: "0", right=True),
-    "vg_attr": Field("Attr", _vg_attr, 6),
-    "vg_size": Field("VSize", lambda row: size(row.known.extents * EXTENT), right=True),
-    "vg_free": Field("VFree", lambda row: size(row.known.free * EXTENT), right=True),
-    "vg_systemid": Field("System ID", lambda row: row.known.system_id),
-    "vg_tags": Field("VG Tags", lambda row: ",".join(sorted(row.known.tags))),
-    "vg_uuid": Field("VG UUID", lambda row: row.known.uuid),
-    "vg_lock_type": Field("LockType", lambda row: row.known.lock_type),
-    "vg_autoactivation": Field("AutoAct", lambda row: "enabled" if row.known.autoactivation else ""),
+GROUP_FIELDS: Mapping[str, ReportColumn] = {
+    "vg_name": ReportColumn("VG", lambda row: row.group.name if row.group else ""),
+    "pv_count": ReportColumn("#PV", lambda row: str(len(row.known.places)), right=True),
+    "lv_count": ReportColumn("#LV", lambda row: str(len(row.known.volumes)), right=True),
+    "snap_count": ReportColumn("#SN", lambda row: "0", right=True),
+    "vg_attr": ReportColumn("Attr", _vg_attr, 6),
+    "vg_size": ReportColumn("VSize", lambda row: format_size(row.known.extents * EXTENT), right=True),
+    "vg_free": ReportColumn("VFree", lambda row: format_size(row.known.free * EXTENT), right=True),
+    "vg_systemid": ReportColumn("System ID", lambda row: row.known.system_id),
+    "vg_tags": ReportColumn("VG Tags", lambda row: ",".join(sorted(row.known.tags))),
+    "vg_uuid": ReportColumn("VG UUID", lambda row: row.known.uuid),
+    "vg_lock_type": ReportColumn("LockType", lambda row: row.known.lock_type),
+    "vg_autoactivation": ReportColumn("AutoAct", lambda row: "enabled" if row.known.autoactivation else ""),
 }
-VOLUME_FIELDS: Mapping[str, Field] = {
-    "lv_name": Field("LV", lambda row: row.volume),
-    "lv_attr": Field("Attr", _lv_attr, 10),
-    "lv_size": Field("LSize", lambda row: size(row.known.volumes[row.volume] * EXTENT), right=True),
-    "pool_lv": Field("Pool", lambda row: "", 4),
-    "origin": Field("Origin", lambda row: "", 6),
-    "data_percent": Field("Data%", lambda row: "", 6),
-    "metadata_percent": Field("Meta%", lambda row: "", 6),
-    "move_pv": Field("Move", lambda row: "", 4),
-    "mirror_log": Field("Log", lambda row: "", 3),
-    "copy_percent": Field("Cpy%Sync", lambda row: "", 8),
-    "convert_lv": Field("Convert", lambda row: "", 7),
-    "lv_active": Field("Active", _active),
-    "lv_path": Field("Path", lambda row: f"/dev/{row.known.name}/{row.volume}"),
-    "devices": Field("Devices", _devices),
+VOLUME_FIELDS: Mapping[str, ReportColumn] = {
+    "lv_name": ReportColumn("LV", lambda row: row.volume),
+    "lv_attr": ReportColumn("Attr", _lv_attr, 10),
+    "lv_size": ReportColumn("LSize", lambda row: format_size(row.known.volumes[row.volume] * EXTENT), right=True),
+    "pool_lv": ReportColumn("Pool", lambda row: "", 4),
+    "origin": ReportColumn("Origin", lambda row: "", 6),
+    "data_percent": ReportColumn("Data%", lambda row: "", 6),
+    "metadata_percent": ReportColumn("Meta%", lambda row: "", 6),
+    "move_pv": ReportColumn("Move", lambda row: "", 4),
+    "mirror_log": ReportColumn("Log", lambda row: "", 3),
+    "copy_percent": ReportColumn("Cpy%Sync", lambda row: "", 8),
+    "convert_lv": ReportColumn("Convert", lambda row: "", 7),
+    "lv_active": ReportColumn("Active", _active),
+    "lv_path": ReportColumn("Path", lambda row: f"/dev/{row.known.name}/{row.volume}"),
+    "devices": ReportColumn("Devices", _devices),
 }
-DEVICE_FIELDS: Mapping[str, Field] = {
-    "pv_name": Field("PV", lambda row: row.device, 10),
-    "pv_fmt": Field("Fmt", lambda row: "lvm2", 4),
-    "pv_attr": Field("Attr", lambda row: "a--" if row.group else "---", 4),
-    "pv_size": Field("PSize", lambda row: size(_pv_size(row)), right=True),
-    "pv_free": Field("PFree", lambda row: size(_pv_free(row)), right=True),
+DEVICE_FIELDS: Mapping[str, ReportColumn] = {
+    "pv_name": ReportColumn("PV", lambda row: row.device, 10),
+    "pv_fmt": ReportColumn("Fmt", lambda row: "lvm2", 4),
+    "pv_attr": ReportColumn("Attr", lambda row: "a--" if row.group else "---", 4),
+    "pv_size": ReportColumn("PSize", lambda row: format_size(_pv_size(row)), right=True),
+    "pv_free": ReportColumn("PFree", lambda row: format_size(_pv_free(row)), right=True),
 }
 FIELDS = {**GROUP_FIELDS, **VOLUME_FIELDS, **DEVICE_FIELDS}
 USUAL = {
@@ -138,7 +138,7 @@ USUAL = {
 PREFIXES = {"vgs": "vg_", "lvs": "lv_", "pvs": "pv_"}
 
 
-def _fields(report: str, wanted: Sequence[str]) -> list[Field]:
+def _fields(report: str, wanted: Sequence[str]) -> list[ReportColumn]:
     """The columns that are asked for with -o. Raises LvmError for an unknown one."""
     names = USUAL[report].split()
     for text in wanted:
@@ -156,42 +156,42 @@ def _named(report: str, name: str) -> str:
     return found
 
 
-def _rows(context: MachineContext, report: str, given: Given) -> Iterator[Row]:
+def _rows(context: MachineContext, report: str, given: ParsedOptions) -> Iterator[ReportRow]:
     """What a report lists: all that the machine may use, or what is named. Raises LvmError."""
     others = given.has("foreign")
     if report == "pvs":
         yield from _devices_of(context, given, others)
         return
-    for operand in given.operands or [group.name for group in reached_groups(context.stage, context.node)]:
+    for operand in given.operands or [group.name for group in list_reachable_groups(context.stage, context.node)]:
         name, _, volume = operand.removeprefix("/dev/").partition("/")
-        group = group_of(context.stage, context.node, name, others=others or not given.operands)
-        if foreign(context.machine, group) and not others:
-            if "unknown" in complaint(context.machine, group):
-                context.err(f"  {complaint(context.machine, group)}\n")
+        group = get_group(context.stage, context.node, name, others=others or not given.operands)
+        if is_foreign(context.machine, group) and not others:
+            if "unknown" in format_foreign_error(context.machine, group):
+                context.err(f"  {format_foreign_error(context.machine, group)}\n")
             continue
         if volume and volume not in group.volumes:
             raise LvmError(f'Failed to find logical volume "{operand}"')
-        yield from [Row(context, group)] if report == "vgs" else _volumes(context, group, volume)
+        yield from [ReportRow(context, group)] if report == "vgs" else _volumes(context, group, volume)
 
 
-def _volumes(context: MachineContext, group: Group, only: str) -> Iterator[Row]:
-    return (Row(context, group, name) for name in sorted(group.volumes) if only in ("", name))
+def _volumes(context: MachineContext, group: VolumeGroup, only: str) -> Iterator[ReportRow]:
+    return (ReportRow(context, group, name) for name in sorted(group.volumes) if only in ("", name))
 
 
-def _devices_of(context: MachineContext, given: Given, others: bool) -> Iterator[Row]:
+def _devices_of(context: MachineContext, given: ParsedOptions, others: bool) -> Iterator[ReportRow]:
     stage, node = context.stage, context.node
     owners = {place: group for group in stage.storage.groups.values() for place in group.places}
     for place, volume in sorted(stage.storage.volumes.items()):
         host, _, device = place.rpartition(":")
-        if volume.fstype != LVM_MEMBER or host not in ("", node) or not reaches(stage, node, place):
+        if volume.fstype != LVM_MEMBER or host not in ("", node) or not can_reach(stage, node, place):
             continue
         group = owners.get(place)
-        hidden = group is not None and foreign(context.machine, group) and not others
+        hidden = group is not None and is_foreign(context.machine, group) and not others
         if not hidden and (not given.operands or device in given.operands):
-            yield Row(context, group, device=device)
+            yield ReportRow(context, group, device=device)
 
 
-def _cell(field: Field, row: Row) -> str:
+def _cell(field: ReportColumn, row: ReportRow) -> str:
     """The text in a column; "" if the line has no group or no volume that the column could tell about."""
     lacking = (row.group is None and field in GROUP_FIELDS.values()) or (
         not row.volume and field in VOLUME_FIELDS.values()
@@ -206,7 +206,7 @@ def _report(report: str) -> Callable[[MachineContext, list[str]], int]:
         long = ["options=", "noheadings", "foreign", "separator=", "shared"]
         given = getopt(report, arguments, "o:", long, idle=idle, refused=refused, status=3)
         try:
-            fields = _fields(report, [*given.values("o"), *given.values("options")])
+            fields = _fields(report, [*given.get_all("o"), *given.get_all("options")])
             rows = [[_cell(field, row) for field in fields] for row in _rows(context, report, given)]
         except LvmError as error:
             return context.fail(f"  {error}", error.status)
@@ -218,7 +218,7 @@ def _report(report: str) -> Callable[[MachineContext, list[str]], int]:
     return run
 
 
-def _print(context: MachineContext, fields: list[Field], rows: list[list[str]], given: Given) -> None:
+def _print(context: MachineContext, fields: list[ReportColumn], rows: list[list[str]], given: ParsedOptions) -> None:
     headings = [] if given.has("noheadings") else [[field.heading for field in fields]]
     columns = list(zip(*headings, *rows, strict=True))
     widths = [max(field.width, *map(len, column)) for field, column in zip(fields, columns, strict=True)]
@@ -236,7 +236,7 @@ for _name, _function in REPORTS.items():
 
 
 def _mib(mib: int) -> str:
-    shown = size(mib)
+    shown = format_size(mib)
     return f"{shown[:-1]} {shown[-1].upper()}iB"
 
 

@@ -10,8 +10,8 @@ from hashlib import md5
 
 from hasim.cib import Unsupported
 from hasim.linux.fast_replace import replace
-from hasim.linux.machine import Interface
-from hasim.linux.programs.command import UsageFault, command
+from hasim.linux.machine import NetworkInterface
+from hasim.linux.programs.command import CommandUsageError, command
 from hasim.linux.programs.machine_context import MachineContext
 
 _PATH = "/org/freedesktop/NetworkManager"
@@ -27,8 +27,8 @@ def nmcli(context: MachineContext, arguments: list[str]) -> int:
     whole = next((each for each in _OBJECTS if words and each.startswith(words[0])), "")
     if not whole:
         raise Unsupported(" ".join(["nmcli", *words]))
-    if not context.machine.processes.named("NetworkManager"):
-        raise UsageFault("Error: NetworkManager is not running.", NOT_RUNNING)
+    if not context.machine.processes.find_by_name("NetworkManager"):
+        raise CommandUsageError("Error: NetworkManager is not running.", NOT_RUNNING)
     verb, names = (words[1] if len(words) > 1 else ""), words[2:]
     if whole == "connection":
         names = names[1:] if names[:1] in (["id"], ["uuid"], ["ifname"]) else names
@@ -43,36 +43,36 @@ def nmcli(context: MachineContext, arguments: list[str]) -> int:
     raise Unsupported(" ".join(["nmcli", *words]))
 
 
-def _uuid(interface: Interface) -> str:
+def _uuid(interface: NetworkInterface) -> str:
     """The UUID of an interface's connection, which depends only on the interface's name."""
     digits = md5(interface.name.encode(), usedforsecurity=False).hexdigest()
     return "-".join((digits[:8], digits[8:12], digits[12:16], digits[16:20], digits[20:]))
 
 
-def _ethernet(context: MachineContext) -> list[Interface]:
+def _ethernet(context: MachineContext) -> list[NetworkInterface]:
     return [each for each in context.machine.interfaces if each.name != "lo"]
 
 
-def _find(context: MachineContext, name: str) -> Interface | None:
+def _find(context: MachineContext, name: str) -> NetworkInterface | None:
     return next((each for each in _ethernet(context) if name in (each.name, _uuid(each))), None)
 
 
-def _set(context: MachineContext, interface: Interface) -> None:
+def _set(context: MachineContext, interface: NetworkInterface) -> None:
     context.stage.machines[context.node] = context.machine.with_interface(interface)
-    context.stage.tell("network-changed", context.node)
+    context.stage.emit("network-changed", context.node)
 
 
-def _activate(context: MachineContext, interface: Interface) -> None:
+def _activate(context: MachineContext, interface: NetworkInterface) -> None:
     if context.node in context.stage.network.unplugged:
         text = "Error: Connection activation failed: No suitable device found for this connection."
-        raise UsageFault(text, NOT_ACTIVATED)
-    _set(context, interface.deactivated().activated())
+        raise CommandUsageError(text, NOT_ACTIVATED)
+    _set(context, interface.deactivate().activate())
 
 
 def _up(context: MachineContext, name: str) -> int:
     interface = _find(context, name)
     if interface is None:
-        raise UsageFault(f"Error: unknown connection '{name}'.", NOT_FOUND)
+        raise CommandUsageError(f"Error: unknown connection '{name}'.", NOT_FOUND)
     _activate(context, interface)
     number = interface.activations + 1
     context.out(f"Connection successfully activated (D-Bus active path: {_PATH}/ActiveConnection/{number})\n")
@@ -83,17 +83,17 @@ def _down(context: MachineContext, name: str) -> int:
     interface = _find(context, name)
     if interface is None or not interface.active:
         text = f"Error: '{name}' is not an active connection.\nError: no active connection provided."
-        raise UsageFault(text, NOT_FOUND)
-    _set(context, interface.deactivated())
+        raise CommandUsageError(text, NOT_FOUND)
+    _set(context, interface.deactivate())
     path = f"{_PATH}/ActiveConnection/{interface.activations}"
     context.out(f"Connection '{interface.name}' successfully deactivated (D-Bus active path: {path})\n")
     return 0
 
 
-def _device(context: MachineContext, name: str) -> Interface:
+def _device(context: MachineContext, name: str) -> NetworkInterface:
     interface = next((each for each in _ethernet(context) if each.name == name), None)
     if interface is None:
-        raise UsageFault(f"Error: Device '{name}' not found.", NOT_FOUND)
+        raise CommandUsageError(f"Error: Device '{name}' not found.", NOT_FOUND)
     return interface
 
 
@@ -109,8 +109,8 @@ def _disconnect(context: MachineContext, name: str) -> int:
     if not interface.active:
         place = f"{_PATH}/Devices/{context.machine.interfaces.index(interface) + 1}"
         text = f"Error: Device '{name}' ({place}) disconnecting failed: This device is not active"
-        raise UsageFault(text, NOT_DISCONNECTED)
-    _set(context, interface.deactivated())
+        raise CommandUsageError(text, NOT_DISCONNECTED)
+    _set(context, interface.deactivate())
     context.out(f"Device '{name}' successfully disconnected.\n")
     return 0
 
@@ -144,10 +144,10 @@ def ifdown(context: MachineContext, arguments: list[str]) -> int:
     """ifdown INTERFACE"""
     interface = _find(context, arguments[0]) if len(arguments) == 1 else None
     if interface is None:
-        raise UsageFault("usage: ifdown <configuration>")
-    if context.machine.processes.named("NetworkManager"):
+        raise CommandUsageError("usage: ifdown <configuration>")
+    if context.machine.processes.find_by_name("NetworkManager"):
         return _disconnect(context, interface.name)
-    _set(context, replace(interface.deactivated(), up=False))
+    _set(context, replace(interface.deactivate(), up=False))
     return 0
 
 
@@ -155,11 +155,11 @@ def ifdown(context: MachineContext, arguments: list[str]) -> int:
 def ifup(context: MachineContext, arguments: list[str]) -> int:
     """ifup INTERFACE"""
     if len(arguments) != 1:
-        raise UsageFault("Usage: ifup <configuration>")
+        raise CommandUsageError("Usage: ifup <configuration>")
     interface = _find(context, arguments[0])
     if interface is None:
-        raise UsageFault(f"/sbin/ifup: configuration for {arguments[0]} not found.\nUsage: ifup <configuration>")
-    if context.machine.processes.named("NetworkManager"):
+        raise CommandUsageError(f"/sbin/ifup: configuration for {arguments[0]} not found.\nUsage: ifup <configuration>")
+    if context.machine.processes.find_by_name("NetworkManager"):
         return _up(context, interface.name)
-    _set(context, interface.activated())
+    _set(context, interface.activate())
     return 0

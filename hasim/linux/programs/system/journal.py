@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from hasim.cib import Unsupported
-from hasim.linux.programs.command import Given, UsageFault, command, getopt, lines_of
+from hasim.linux.programs.command import CommandUsageError, ParsedOptions, command, getopt, split_lines
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.programs.system.timespec import moment, of_log_line
+from hasim.linux.programs.system.timespec import parse_log_time, parse_timespec
 from hasim.linux.services import systemd
-from hasim.linux.services.unitfile import UnitFile, full_name
-from hasim.linux.time_formats import systemd_time
+from hasim.linux.services.unitfile import UnitFile, normalize_unit_name
+from hasim.linux.time_formats import format_systemd_time
 
 _LONG = ("unit=", "lines=", "follow", "reverse", "boot?", "since=", "until=", "quiet")
 _IDLE = "x catalog e pager-end a all l full no-pager"
@@ -19,17 +19,17 @@ _REFUSED = "k dmesg g= grep= o= output= p= priority= t= identifier="
 def journalctl(context: MachineContext, arguments: list[str]) -> int:
     """journalctl [-u UNIT] [-n LINES] [-r] [-f] [-b] [-S TIME] [-U TIME]"""
     given = getopt("journalctl", arguments, "u:n:frbqS:U:", _LONG, idle=_IDLE, refused=_REFUSED)
-    lines = _in_time(context, given, lines_of(str(context.machine.journal)))
-    names = [full_name(name) for name in (*given.values("u"), *given.values("unit"))]
+    lines = _in_time(context, given, split_lines(str(context.machine.journal)))
+    names = [normalize_unit_name(name) for name in (*given.get_all("u"), *given.get_all("unit"))]
     if names:
-        found = [systemd.definition(context.machine, name) for name in names]
-        wanted = {line for unit in found if unit for line in unit_lines(context, unit)}
+        found = [systemd.get_unit_file(context.machine, name) for name in names]
+        wanted = {line for unit in found if unit for line in filter_unit_lines(context, unit)}
         lines = [line for line in lines if line in wanted]
-    count = given.value("n") or given.value("lines") or ("10" if given.has("f", "follow") else "")
+    count = given.get("n") or given.get("lines") or ("10" if given.has("f", "follow") else "")
     if count.isdigit():
         lines = lines[len(lines) - min(int(count), len(lines)) :]
     if context.dialect.has_systemd_219 and not given.has("q", "quiet"):
-        start, end = (systemd_time(t, context.stage.timezone) for t in (context.stage.start, context.now))
+        start, end = (format_systemd_time(t, context.stage.timezone) for t in (context.stage.start, context.now))
         context.out(f"-- Logs begin at {start}, end at {end}. --\n")
     if not lines and not given.has("q", "quiet"):
         context.out("-- No entries --\n")
@@ -38,37 +38,37 @@ def journalctl(context: MachineContext, arguments: list[str]) -> int:
     return 0
 
 
-def _in_time(context: MachineContext, given: Given, lines: list[str]) -> list[str]:
+def _in_time(context: MachineContext, given: ParsedOptions, lines: list[str]) -> list[str]:
     """The lines from the period that the options ask for: --since, --until and --boot."""
-    since = _moment(context, given.value("S") or given.value("since"))
-    until = _moment(context, given.value("U") or given.value("until"))
+    since = _moment(context, given.get("S") or given.get("since"))
+    until = _moment(context, given.get("U") or given.get("until"))
     if given.has("b", "boot"):
-        if given.value("boot") not in ("", "0"):
+        if given.get("boot") not in ("", "0"):
             raise Unsupported("journalctl of an earlier boot")
         since = max(since or 0, context.stage.start + context.machine.booted // 1000)
     if since is None and until is None:
         return lines
     early, late = since or 0, context.now if until is None else until
-    times = (of_log_line(line, context.now, context.stage.timezone) for line in lines)
+    times = (parse_log_time(line, context.now, context.stage.timezone) for line in lines)
     return [line for line, time in zip(lines, times, strict=True) if int(early) <= time <= late]
 
 
 def _moment(context: MachineContext, text: str) -> float | None:
     if not text:
         return None
-    found = moment(text, context.now, context.stage.timezone)
+    found = parse_timespec(text, context.now, context.stage.timezone)
     if found is None:
-        raise UsageFault(f"Failed to parse timestamp: {text}")
+        raise CommandUsageError(f"Failed to parse timestamp: {text}")
     return found
 
 
-def unit_lines(context: MachineContext, unit: UnitFile) -> list[str]:
+def filter_unit_lines(context: MachineContext, unit: UnitFile) -> list[str]:
     """The lines of the journal that concern a unit: those of its programs, and systemd's messages about it."""
     stem = unit.name.rpartition(".")[0]
-    programs = {stem, *(each.path.rpartition("/")[2] for each in unit.commands("ExecStart"))}
+    programs = {stem, *(each.path.rpartition("/")[2] for each in unit.get_commands("ExecStart"))}
     if stem == "pacemaker":
         programs |= {"attrd", "cib", "crmd", "lrmd", "pengine", "stonith-ng", "stonithd"}
-    return [line for line in lines_of(str(context.machine.journal)) if _concerns(line, unit, programs)]
+    return [line for line in split_lines(str(context.machine.journal)) if _concerns(line, unit, programs)]
 
 
 def _concerns(line: str, unit: UnitFile, programs: set[str]) -> bool:

@@ -17,12 +17,12 @@ def mail(context: MachineContext, arguments: list[str]) -> int:
     if not given.operands:
         raise Unsupported("reading mail with mail: look into /var/spool/mail")
     for address in given.operands:
-        head = f"From root@{context.node}\nTo: {address}\nSubject: {given.value('s')}\n\n"
+        head = f"From root@{context.node}\nTo: {address}\nSubject: {given.get('s')}\n\n"
         machine = context.machine
         folder = (
             machine if machine.files.is_dir(SPOOL) else machine.with_file(f"{SPOOL}/{address}", "", now=context.now)
         )
-        context.stage.machines[context.node] = folder.appended(
+        context.stage.machines[context.node] = folder.append_to_file(
             f"{SPOOL}/{address}", f"{head}{context.stdin}\n", now=context.now
         )
         syslog(context.stage, context.node, "postfix/local", f"to=<{address}>, status=sent (delivered to mailbox)")

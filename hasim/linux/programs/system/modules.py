@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.linux.kernel_modules import KNOWN, modules_at_boot, with_modules
-from hasim.linux.programs.command import UsageFault, command, getopt
+from hasim.linux.kernel_modules import KNOWN, list_boot_modules, with_modules
+from hasim.linux.programs.command import CommandUsageError, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
 
 
@@ -12,10 +12,10 @@ def modprobe(context: MachineContext, arguments: list[str]) -> int:
     """modprobe [-r] MODULE [PARAMETER=VALUE...]"""
     given = getopt("modprobe", arguments, "r", ("remove",), idle="q quiet f", refused="v verbose a n")
     if not given.operands:
-        raise UsageFault("modprobe: ERROR: missing parameters. See -h.")
+        raise CommandUsageError("modprobe: ERROR: missing parameters. See -h.")
     name = given.operands[0].replace("-", "_")
     if name not in KNOWN:
-        raise UsageFault(f"modprobe: FATAL: Module {given.operands[0]} not found.")
+        raise CommandUsageError(f"modprobe: FATAL: Module {given.operands[0]} not found.")
     machine = context.machine
     modules = machine.modules - {name} if given.has("r", "remove") else machine.modules | {name}
     context.stage.machines[context.node] = with_modules(machine, modules, context.now)
@@ -25,7 +25,7 @@ def modprobe(context: MachineContext, arguments: list[str]) -> int:
 @command("systemd-modules-load")
 def load_configured(context: MachineContext, arguments: list[str]) -> int:
     """systemd-modules-load"""
-    modules = context.machine.modules | modules_at_boot(context.tree)
+    modules = context.machine.modules | list_boot_modules(context.tree)
     context.stage.machines[context.node] = with_modules(context.machine, modules, context.now)
     return 0
 
@@ -34,7 +34,7 @@ def load_configured(context: MachineContext, arguments: list[str]) -> int:
 def rmmod(context: MachineContext, arguments: list[str]) -> int:
     """rmmod MODULE"""
     if arguments and arguments[0] not in context.machine.modules:
-        raise UsageFault(f"rmmod: ERROR: Module {arguments[0]} is not currently loaded")
+        raise CommandUsageError(f"rmmod: ERROR: Module {arguments[0]} is not currently loaded")
     return modprobe(context, ["-r", *arguments])
 
 

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from hasim.cib import Unsupported
-from hasim.linux.mount_table import Mount, below, is_local, mounted_at, mounts
-from hasim.linux.programs.command import UsageFault, command, getopt
+from hasim.linux.mount_table import MountEntry, find_mount, is_local, list_mounts, list_submounts
+from hasim.linux.programs.command import CommandUsageError, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.storage.mounting import MountError, holders, unmount
+from hasim.linux.storage.mounting import MountError, find_holders, unmount
 from hasim.linux.storage.mounting import mount as attach
 
 _FAILED = 32
@@ -17,11 +17,11 @@ def mount(context: MachineContext, arguments: list[str]) -> int:
     """mount [-t TYPE] [-o OPTIONS] DEVICE DIRECTORY; without arguments, lists the mounts made since the boot."""
     given = getopt("mount", arguments, "t:o:r", ("types=", "options=", "bind", "read-only"), idle="v verbose n")
     if len(given.operands) > 1:
-        return _mount(context, given.operands, given.value("t") or given.value("types"), _options(given.options))
+        return _mount(context, given.operands, given.get("t") or given.get("types"), _options(given.options))
     if given.operands:
         return context.fail(f"mount: {given.operands[0]}: can't find in /etc/fstab.", 1)
-    kind = given.value("t") or given.value("types")
-    for one in mounts(context.machine):
+    kind = given.get("t") or given.get("types")
+    for one in list_mounts(context.machine):
         if kind in ("", one.fstype):
             context.out(f"{one.device} on {one.directory} type {one.fstype} ({one.options})\n")
     return 0
@@ -34,12 +34,12 @@ def _options(options: list[tuple[str, str]]) -> str:
 
 
 def _mount(context: MachineContext, operands: list[str], kind: str, options: str) -> int:
-    device, directory = operands[0], context.path(operands[1])
+    device, directory = operands[0], context.resolve_path(operands[1])
     kind = kind or ("nfs" if ":" in device else "none" if "bind" in options.split(",") else "auto")
     if not is_local(device, kind) and kind != "tmpfs":
         raise Unsupported(f"mount of {kind if ':' in device else 'a label, a UUID or a directory'}: {device}")
     try:
-        attach(context.stage, context.node, Mount(device, directory, kind, options))
+        attach(context.stage, context.node, MountEntry(device, directory, kind, options))
     except MountError as error:
         return context.fail(f"mount: {operands[1]}: {error}", _FAILED)
     return 0
@@ -50,20 +50,20 @@ def umount(context: MachineContext, arguments: list[str]) -> int:
     """umount [-f] [-l] DIRECTORY|DEVICE..."""
     given = getopt("umount", arguments, "l", ("lazy",), idle="f force")
     if not given.operands:
-        raise UsageFault("umount: bad usage\nTry 'umount --help' for more information.")
+        raise CommandUsageError("umount: bad usage\nTry 'umount --help' for more information.")
     return max(_unmount(context, name, lazy=given.has("l", "lazy")) for name in given.operands)
 
 
 def _unmount(context: MachineContext, name: str, *, lazy: bool) -> int:
     """Remove the newest mount of a device or on a directory; a lazy one takes along what is mounted below it."""
     machine = context.machine
-    table = reversed(mounts(machine))
-    mount = next((one for one in table if one.device == name), None) or mounted_at(machine, context.path(name))
+    table = reversed(list_mounts(machine))
+    mount = next((one for one in table if one.device == name), None) or find_mount(machine, context.resolve_path(name))
     if mount is None:
-        there = machine.files.exists(context.path(name))
+        there = machine.files.exists(context.resolve_path(name))
         return context.fail(f"umount: {name}: {'not mounted.' if there else 'no mount point specified.'}", _FAILED)
-    inside = below(machine, mount.directory)
-    busy = inside or f"{context.cwd}/".startswith(mount.directory + "/") or holders(machine, mount.directory)
+    inside = list_submounts(machine, mount.directory)
+    busy = inside or f"{context.cwd}/".startswith(mount.directory + "/") or find_holders(machine, mount.directory)
     if busy and not lazy:
         return context.fail(f"umount: {name}: target is busy.", _FAILED)
     for one in (*reversed(inside), mount):

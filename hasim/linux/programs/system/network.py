@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.linux.fast_replace import replace
-from hasim.linux.machine import Address, Interface
-from hasim.linux.programs.command import UsageFault, command
+from hasim.linux.machine import InterfaceAddress, NetworkInterface
+from hasim.linux.programs.command import CommandUsageError, command
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.reachability import answers_ping, is_address
+from hasim.linux.reachability import can_ping, is_address
 
 BRIEF = {"br", "brief"}
 
@@ -22,16 +22,16 @@ def ip(context: MachineContext, arguments: list[str]) -> int:
         option = words.pop(0).lstrip("-")
         given.add(option)
         if option not in ("4", "br", "brief", "o", "c", "color", "s", "d", "family", "f", "inet"):
-            raise UsageFault(f'Option "-{option}" is unknown, try "ip -help".', 255)
+            raise CommandUsageError(f'Option "-{option}" is unknown, try "ip -help".', 255)
     if not words:
-        raise UsageFault("Usage: ip [ OPTIONS ] OBJECT { COMMAND | help }", 255)
+        raise CommandUsageError("Usage: ip [ OPTIONS ] OBJECT { COMMAND | help }", 255)
     name, rest = words[0], words[1:]
     actions: dict[str, Callable[[MachineContext, list[str], set[str]], int]] = {
         "address": _ip_address, "link": _ip_link, "route": _ip_route, "neighbour": _ip_neigh, "neighbor": _ip_neigh,
     }  # fmt: skip
     found = next((each for each in actions if each.startswith(name)), None)
     if found is None:
-        raise UsageFault(f'Object "{name}" is unknown, try "ip help".', 1)
+        raise CommandUsageError(f'Object "{name}" is unknown, try "ip help".', 1)
     return actions[found](context, rest, given)
 
 
@@ -41,16 +41,16 @@ def _option(words: list[str], name: str) -> str:
         return ""
     place = words.index(name)
     if place + 1 >= len(words):
-        raise UsageFault('Command line is not complete. Try option "help"', 255)
+        raise CommandUsageError('Command line is not complete. Try option "help"', 255)
     value = words[place + 1]
     del words[place : place + 2]
     return value
 
 
-def _device(context: MachineContext, name: str) -> Interface:
-    found = context.machine.interface(name)
+def _device(context: MachineContext, name: str) -> NetworkInterface:
+    found = context.machine.find_interface(name)
     if found is None:
-        raise UsageFault(
+        raise CommandUsageError(
             f'Device "{name}" does not exist.' if name else 'Not enough information: "dev" argument is required.', 1
         )
     return found
@@ -71,30 +71,30 @@ def _ip_address(context: MachineContext, words: list[str], given: set[str]) -> i
                 context.out(_brief(context, each) if given & BRIEF else _addresses(context, index, each, given))
         return 0
     if verb == "flush":
-        raise UsageFault("ip: hasim does not model this: ip addr flush", 3)
+        raise CommandUsageError("ip: hasim does not model this: ip addr flush", 3)
     return _change_address(context, verb, words, device)
 
 
 def _change_address(context: MachineContext, verb: str, words: list[str], device: str) -> int:
     broadcast, label = _option(words, "brd") or _option(words, "broadcast"), _option(words, "label")
     if not words:
-        raise UsageFault('Command line is not complete. Try option "help"', 255)
+        raise CommandUsageError('Command line is not complete. Try option "help"', 255)
     interface = _device(context, device)
     address, _, prefix = words[0].partition("/")
     if not is_address(address) or (prefix and not prefix.isdigit()):
-        raise UsageFault(f'Error: any valid prefix is expected rather than "{words[0]}".', 1)
+        raise CommandUsageError(f'Error: any valid prefix is expected rather than "{words[0]}".', 1)
     held = next((each for each in interface.addresses if each.ip == address), None)
     if verb[0] == "a":
         if held is not None:
-            raise UsageFault("RTNETLINK answers: File exists", 2)
+            raise CommandUsageError("RTNETLINK answers: File exists", 2)
         length = int(prefix or 32)
         broadcast = _broadcast(address, length) if broadcast == "+" else broadcast
-        added = Address(address, length, broadcast, label or device)
+        added = InterfaceAddress(address, length, broadcast, label or device)
         _set_machine(context, replace(interface, addresses=(*interface.addresses, added)))
         return 0
     if held is None or (prefix and held.prefix != int(prefix)):
-        raise UsageFault("RTNETLINK answers: Cannot assign requested address", 2)
-    _set_machine(context, interface.without(held))
+        raise CommandUsageError("RTNETLINK answers: Cannot assign requested address", 2)
+    _set_machine(context, interface.without_address(held))
     return 0
 
 
@@ -103,16 +103,16 @@ def _broadcast(address: str, prefix: int) -> str:
     return ".".join(str(byte) for byte in value.to_bytes(4, "big"))
 
 
-def _set_machine(context: MachineContext, interface: Interface) -> None:
+def _set_machine(context: MachineContext, interface: NetworkInterface) -> None:
     context.stage.machines[context.node] = context.machine.with_interface(interface)
-    context.stage.tell("network-changed", context.node)
+    context.stage.emit("network-changed", context.node)
 
 
-def _carrier(context: MachineContext, interface: Interface) -> bool:
+def _carrier(context: MachineContext, interface: NetworkInterface) -> bool:
     return interface.name == "lo" or context.node not in context.stage.network.unplugged
 
 
-def _flags(context: MachineContext, interface: Interface) -> tuple[str, str]:
+def _flags(context: MachineContext, interface: NetworkInterface) -> tuple[str, str]:
     if interface.name == "lo":
         return ("LOOPBACK,UP,LOWER_UP", "UNKNOWN")
     if not interface.up:
@@ -122,7 +122,7 @@ def _flags(context: MachineContext, interface: Interface) -> tuple[str, str]:
     return ("BROADCAST,MULTICAST,UP,LOWER_UP", "UP")
 
 
-def _addresses(context: MachineContext, index: int, interface: Interface, given: set[str]) -> str:
+def _addresses(context: MachineContext, index: int, interface: NetworkInterface, given: set[str]) -> str:
     """The output of ``ip address`` for an interface.
 
     With ``-4`` the line with the hardware address is left out; with ``-o`` each address is on one line with the
@@ -137,7 +137,7 @@ def _addresses(context: MachineContext, index: int, interface: Interface, given:
     return "".join(line + "\n" for line in lines)
 
 
-def _shown(context: MachineContext, index: int, interface: Interface, *, addresses: bool) -> str:
+def _shown(context: MachineContext, index: int, interface: NetworkInterface, *, addresses: bool) -> str:
     flags, state = _flags(context, interface)
     loop = interface.name == "lo"
     queue = "mtu 65536 qdisc noqueue" if loop else "mtu 1500 qdisc pfifo_fast"
@@ -156,11 +156,11 @@ def _shown(context: MachineContext, index: int, interface: Interface, *, address
     return "".join(line + "\n" for line in lines)
 
 
-def _same_network(one: Address, other: Address) -> bool:
+def _same_network(one: InterfaceAddress, other: InterfaceAddress) -> bool:
     return one.prefix == other.prefix and _broadcast(one.ip, one.prefix) == _broadcast(other.ip, other.prefix)
 
 
-def _brief(context: MachineContext, interface: Interface) -> str:
+def _brief(context: MachineContext, interface: NetworkInterface) -> str:
     state = _flags(context, interface)[1]
     addresses = " ".join(f"{each.ip}/{each.prefix}" for each in interface.addresses)
     return f"{interface.name:<16} {state:<14} {addresses} \n"
@@ -178,14 +178,14 @@ def _ip_link(context: MachineContext, words: list[str], given: set[str]) -> int:
         return 0
     interface = _device(context, device)
     if words not in (["up"], ["down"]):
-        raise UsageFault(f"ip: hasim does not model this: ip link set {' '.join(words)}", 3)
+        raise CommandUsageError(f"ip: hasim does not model this: ip link set {' '.join(words)}", 3)
     _set_machine(context, replace(interface, up=words == ["up"]))
     return 0
 
 
 def _ip_route(context: MachineContext, words: list[str], given: set[str]) -> int:
     if words and words[0] not in ("show", "list", "ls"):
-        raise UsageFault(f"ip: hasim does not model this: ip route {words[0]}", 3)
+        raise CommandUsageError(f"ip: hasim does not model this: ip route {words[0]}", 3)
     for each in context.machine.interfaces:
         if each.name == "lo" or not each.up or not each.addresses:
             continue
@@ -204,11 +204,11 @@ def _ip_route(context: MachineContext, words: list[str], given: set[str]) -> int
 
 def _ip_neigh(context: MachineContext, words: list[str], given: set[str]) -> int:
     if words and words[0] not in ("show", "list", "ls"):
-        raise UsageFault(f"ip: hasim does not model this: ip neigh {words[0]}", 3)
+        raise CommandUsageError(f"ip: hasim does not model this: ip neigh {words[0]}", 3)
     network = context.stage.network
     for address in sorted({*network.hosts, *network.addresses.values()} - set(context.machine.addresses)):
-        if answers_ping(context.stage, context.node, address):
-            other = network.name_of(address)
+        if can_ping(context.stage, context.node, address):
+            other = network.find_machine_name(address)
             mac = next((i.mac for i in context.stage.machines[other].interfaces if i.name != "lo"), "") if other else ""
             context.out(f"{address} dev {network.interface} lladdr {mac or '02:00:00:00:00:01'} REACHABLE\n")
     return 0

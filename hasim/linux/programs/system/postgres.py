@@ -7,11 +7,11 @@ from collections.abc import Callable
 
 from hasim.cib import Unsupported
 from hasim.linux import postgres
-from hasim.linux.filesystem import normal
+from hasim.linux.filesystem import normalize_path
 from hasim.linux.process import TERM, kill, spawn
-from hasim.linux.programs.command import UsageFault, command, getopt
+from hasim.linux.programs.command import CommandUsageError, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.reachability import machine_at, resolve
+from hasim.linux.reachability import find_machine, resolve
 
 HOME = "/var/lib/pgsql"
 _CONF = "# listen_addresses = 'localhost'\n# wal_level = replica\n"
@@ -21,7 +21,7 @@ _HBA = "local   all             all                                     peer\n"
 def _data(context: MachineContext, given: str) -> str:
     """The data directory: the option, $PGDATA, or the first in the home directory that has one."""
     if given or context.environment.get("PGDATA"):
-        return normal(given or context.environment["PGDATA"], context.cwd)
+        return normalize_path(given or context.environment["PGDATA"], context.cwd)
     versions = context.tree.listdir(HOME) if context.tree.is_dir(HOME) else []
     found = (f"{HOME}/{name}/data" for name in versions if name.isdecimal())
     return next(found, f"{HOME}/data")
@@ -53,7 +53,7 @@ def setup(context: MachineContext, arguments: list[str]) -> int:
 def initdb(context: MachineContext, arguments: list[str]) -> int:
     """initdb [-D DIRECTORY]: make a database."""
     given = getopt("initdb", arguments, "D:", ("pgdata=",), idle="E= k data-checksums encoding= locale= U= A=")
-    data = _data(context, given.value("D") or given.value("pgdata"))
+    data = _data(context, given.get("D") or given.get("pgdata"))
     if not _create(context, data):
         return context.fail(f'initdb: error: directory "{data}" exists but is not empty')
     context.out(f"Success. You can now start the database server using:\n\n    pg_ctl -D {data} -l logfile start\n\n")
@@ -64,17 +64,17 @@ def initdb(context: MachineContext, arguments: list[str]) -> int:
 def basebackup(context: MachineContext, arguments: list[str]) -> int:
     """pg_basebackup -h HOST -D DIRECTORY [-R]: copy a running primary's database, for a standby."""
     given = getopt("pg_basebackup", arguments, "h:D:R", ("pgdata=", "host="), idle="U= X= P c= p= w v W C S= progress")
-    host, data = given.value("h") or given.value("host"), _data(context, given.value("D") or given.value("pgdata"))
+    host, data = given.get("h") or given.get("host"), _data(context, given.get("D") or given.get("pgdata"))
     address = resolve(context.stage, context.node, host) if host else None
-    source = machine_at(context.stage, context.node, address) if address else ""
-    if not source or not postgres.role(context.stage.machines[source], data):
+    source = find_machine(context.stage, context.node, address) if address else ""
+    if not source or not postgres.get_role(context.stage.machines[source], data):
         return context.fail(
             f'pg_basebackup: error: connection to server at "{host}", port 5432 failed: Connection refused'
         )
     if context.tree.is_dir(data) and context.tree.listdir(data):
         return context.fail(f'pg_basebackup: error: directory "{data}" exists but is not empty')
     files = context.stage.machines[source].files
-    for path in files.below(files.resolve(data)):
+    for path in files.list_tree(files.resolve(data)):
         if files.is_file(path):
             context.stage.machines[context.node] = context.machine.with_file(path, files.read(path), now=context.now)
     more = {postgres.LABEL: "START WAL LOCATION\n"}
@@ -89,24 +89,24 @@ def basebackup(context: MachineContext, arguments: list[str]) -> int:
 def pg_ctl(context: MachineContext, arguments: list[str]) -> int:
     """pg_ctl start|stop|status|promote [-D DIRECTORY]"""
     given = getopt("pg_ctl", arguments, "D:", ("pgdata=",), idle="w W l= m= t= o= s mode= timeout=")
-    data, verb = _data(context, given.value("D") or given.value("pgdata")), (given.operands or [""])[0]
-    running = postgres.server(context.machine, data)
+    data, verb = _data(context, given.get("D") or given.get("pgdata")), (given.operands or [""])[0]
+    running = postgres.find_server(context.machine, data)
     if verb == "start" and running is None:
         spawn(context.stage, context.node, "postgres", f"/usr/bin/postgres -D {data}", user="postgres")
-        if postgres.server(context.machine, data) is None:
+        if postgres.find_server(context.machine, data) is None:
             return context.fail("pg_ctl: could not start server")
         context.out("waiting for server to start.... done\nserver started\n")
     elif verb == "stop" and running is not None:
         kill(context.stage, context.node, running.pid, TERM)
         context.out("waiting for server to shut down.... done\nserver stopped\n")
-    elif verb == "promote" and postgres.role(context.machine, data) == postgres.STANDBY:
+    elif verb == "promote" and postgres.get_role(context.machine, data) == postgres.STANDBY:
         postgres.promote(context.stage, context.node, data)
         context.out("waiting for server to promote.... done\nserver promoted\n")
     elif verb == "status":
         context.out(f"pg_ctl: server is running (PID: {running.pid})\n" if running else "pg_ctl: no server running\n")
         return 0 if running else 3
     else:
-        raise UsageFault(f"pg_ctl: cannot {verb or 'do nothing'}: server is {'' if running else 'not '}running")
+        raise CommandUsageError(f"pg_ctl: cannot {verb or 'do nothing'}: server is {'' if running else 'not '}running")
     return 0
 
 
@@ -114,7 +114,9 @@ def pg_ctl(context: MachineContext, arguments: list[str]) -> int:
 def controldata(context: MachineContext, arguments: list[str]) -> int:
     """pg_controldata [-D] DIRECTORY: the state in which a data directory was left."""
     given = getopt("pg_controldata", arguments, "D:", ("pgdata=",))
-    state, history = postgres.control(context.machine, _data(context, given.value("D") or "".join(given.operands[:1])))
+    state, history = postgres.read_control(
+        context.machine, _data(context, given.get("D") or "".join(given.operands[:1]))
+    )
     if not state:
         return context.fail('pg_controldata: fatal: could not open file "global/pg_control": No such file or directory')
     context.out(
@@ -124,7 +126,7 @@ def controldata(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _recovery(context: MachineContext, data: str) -> list[str]:
-    return ["t" if postgres.role(context.machine, data) == postgres.STANDBY else "f"]
+    return ["t" if postgres.get_role(context.machine, data) == postgres.STANDBY else "f"]
 
 
 def _standbys(context: MachineContext, data: str) -> list[str]:
@@ -142,12 +144,12 @@ _QUERIES: dict[str, tuple[str, Callable[[MachineContext, str], list[str]]]] = {
 def psql(context: MachineContext, arguments: list[str]) -> int:
     """psql -c QUERY: whether the server is a standby (pg_is_in_recovery()), and who streams from it; no other query."""
     given = getopt("psql", arguments, "c:At", ("command=",), idle="U= d= h= p= X q w")
-    text = (given.value("c") or given.value("command")).strip().rstrip(";")
+    text = (given.get("c") or given.get("command")).strip().rstrip(";")
     found = next((query for pattern, query in _QUERIES.items() if re.fullmatch(pattern, text, re.IGNORECASE)), None)
     if found is None:
         raise Unsupported(f"the SQL of psql: {text or 'an interactive session'}")
     data = _data(context, "")
-    if postgres.server(context.machine, data) is None:
+    if postgres.find_server(context.machine, data) is None:
         return context.fail("psql: error: connection to server on socket failed: No such file or directory")
     rows = found[1](context, data)
     if "t" in given:

@@ -7,9 +7,9 @@ from collections.abc import Sequence
 
 from hasim.linux.process import SIGNALS, TERM, Process
 from hasim.linux.process import kill as send
-from hasim.linux.programs.command import Given, UsageFault, command, getopt
+from hasim.linux.programs.command import CommandUsageError, ParsedOptions, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.time_formats import local
+from hasim.linux.time_formats import to_local_time
 
 _NAMES = {number: name for name, number in SIGNALS.items()}
 
@@ -68,7 +68,7 @@ def _ps_options(arguments: Sequence[str]) -> tuple[str, list[str], list[str], li
         word = words.pop(0)
         match = re.fullmatch(r"-?([^oCp]*)([oCp]?)(.*)", word)
         if word.startswith("--") or match is None or not re.fullmatch("[a-zA-Z]*", match[1]):
-            raise UsageFault(f"error: unsupported option: {word}", 1)
+            raise CommandUsageError(f"error: unsupported option: {word}", 1)
         letters += match[1]
         if match[2]:
             value = match[3] or (words.pop(0) if words else "")
@@ -86,7 +86,7 @@ def _state(process: Process) -> str:
 
 
 def _clock(context: MachineContext, process: Process) -> str:
-    moment = local(context.stage.start + process.started / 1000, context.stage.timezone)
+    moment = to_local_time(context.stage.start + process.started / 1000, context.stage.timezone)
     return f"{moment:%H:%M}"
 
 
@@ -113,7 +113,7 @@ def _custom(context: MachineContext, chosen: list[Process], columns: list[str]) 
     names = [each.partition("=")[0] for each in columns]
     unknown = [name for name in names if name not in _HEADINGS]
     if unknown:
-        raise UsageFault(f'error: unknown user-defined format specifier "{unknown[0]}"')
+        raise CommandUsageError(f'error: unknown user-defined format specifier "{unknown[0]}"')
     titles = [each.partition("=")[2] if "=" in each else _HEADINGS[each] for each in columns]
     if any(titles):
         context.out(" ".join(titles) + "\n")
@@ -131,7 +131,7 @@ def _cell(context: MachineContext, process: Process, name: str) -> str:
         "comm": f"{_comm(process):<15}",
         "args": process.command, "cmd": process.command, "etime": f"{elapsed:>11}", "etimes": f"{seconds:7d}",
         "stat": f"{_state(process):<4}", "tty": "?       ", "time": "00:00:00",
-        "lstart": context.calendar_time(context.stage.start + process.started / 1000),
+        "lstart": context.format_ctime(context.stage.start + process.started / 1000),
     }  # fmt: skip
     return values[name]
 
@@ -145,20 +145,20 @@ def pidof(context: MachineContext, arguments: list[str]) -> int:
     given = getopt("pidof", arguments, "so:", idle="x c")
     names = {each.rpartition("/")[2] for each in given.operands}
     found = [str(process.pid) for process in reversed(_processes(context)) if process.name in names]
-    omitted = {pid for value in given.values("o") for pid in value.split(",")}
+    omitted = {pid for value in given.get_all("o") for pid in value.split(",")}
     found = [pid for pid in found if pid not in omitted]
     if found:
         context.out(" ".join(found[:1] if "s" in given else found) + "\n")
     return int(not found)
 
 
-def _matching(context: MachineContext, name: str, given: Given) -> list[Process]:
+def _matching(context: MachineContext, name: str, given: ParsedOptions) -> list[Process]:
     if not given.operands and not given.has("u", "P"):
-        raise UsageFault(f"{name}: no matching criteria specified\nTry `{name} --help' for more information.", 2)
+        raise CommandUsageError(f"{name}: no matching criteria specified\nTry `{name} --help' for more information.", 2)
     try:
         pattern = re.compile(given.operands[0] if given.operands else "")
     except re.error:
-        raise UsageFault(f"{name}: invalid regular expression", 2) from None
+        raise CommandUsageError(f"{name}: invalid regular expression", 2) from None
     wanted = given.operands[0] if given.operands else ""
     if len(wanted) > _COMM and not given.has("f", "full") and not context.dialect.has_centos_7_programs:
         context.err(
@@ -169,9 +169,9 @@ def _matching(context: MachineContext, name: str, given: Given) -> list[Process]
     for process in _processes(context):
         text = process.command if given.has("f", "full") else _comm(process)
         hit = pattern.fullmatch(text) if given.has("x", "exact") else pattern.search(text)
-        if bool(hit) == given.has("v") or (given.value("u") and process.user not in given.value("u").split(",")):
+        if bool(hit) == given.has("v") or (given.get("u") and process.user not in given.get("u").split(",")):
             continue
-        if given.value("P") and str(process.parent) not in given.value("P").split(","):
+        if given.get("P") and str(process.parent) not in given.get("P").split(","):
             continue
         found.append(process)
     if "n" in given:
@@ -192,7 +192,7 @@ def pgrep(context: MachineContext, arguments: list[str]) -> int:
         text = f" {process.command}" if "a" in given else f" {_comm(process)}" if "l" in given else ""
         lines.append(f"{process.pid}{text}")
     if lines:
-        context.out((given.value("d") or "\n").join(lines) + "\n")
+        context.out((given.get("d") or "\n").join(lines) + "\n")
     return int(not found)
 
 
@@ -202,9 +202,9 @@ def _signal_option(arguments: Sequence[str]) -> tuple[list[str], int | None]:
     while words:
         word = words.pop(0)
         if word in ("-s", "-n", "--signal") and words:
-            found = signal_number(words.pop(0))
+            found = parse_signal(words.pop(0))
         elif re.fullmatch(r"-(\d+|(SIG)?[A-Z][A-Z0-9]+)", word):
-            found = signal_number(word[1:])
+            found = parse_signal(word[1:])
         else:
             rest.append(word)
             continue
@@ -214,7 +214,7 @@ def _signal_option(arguments: Sequence[str]) -> tuple[list[str], int | None]:
     return rest, signal
 
 
-def signal_number(text: str) -> int | None:
+def parse_signal(text: str) -> int | None:
     """The number of a signal such as ``9``, ``KILL`` or ``SIGKILL``; None for an unknown one."""
     if text.isdigit():
         return int(text) if int(text) in _NAMES or text == "0" else None
@@ -227,7 +227,7 @@ def pkill(context: MachineContext, arguments: list[str]) -> int:
     rest, signal = _signal_option(arguments)
     given = getopt("pkill", rest, "fxvnou:P:e", ("full", "exact"), status=2)
     if signal is None:
-        raise UsageFault("pkill: unknown signal", 2)
+        raise CommandUsageError("pkill: unknown signal", 2)
     found = _matching(context, "pkill", given)
     for process in found:
         _deliver(context, process.pid, signal)
@@ -251,7 +251,7 @@ def killall(context: MachineContext, arguments: list[str]) -> int:
                 context.err(f"Killed {name}({process.pid}) with signal {number}\n")
         if "w" in given:
             pids = [process.pid for process in found]
-            context.let_pass(lambda pids=pids: not any(map(context.machine.process, pids)), _PATIENCE)  # type: ignore[misc]
+            context.wait_until(lambda pids=pids: not any(map(context.machine.find_process, pids)), _PATIENCE)  # type: ignore[misc]
         if not found:
             status = 1
             if "q" not in given:
@@ -261,7 +261,7 @@ def killall(context: MachineContext, arguments: list[str]) -> int:
 
 def _deliver(context: MachineContext, pid: int, signal: int) -> bool:
     """Send a signal to a process, except to process 1, which ignores it; returns False if there is no such process."""
-    process = context.machine.process(pid)
+    process = context.machine.find_process(pid)
     if process is None:
         return False
     if pid != 1:
@@ -283,10 +283,10 @@ def kill(context: MachineContext, arguments: list[str]) -> int:
     rest, signal = _signal_option(arguments)
     if signal is None:
         wrong = next(each for each in arguments if each.startswith("-"))
-        raise UsageFault(f"-bash: kill: {wrong.lstrip('-')}: invalid signal specification")
+        raise CommandUsageError(f"-bash: kill: {wrong.lstrip('-')}: invalid signal specification")
     pids = [each for each in rest if each != "--"]
     if not pids:
-        raise UsageFault(_KILL_USAGE, 2)
+        raise CommandUsageError(_KILL_USAGE, 2)
     status = 0
     for text in pids:
         if not re.fullmatch(r"-?\d+", text):

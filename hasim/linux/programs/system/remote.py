@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from hasim.linux.fast_replace import replace
-from hasim.linux.filesystem import FileSystem, Kind, normal
-from hasim.linux.programs.command import UsageFault, command, getopt
+from hasim.linux.filesystem import FileSystem, FileType, normalize_path
+from hasim.linux.programs.command import CommandUsageError, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.reachability import SSH, NoAnswer, reach_ssh, resolve
-from hasim.linux.shell.state import Input, Streams
+from hasim.linux.reachability import SSH, ConnectFailure, connect_ssh, resolve
+from hasim.linux.shell.state import CommandStreams, InputStream
 
 _SSH_IDLE = "4 6 A a C K k n q T t v X x Y y B= E= F= I= S= c= e= i= l= m= o="
 _SSH_REFUSED = "b= D= f G g J= L= M N O= p= Q= R= s V W= w="
@@ -19,12 +19,12 @@ def _reach(context: MachineContext, host: str) -> str:
     host = host.rpartition("@")[2]
     address = resolve(context.stage, context.node, host)
     if address is None:
-        raise UsageFault(f"ssh: Could not resolve hostname {host}: Name or service not known", 255)
-    target = reach_ssh(context.stage, context.node, address)
-    if isinstance(target, NoAnswer):
-        if target is NoAnswer.NO_ROUTE:
+        raise CommandUsageError(f"ssh: Could not resolve hostname {host}: Name or service not known", 255)
+    target = connect_ssh(context.stage, context.node, address)
+    if isinstance(target, ConnectFailure):
+        if target is ConnectFailure.NO_ROUTE:
             context.wait(_NO_ROUTE_SECONDS)
-        raise UsageFault(f"ssh: connect to host {host} port {SSH}: {target}", 255)
+        raise CommandUsageError(f"ssh: connect to host {host} port {SSH}: {target}", 255)
     return target
 
 
@@ -33,7 +33,7 @@ def ssh(context: MachineContext, arguments: list[str]) -> int:
     """ssh [OPTION...] [USER@]HOST COMMAND...: runs the command in a new shell on that machine."""
     given = getopt("ssh", arguments, "", idle=_SSH_IDLE, refused=_SSH_REFUSED, status=255, permute=False)
     if not given.operands:
-        raise UsageFault("usage: ssh [user@]host [command]", 255)
+        raise CommandUsageError("usage: ssh [user@]host [command]", 255)
     host, *words = given.operands
     target = _reach(context, host)
     text = " ".join(words) if words else context.stdin
@@ -41,8 +41,8 @@ def ssh(context: MachineContext, arguments: list[str]) -> int:
         return context.fail(f"ssh: a session on {target} is typed at {target} itself; give ssh a command to run", 3)
     state = context.fresh_state(target)
     state.name, state.aliases = "bash", {}
-    stdin = Input(context.stdin if words else "")
-    return context.run_text(target, text, state, Streams(stdin, {1: context.out, 2: context.err}))
+    stdin = InputStream(context.stdin if words else "")
+    return context.run_text(target, text, state, CommandStreams(stdin, {1: context.out, 2: context.err}))
 
 
 @command("scp")
@@ -50,17 +50,17 @@ def scp(context: MachineContext, arguments: list[str]) -> int:
     """scp [-rpq] SOURCE... TARGET, each a path or [USER@]HOST:PATH"""
     given = getopt("scp", arguments, "rp", idle="q B C v 3 4 6 O i= o= l= c= F=", refused="P= S=")
     if len(given.operands) < 2:
-        raise UsageFault("usage: scp [-346BCpqrv] [[user@]host1:]file1 ... [[user@]host2:]file2")
+        raise CommandUsageError("usage: scp [-346BCpqrv] [[user@]host1:]file1 ... [[user@]host2:]file2")
     *sources, target = given.operands
     try:
         goal_node, goal = _place(context, target)
-    except UsageFault as fault:
-        raise UsageFault(f"{fault}\nlost connection", 1) from None
+    except CommandUsageError as fault:
+        raise CommandUsageError(f"{fault}\nlost connection", 1) from None
     status = 0
     for source in sources:
         try:
             node, path = _place(context, source)
-        except UsageFault as fault:
+        except CommandUsageError as fault:
             context.err(f"{fault}\n")
             status = 1
             continue
@@ -72,8 +72,8 @@ def _place(context: MachineContext, operand: str) -> tuple[str, str]:
     """The machine and absolute path that an operand names; a relative remote path starts in root's home directory."""
     host, colon, path = operand.partition(":")
     if not colon or "/" in host:
-        return context.node, normal(operand, context.cwd)
-    return _reach(context, host), normal(path or ".", "/root")
+        return context.node, normalize_path(operand, context.cwd)
+    return _reach(context, host), normalize_path(path or ".", "/root")
 
 
 def _copy(
@@ -87,7 +87,7 @@ def _copy(
         old = context.dialect.has_centos_7_programs
         where = f"{local}" if old else f'stat {"local" if ":" not in shown else "remote"} "{local}"'
         return context.fail(f"{'' if old and ':' not in shown else 'scp: '}{where}: No such file or directory")
-    if entry.kind is Kind.DIRECTORY and not recursive:
+    if entry.kind is FileType.DIRECTORY and not recursive:
         return context.fail(f"{'' if context.dialect.has_centos_7_programs else 'scp: '}{local}: not a regular file")
     try:
         _put(context, tree, tree.resolve(path), goal[0], goal[1], keep)
@@ -101,12 +101,12 @@ def _put(context: MachineContext, tree: FileSystem, path: str, node: str, goal: 
     files = machine.files
     if files.is_dir(goal):
         goal = f"{goal.rstrip('/')}/{path.rpartition('/')[2]}"
-    for each in tree.below(path):
+    for each in tree.list_tree(path):
         entry = tree.entries[each]
         mtime = entry.mtime if keep else context.now
         place = goal + each[len(path) :]
         old = files.find(place)
-        if entry.kind is Kind.DIRECTORY and old is not None:
+        if entry.kind is FileType.DIRECTORY and old is not None:
             continue
         entry = replace(entry, mtime=mtime) if old is None or keep else replace(old, content=entry.content, mtime=mtime)
         files = files.put(place, entry)

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from hasim.linux.fast_replace import replace
-from hasim.linux.firewall import SERVICES, ZONE, permanent, permanent_text
-from hasim.linux.machine import SELinux
-from hasim.linux.programs.command import Given, UsageFault, command, getopt
+from hasim.linux.firewall import SERVICES, ZONE, format_zone_file, read_permanent_rules
+from hasim.linux.machine import SELinuxMode
+from hasim.linux.programs.command import CommandUsageError, ParsedOptions, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
 
 
@@ -20,15 +20,15 @@ def getenforce(context: MachineContext, arguments: list[str]) -> int:
 def setenforce(context: MachineContext, arguments: list[str]) -> int:
     """setenforce [ Enforcing | Permissive | 1 | 0 ]"""
     modes = {
-        "1": SELinux.ENFORCING,
-        "enforcing": SELinux.ENFORCING,
-        "0": SELinux.PERMISSIVE,
-        "permissive": SELinux.PERMISSIVE,
+        "1": SELinuxMode.ENFORCING,
+        "enforcing": SELinuxMode.ENFORCING,
+        "0": SELinuxMode.PERMISSIVE,
+        "permissive": SELinuxMode.PERMISSIVE,
     }
     if len(arguments) != 1 or arguments[0].lower() not in modes:
-        raise UsageFault("usage:  setenforce [ Enforcing | Permissive | 1 | 0 ]")
-    if context.machine.selinux is SELinux.DISABLED:
-        raise UsageFault("setenforce: SELinux is disabled")
+        raise CommandUsageError("usage:  setenforce [ Enforcing | Permissive | 1 | 0 ]")
+    if context.machine.selinux is SELinuxMode.DISABLED:
+        raise CommandUsageError("setenforce: SELinux is disabled")
     context.stage.machines[context.node] = replace(context.machine, selinux=modes[arguments[0].lower()])
     return 0
 
@@ -37,7 +37,7 @@ def setenforce(context: MachineContext, arguments: list[str]) -> int:
 def sestatus(context: MachineContext, arguments: list[str]) -> int:
     """sestatus"""
     mode = context.machine.selinux
-    if mode is SELinux.DISABLED:
+    if mode is SELinuxMode.DISABLED:
         context.out("SELinux status:                 disabled\n")
     else:
         context.out(f"SELinux status:                 enabled\nCurrent mode:                   {mode.lower()}\n")
@@ -63,7 +63,7 @@ def firewall_cmd(context: MachineContext, arguments: list[str]) -> int:
         "query-service=",
     )
     given = getopt("firewall-cmd", arguments, "", long, refused="q quiet zone=", status=2)
-    running = context.machine.active("firewalld.service")
+    running = context.machine.is_active("firewalld.service")
     if "state" in given:
         (context.out if running else context.err)("running\n" if running else "not running\n")
         return 0 if running else 252
@@ -71,7 +71,7 @@ def firewall_cmd(context: MachineContext, arguments: list[str]) -> int:
         context.err("FirewallD is not running\n")
         return 252
     if "reload" in given:
-        _set_open(context, permanent(context.tree))
+        _set_open(context, read_permanent_rules(context.tree))
     elif "runtime-to-permanent" in given:
         _remember(context, context.machine.opened)
     elif "get-default-zone" in given:
@@ -80,40 +80,40 @@ def firewall_cmd(context: MachineContext, arguments: list[str]) -> int:
     elif given.has("list-all", "list-services", "list-ports", "query-service"):
         return _list(context, given)
     elif not _change(context, given):
-        raise UsageFault("usage: see firewall-cmd man page\nNo option specified.", 2)
+        raise CommandUsageError("usage: see firewall-cmd man page\nNo option specified.", 2)
     context.out("success\n")
     return 0
 
 
 def _set_open(context: MachineContext, opened: frozenset[str]) -> None:
     context.stage.machines[context.node] = replace(context.machine, opened=opened)
-    context.stage.tell("network-changed", context.node)
+    context.stage.emit("network-changed", context.node)
 
 
 def _remember(context: MachineContext, opened: frozenset[str]) -> None:
-    machine = context.machine.with_file(ZONE, permanent_text(opened), now=context.now)
+    machine = context.machine.with_file(ZONE, format_zone_file(opened), now=context.now)
     context.stage.machines[context.node] = machine
 
 
-def _change(context: MachineContext, given: Given) -> bool:
-    added = {*given.values("add-service"), *given.values("add-port")}
-    removed = {*given.values("remove-service"), *given.values("remove-port")}
-    for name in (*given.values("add-service"), *given.values("remove-service")):
+def _change(context: MachineContext, given: ParsedOptions) -> bool:
+    added = {*given.get_all("add-service"), *given.get_all("add-port")}
+    removed = {*given.get_all("remove-service"), *given.get_all("remove-port")}
+    for name in (*given.get_all("add-service"), *given.get_all("remove-service")):
         if name not in SERVICES:
-            raise UsageFault(f"Error: INVALID_SERVICE: '{name}' not among existing services", 101)
+            raise CommandUsageError(f"Error: INVALID_SERVICE: '{name}' not among existing services", 101)
     if "permanent" in given:
-        _remember(context, (permanent(context.tree) | added) - removed)
+        _remember(context, (read_permanent_rules(context.tree) | added) - removed)
     elif added or removed:
         _set_open(context, (context.machine.opened | added) - removed)
     return bool(added or removed)
 
 
-def _list(context: MachineContext, given: Given) -> int:
-    opened = permanent(context.tree) if "permanent" in given else context.machine.opened
+def _list(context: MachineContext, given: ParsedOptions) -> int:
+    opened = read_permanent_rules(context.tree) if "permanent" in given else context.machine.opened
     services = " ".join(sorted(each for each in opened if "/" not in each))
     ports = " ".join(sorted(each for each in opened if "/" in each))
-    if given.value("query-service"):
-        found = given.value("query-service") in opened
+    if given.get("query-service"):
+        found = given.get("query-service") in opened
         context.out("yes\n" if found else "no\n")
         return int(not found)
     if "list-services" in given:

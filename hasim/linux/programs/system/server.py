@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from hasim.linux.process import HUP, SIGNALS, TERM, WINCH, kill
-from hasim.linux.programs.command import UsageFault, command
+from hasim.linux.programs.command import CommandUsageError, command
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.services import httpd, systemd
-from hasim.linux.services.apache_config import ConfigError
+from hasim.linux.services.apache_config import ApacheConfigError
 
 _SIGNALS = {"stop": TERM, "graceful-stop": WINCH, "restart": HUP, "graceful": SIGNALS["USR1"]}
 
@@ -38,9 +38,9 @@ def _start(context: MachineContext, arguments: list[str]) -> int:
 def _check(context: MachineContext, arguments: list[str]) -> int:
     try:
         configuration = httpd.check(context.machine, httpd.read_options(arguments))
-    except ConfigError as error:
-        raise UsageFault(str(error)) from None
-    context.err(httpd.name_warning(context.machine, configuration))
+    except ApacheConfigError as error:
+        raise CommandUsageError(str(error)) from None
+    context.err(httpd.format_name_warning(context.machine, configuration))
     if "-M" in arguments:
         context.out(
             "Loaded Modules:\n" + "".join(f" {name}_module (shared)\n" for name in sorted(configuration.modules))
@@ -52,13 +52,13 @@ def _check(context: MachineContext, arguments: list[str]) -> int:
 
 def _signal(context: MachineContext, verb: str, arguments: list[str]) -> int:
     if verb not in _SIGNALS:
-        raise UsageFault(f"httpd: invalid -k argument: {verb}")
+        raise CommandUsageError(f"httpd: invalid -k argument: {verb}")
     try:
         configuration = httpd.check(context.machine, httpd.read_options(arguments))
-    except ConfigError as error:
-        raise UsageFault(str(error)) from None
-    context.err(httpd.name_warning(context.machine, configuration))
-    running = httpd.server_of(context.machine, configuration)
+    except ApacheConfigError as error:
+        raise CommandUsageError(str(error)) from None
+    context.err(httpd.format_name_warning(context.machine, configuration))
+    running = httpd.find_server(context.machine, configuration)
     if running is None:
         if verb in ("restart", "graceful"):
             context.err("httpd not running, trying to start\n")
@@ -75,7 +75,7 @@ def apachectl(context: MachineContext, arguments: list[str]) -> int:
     verb = arguments[0] if arguments else "start"
     if verb == "configtest":
         return run_httpd(context, ["-t"])
-    if verb in ("start", "stop", "restart") and systemd.definition(context.machine, "httpd.service") is not None:
+    if verb in ("start", "stop", "restart") and systemd.get_unit_file(context.machine, "httpd.service") is not None:
         return context.execute(["systemctl", verb, "httpd.service"], "")
     if verb in ("graceful", "graceful-stop"):
         return run_httpd(context, ["-k", verb])

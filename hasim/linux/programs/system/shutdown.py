@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim.linux.power import power_off, power_reset, shut_down
-from hasim.linux.programs.command import UsageFault, command, getopt
+from hasim.linux.programs.command import CommandUsageError, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
 
 
@@ -37,5 +37,5 @@ def shutdown(context: MachineContext, arguments: list[str]) -> int:
     """shutdown [-h|-r] now"""
     given = getopt("shutdown", arguments, "r", idle="h P", refused="H c k")
     if given.operands[:1] not in (["now"], ["+0"]):
-        raise UsageFault("shutdown: hasim models only 'shutdown now'", 3)
+        raise CommandUsageError("shutdown: hasim models only 'shutdown now'", 3)
     return _go(context, "r" in given, False)

@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 
 from hasim.cib import Dialect, Unsupported
-from hasim.linux.filesystem import Kind, normal
+from hasim.linux.filesystem import FileType, normalize_path
 from hasim.linux.log import syslog
-from hasim.linux.programs.command import UsageFault, command, getopt, lines_of
+from hasim.linux.programs.command import CommandUsageError, command, getopt, split_lines
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.time_formats import DAYS, MONTHS, date_text, local
+from hasim.linux.time_formats import DAYS, MONTHS, format_date, to_local_time
 
 
 @command("date")
@@ -17,21 +17,21 @@ def date(context: MachineContext, arguments: list[str]) -> int:
     """date [-u] [+FORMAT] [-d @SECONDS]"""
     given = getopt("date", arguments, "ud:RI", ("utc", "date=", "iso-8601"), refused="s= set= r=")
     name = "UTC" if given.has("u", "utc") else context.stage.timezone
-    wanted = given.value("d") or given.value("date")
+    wanted = given.get("d") or given.get("date")
     if wanted and not re.fullmatch(r"@\d+|now", wanted):
-        raise UsageFault(f"date: hasim does not model this date: {wanted}", 3)
+        raise CommandUsageError(f"date: hasim does not model this date: {wanted}", 3)
     epoch = float(wanted[1:]) if wanted.startswith("@") else context.now
     form = next((each[1:] for each in given.operands if each.startswith("+")), "")
     if given.has("I", "iso-8601"):
         form = "%Y-%m-%d"
     if "R" in given:
         form = "%a, %d %b %Y %T %z"
-    context.out((_strftime(form, epoch, name) if form else date_text(epoch, name)) + "\n")
+    context.out((_strftime(form, epoch, name) if form else format_date(epoch, name)) + "\n")
     return 0
 
 
 def _strftime(form: str, epoch: float, name: str) -> str:
-    moment = local(epoch, name)
+    moment = to_local_time(epoch, name)
     special = {
         "s": str(int(epoch)), "a": DAYS[moment.weekday()],
         "b": MONTHS[moment.month - 1], "h": MONTHS[moment.month - 1],
@@ -59,7 +59,7 @@ def hostname(context: MachineContext, arguments: list[str]) -> int:
 def hostnamectl(context: MachineContext, arguments: list[str]) -> int:
     """hostnamectl [status]"""
     if arguments and arguments[0] != "status":
-        raise UsageFault("hostnamectl: hasim does not model changing the name of a node", 3)
+        raise CommandUsageError("hostnamectl: hasim does not model changing the name of a node", 3)
     context.out(f"   Static hostname: {context.node}\n")
     return 0
 
@@ -67,7 +67,7 @@ def hostnamectl(context: MachineContext, arguments: list[str]) -> int:
 @command("timedatectl")
 def timedatectl(context: MachineContext, arguments: list[str]) -> int:
     """timedatectl [status]"""
-    moment = local(context.now, context.stage.timezone)
+    moment = to_local_time(context.now, context.stage.timezone)
     context.out(f"      Local time: {DAYS[moment.weekday()]} {moment:%Y-%m-%d %H:%M:%S} {moment.tzname()}\n")
     context.out(f"       Time zone: {context.stage.timezone} ({moment.tzname()}, {moment:%z})\n")
     return 0
@@ -86,7 +86,7 @@ def identity(context: MachineContext, arguments: list[str]) -> int:
     given = getopt("id", arguments, "ugn")
     name = given.operands[0] if given.operands else context.user
     entry = next(
-        (line.split(":") for line in lines_of(context.tree.read("/etc/passwd")) if line.startswith(name + ":")), None
+        (line.split(":") for line in split_lines(context.tree.read("/etc/passwd")) if line.startswith(name + ":")), None
     )
     if entry is None:
         return context.fail(f"id: {name}: no such user")
@@ -137,8 +137,8 @@ def which(context: MachineContext, arguments: list[str]) -> int:
 
 
 def _executable(context: MachineContext, path: str) -> bool:
-    entry = context.tree.find(normal(path, context.cwd))
-    return entry is not None and entry.kind is Kind.FILE and bool(entry.mode & 0o111)
+    entry = context.tree.find(normalize_path(path, context.cwd))
+    return entry is not None and entry.kind is FileType.FILE and bool(entry.mode & 0o111)
 
 
 @command("uptime")
@@ -148,7 +148,7 @@ def uptime(context: MachineContext, arguments: list[str]) -> int:
         raise Unsupported(f"uptime {' '.join(arguments)}")
     minutes = (context.stage.time - context.machine.booted) // 60_000
     up = f"{minutes // 60}:{minutes % 60:02d}" if minutes >= 60 else f"{minutes} min"
-    moment = local(context.now, context.stage.timezone)
+    moment = to_local_time(context.now, context.stage.timezone)
     context.out(f" {moment:%H:%M:%S} up {up},  1 user,  load average: 0.00, 0.01, 0.05\n")
     return 0
 
@@ -191,6 +191,6 @@ def _amount(size: int, unit: str, dialect: Dialect) -> str:
 def logger(context: MachineContext, arguments: list[str]) -> int:
     """logger [-t TAG] TEXT..."""
     given = getopt("logger", arguments, "t:", ("tag=",), idle="p= priority=", refused="i s")
-    tag = given.value("t") or given.value("tag", context.user)
+    tag = given.get("t") or given.get("tag", context.user)
     syslog(context.stage, context.node, tag, " ".join(given.operands) or context.stdin.strip())
     return 0

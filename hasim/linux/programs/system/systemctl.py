@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.linux import power
-from hasim.linux.filesystem import Kind
+from hasim.linux.filesystem import FileType
 from hasim.linux.process import TERM, kill
-from hasim.linux.programs.command import Given, UsageFault, command, getopt
+from hasim.linux.programs.command import CommandUsageError, ParsedOptions, command, getopt
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.system.unit_status import print_status
 from hasim.linux.services import systemd
@@ -15,11 +15,11 @@ from hasim.linux.services.launch import run_command
 from hasim.linux.services.unitfile import (
     LOCAL,
     UnitFile,
-    enablement,
-    enablement_links,
-    full_name,
+    get_enablement,
+    list_enablement_links,
+    list_units,
+    normalize_unit_name,
     read_unit,
-    unit_names,
 )
 
 _NO_PERMISSION = 4
@@ -56,35 +56,35 @@ def systemctl(context: MachineContext, arguments: list[str]) -> int:
     action = _VERBS.get(verb)
     if action is None:
         if context.dialect.has_systemd_219:
-            raise UsageFault(f"Unknown operation '{verb}'.")
-        raise UsageFault(f"Unknown command verb {verb}.")
+            raise CommandUsageError(f"Unknown operation '{verb}'.")
+        raise CommandUsageError(f"Unknown command verb {verb}.")
     if verb in _NEED_UNITS and not names:
-        raise UsageFault("Too few arguments.")
-    return action(context, given, verb, [full_name(name) for name in names])
+        raise CommandUsageError("Too few arguments.")
+    return action(context, given, verb, [normalize_unit_name(name) for name in names])
 
 
 # -- jobs ----------------------------------------------------------------------------------------------------------
 
 
-def _change(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
+def _change(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
     """Run start, stop, restart or try-restart: queue jobs for all units, then wait for them."""
     status, waited = 0, []
     for name in names:
-        if verb == "try-restart" and not context.machine.active(name):
+        if verb == "try-restart" and not context.machine.is_active(name):
             continue
         if _by_dependency_only(context, verb, name):
             status = _NO_PERMISSION
             context.err(_refusal(verb, name))
             continue
-        if systemd.changed_on_disk(context.machine, name):
+        if systemd.has_changed_on_disk(context.machine, name):
             context.err(_reload_hint(context, name))
         try:
             _ACTIONS[verb](context.stage, context.node, name)
             waited.append(name)
-        except systemd.UnknownUnit:
+        except systemd.UnknownUnitError:
             status = 5
             context.err(f"Failed to {verb} {name}: {_missing(context, name, verb)}\n")
-        except systemd.MaskedUnit:
+        except systemd.MaskedUnitError:
             status = 1
             context.err(
                 f"Failed to {verb} {name}: Unit {'' if context.dialect.has_systemd_219 else name + ' '}is masked.\n"
@@ -102,9 +102,9 @@ _ACTIONS = {"start": systemd.start, "stop": systemd.stop, "restart": systemd.res
 
 def _by_dependency_only(context: MachineContext, verb: str, name: str) -> bool:
     """Whether the unit's file forbids this request by hand, as that of sbd does."""
-    unit = systemd.definition(context.machine, name)
+    unit = systemd.get_unit_file(context.machine, name)
     keys = ("RefuseManualStart",) if verb == "start" else ("RefuseManualStop",) if verb == "stop" else _BOTH_REFUSALS
-    return unit is not None and any(unit.value("Unit", key).lower() in ("true", "yes", "on", "1") for key in keys)
+    return unit is not None and any(unit.get("Unit", key).lower() in ("true", "yes", "on", "1") for key in keys)
 
 
 def _refusal(verb: str, name: str) -> str:
@@ -132,7 +132,7 @@ def _reload_hint(context: MachineContext, name: str) -> str:
 
 def _report(context: MachineContext, name: str) -> int:
     """Print an error message if the last job of a unit did not succeed; returns the exit status."""
-    outcome = systemd.state_of(context.machine, name).outcome
+    outcome = systemd.get_state(context.machine, name).outcome
     if outcome == "done":
         return 0
     old = context.dialect.has_systemd_219
@@ -140,7 +140,7 @@ def _report(context: MachineContext, name: str) -> int:
     if outcome == "dependency":
         context.err(f"A dependency job for {name} failed. See 'journalctl -xe' for details.\n")
         return 1
-    state = systemd.state_of(context.machine, name)
+    state = systemd.get_state(context.machine, name)
     reason = "the control process exited with error code"
     if outcome == "timeout":
         reason = "a timeout was exceeded"
@@ -155,43 +155,43 @@ def _report(context: MachineContext, name: str) -> int:
     return 1
 
 
-def _reload_service(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
+def _reload_service(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
     """Run reload or reload-or-restart, with the unit's ExecReload."""
     for name in names:
-        unit = systemd.definition(context.machine, name)
+        unit = systemd.get_unit_file(context.machine, name)
         if unit is None:
-            raise UsageFault(f"Failed to reload {name}: {_missing(context, name, 'reload')}", 5)
-        commands = unit.commands("ExecReload")
-        if verb == "reload-or-restart" and (not commands or not context.machine.active(name)):
+            raise CommandUsageError(f"Failed to reload {name}: {_missing(context, name, 'reload')}", 5)
+        commands = unit.get_commands("ExecReload")
+        if verb == "reload-or-restart" and (not commands or not context.machine.is_active(name)):
             return _change(context, given, "restart", [name])
         if not commands:
-            raise UsageFault(f"Failed to reload {name}: Job type reload is not applicable for unit {name}.")
-        if not context.machine.active(name):
-            raise UsageFault(f"{name} is not active, cannot reload.")
+            raise CommandUsageError(f"Failed to reload {name}: Job type reload is not applicable for unit {name}.")
+        if not context.machine.is_active(name):
+            raise CommandUsageError(f"{name} is not active, cannot reload.")
         words = tuple(word for word in commands[0].words if not word.startswith("$"))
         if run_command(context.stage, context.node, words, {}):
             return 1
     return 0
 
 
-def _kill(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
-    from hasim.linux.programs.system.processes import signal_number
+def _kill(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
+    from hasim.linux.programs.system.processes import parse_signal
 
-    signal = signal_number(given.value("s") or given.value("signal") or "TERM")
+    signal = parse_signal(given.get("s") or given.get("signal") or "TERM")
     for name in names:
         for process in [p for p in context.machine.processes.by_pid.values() if p.unit == name]:
-            if context.machine.process(process.pid):
+            if context.machine.find_process(process.pid):
                 kill(context.stage, context.node, process.pid, TERM if signal is None else signal)
                 context.check_power()
     return 0
 
 
-def _reset_failed(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
+def _reset_failed(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
     systemd.reset_failed(context.stage, context.node, names)
     return 0
 
 
-def _daemon_reload(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
+def _daemon_reload(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
     systemd.reload(context.stage, context.node)
     return 0
 
@@ -199,11 +199,11 @@ def _daemon_reload(context: MachineContext, given: Given, verb: str, names: list
 # -- unit files ----------------------------------------------------------------------------------------------------
 
 
-def _enable(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
+def _enable(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
     for name in names:
         unit = read_unit(context.tree, name)
         if unit is None:
-            raise UsageFault(_no_unit_file(context, verb, name))
+            raise CommandUsageError(_no_unit_file(context, verb, name))
         _make_links(context, given, unit)
     systemd.reload(context.stage, context.node)
     return _change(context, given, "start", names) if "now" in given else 0
@@ -215,8 +215,8 @@ def _no_unit_file(context: MachineContext, verb: str, name: str) -> str:
     return f"Failed to {verb} unit: Unit file {name} does not exist."
 
 
-def _make_links(context: MachineContext, given: Given, unit: UnitFile) -> None:
-    for link in enablement_links(unit):
+def _make_links(context: MachineContext, given: ParsedOptions, unit: UnitFile) -> None:
+    for link in list_enablement_links(unit):
         if context.tree.find(link, follow=False) is None:
             folder = link.rpartition("/")[0]
             tree = context.tree if context.tree.is_dir(folder) else context.tree.mkdir(folder, parents=True)
@@ -227,39 +227,39 @@ def _make_links(context: MachineContext, given: Given, unit: UnitFile) -> None:
             )
 
 
-def _disable(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
+def _disable(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
     for name in names:
         unit = read_unit(context.tree, name)
         if unit is None:
-            raise UsageFault(_no_unit_file(context, verb, name))
-        for link in enablement_links(unit):
+            raise CommandUsageError(_no_unit_file(context, verb, name))
+        for link in list_enablement_links(unit):
             _remove_link(context, given, link)
     systemd.reload(context.stage, context.node)
     return _change(context, given, "stop", names) if "now" in given else 0
 
 
-def _remove_link(context: MachineContext, given: Given, link: str) -> None:
+def _remove_link(context: MachineContext, given: ParsedOptions, link: str) -> None:
     if context.tree.find(link, follow=False) is not None:
         context.disk.change(context.tree.remove(link))
         old = context.dialect.has_systemd_219
         _report_link(context, given, f"Removed symlink {link}.\n" if old else f'Removed "{link}".\n')
 
 
-def _report_link(context: MachineContext, given: Given, text: str) -> None:
+def _report_link(context: MachineContext, given: ParsedOptions, text: str) -> None:
     """Say which link was made or removed, unless `--quiet` was given."""
     if not given.has("q", "quiet"):
         context.err(text)
 
 
-def _mask(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
+def _mask(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
     for name in names:
         path = f"{LOCAL}/{name}"
         found = context.tree.find(path, follow=False)
         if verb == "unmask":
-            if found is not None and found.kind is Kind.LINK and found.target == "/dev/null":
+            if found is not None and found.kind is FileType.LINK and found.target == "/dev/null":
                 _remove_link(context, given, path)
-        elif found is not None and found.kind is Kind.FILE:
-            raise UsageFault(f"Failed to mask unit: File {path} already exists.")
+        elif found is not None and found.kind is FileType.FILE:
+            raise CommandUsageError(f"Failed to mask unit: File {path} already exists.")
         elif found is None:
             context.disk.change(context.tree.link(path, "/dev/null", now=context.now))
             old = context.dialect.has_systemd_219
@@ -273,50 +273,50 @@ def _mask(context: MachineContext, given: Given, verb: str, names: list[str]) ->
 # -- questions -----------------------------------------------------------------------------------------------------
 
 
-def _status(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
-    recent = given.value("n") or given.value("lines") or "10"
+def _status(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
+    recent = given.get("n") or given.get("lines") or "10"
     return max([print_status(context, name, int(recent) if recent.isdigit() else 10) for name in names] or [0])
 
 
-def _is_active(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
+def _is_active(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
     wanted = "failed" if verb == "is-failed" else "active"
-    states = [systemd.state_of(context.machine, name).active for name in names]
+    states = [systemd.get_state(context.machine, name).active for name in names]
     if not given.has("q", "quiet"):
         for name, state in zip(names, states, strict=True):
-            known = systemd.definition(context.machine, name) is not None or not context.dialect.has_systemd_219
+            known = systemd.get_unit_file(context.machine, name) is not None or not context.dialect.has_systemd_219
             context.out(f"{state if known else 'unknown'}\n")
     hit = any(state == wanted for state in states)
     return 0 if hit else 1 if verb == "is-failed" else 3
 
 
-def _is_enabled(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
+def _is_enabled(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
     status = 1
     for name in names:
         unit = read_unit(context.tree, name)
         if unit is None:
             context.err(f"Failed to get unit file state for {name}: No such file or directory\n")
             continue
-        state = enablement(context.tree, unit)
+        state = get_enablement(context.tree, unit)
         if not given.has("q", "quiet"):
             context.out(f"{state}\n")
         status = 0 if state in ("enabled", "static") else status
     return status
 
 
-def _cat(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
+def _cat(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
     for name in names:
         unit = read_unit(context.tree, name)
         if unit is None:
-            raise UsageFault(f"No files found for {name}.")
+            raise CommandUsageError(f"No files found for {name}.")
         for path in (unit.path, *unit.drop_ins):
             context.out(f"# {path}\n{context.tree.read(path)}")
     return 0
 
 
-def _show(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
-    wanted = [each for value in (*given.values("p"), *given.values("property")) for each in value.split(",")]
+def _show(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
+    wanted = [each for value in (*given.get_all("p"), *given.get_all("property")) for each in value.split(",")]
     for name in names:
-        unit, state = systemd.definition(context.machine, name), systemd.state_of(context.machine, name)
+        unit, state = systemd.get_unit_file(context.machine, name), systemd.get_state(context.machine, name)
         values = {
             "Id": name,
             "LoadState": "loaded" if unit else "not-found",
@@ -324,9 +324,9 @@ def _show(context: MachineContext, given: Given, verb: str, names: list[str]) ->
             "SubState": state.sub,
             "MainPID": str(state.main_pid if state.active == "active" else 0),
             "Result": state.result,
-            "Restart": unit.value("Service", "Restart", "no") if unit else "",
+            "Restart": unit.get("Service", "Restart", "no") if unit else "",
             "FragmentPath": unit.path if unit else "",
-            "UnitFileState": enablement(context.tree, unit) if unit else "",
+            "UnitFileState": get_enablement(context.tree, unit) if unit else "",
             "Description": unit.description if unit else name,
         }
         for key in wanted or list(values):
@@ -335,14 +335,14 @@ def _show(context: MachineContext, given: Given, verb: str, names: list[str]) ->
     return 0
 
 
-def _list_units(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
+def _list_units(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
     """List the units that systemd has in memory, one per line."""
-    kind = given.value("t") or given.value("type")
+    kind = given.get("t") or given.get("type")
     rows = []
     for name, state in sorted(context.machine.units.items()):
-        unit = systemd.definition(context.machine, name)
+        unit = systemd.get_unit_file(context.machine, name)
         shown = state.active != "inactive" or given.has("a", "all")
-        if "failed" in given or given.value("state") == "failed":
+        if "failed" in given or given.get("state") == "failed":
             shown = state.active == "failed"
         if unit and shown and name.endswith(f".{kind}" if kind else ""):
             rows.append((name, "loaded", state.active, state.sub, unit.description))
@@ -355,13 +355,13 @@ def _list_units(context: MachineContext, given: Given, verb: str, names: list[st
     return 0
 
 
-def _list_unit_files(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
-    kind = given.value("t") or given.value("type")
+def _list_unit_files(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
+    kind = given.get("t") or given.get("type")
     rows = []
-    for name in unit_names(context.tree):
+    for name in list_units(context.tree):
         unit = read_unit(context.tree, name)
         if unit and name.endswith(f".{kind}" if kind else "") and (not names or name in names):
-            rows.append((name, enablement(context.tree, unit)))
+            rows.append((name, get_enablement(context.tree, unit)))
     width = max([len(row[0]) for row in rows] or [9])
     context.out(f"{'UNIT FILE':<{width}} STATE   \n")
     for name, state in rows:
@@ -370,7 +370,7 @@ def _list_unit_files(context: MachineContext, given: Given, verb: str, names: li
     return 0
 
 
-def _power(context: MachineContext, given: Given, verb: str, names: list[str]) -> int:
+def _power(context: MachineContext, given: ParsedOptions, verb: str, names: list[str]) -> int:
     if given.has("f", "force"):
         (power.power_reset if verb == "reboot" else power.power_off)(context.stage, context.node)
     else:
@@ -378,7 +378,7 @@ def _power(context: MachineContext, given: Given, verb: str, names: list[str]) -
     return 0
 
 
-_VERBS: dict[str, Callable[[MachineContext, Given, str, list[str]], int]] = {
+_VERBS: dict[str, Callable[[MachineContext, ParsedOptions, str, list[str]], int]] = {
     **dict.fromkeys(("start", "stop", "restart", "try-restart"), _change),
     **dict.fromkeys(("reload", "reload-or-restart"), _reload_service),
     "kill": _kill,

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from datetime import datetime, timedelta
 
-from hasim.linux.time_formats import MONTHS, local
+from hasim.linux.time_formats import MONTHS, to_local_time
 
 _UNITS = {
     "s": 1, "sec": 1, "second": 1, "m": 60, "min": 60, "minute": 60, "h": 3600, "hr": 3600, "hour": 3600,
@@ -16,10 +16,10 @@ _POINT = re.compile(r"(?:(\d{4})-(\d\d?)-(\d\d?))?[ T]?(?:(\d\d?):(\d\d)(?::(\d\
 _DAYS = {"yesterday": -1, "today": 0, "tomorrow": 1}
 
 
-def moment(text: str, now: float, timezone: str) -> float | None:
+def parse_timespec(text: str, now: float, timezone: str) -> float | None:
     """A time in a format that systemd accepts, in epoch seconds; None if the text is not such a time."""
     text = text.strip()
-    here = local(now, timezone)
+    here = to_local_time(now, timezone)
     if text == "now":
         return now
     if text in _DAYS:
@@ -59,12 +59,12 @@ def _point(text: str, here: datetime) -> float | None:
         return None
 
 
-def of_log_line(line: str, now: float, timezone: str) -> float:
+def parse_log_time(line: str, now: float, timezone: str) -> float:
     """The time, in epoch seconds, of a line of the journal that begins like ``May 03 09:46:48``.
 
     The line has no year: the latest one is taken for which the time is not in the future.
     """
-    here = local(now, timezone)
+    here = to_local_time(now, timezone)
     hour, minute, second = (int(each) for each in line[7:15].split(":"))
     month, day = MONTHS.index(line[:3]) + 1, int(line[4:6])
     for year in (here.year, *range(here.year - 1, here.year - 5, -1)):

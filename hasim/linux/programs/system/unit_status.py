@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from hasim.linux.machine import UnitState
 from hasim.linux.process import Process
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.programs.system.journal import unit_lines
+from hasim.linux.programs.system.journal import filter_unit_lines
 from hasim.linux.services import systemd
-from hasim.linux.services.lifecycle import signal_name, status_name
-from hasim.linux.services.unitfile import UnitFile, enablement
-from hasim.linux.time_formats import systemd_time
+from hasim.linux.services.lifecycle import get_signal_name, get_status_name
+from hasim.linux.services.unitfile import UnitFile, get_enablement
+from hasim.linux.time_formats import format_systemd_time
 
 
 def print_status(context: MachineContext, name: str, journal_lines: int = 10) -> int:
@@ -19,22 +19,22 @@ def print_status(context: MachineContext, name: str, journal_lines: int = 10) ->
 
     Returns the exit status: 0 for an active unit, 3 for any other, 4 for one that does not exist.
     """
-    unit = systemd.definition(context.machine, name)
+    unit = systemd.get_unit_file(context.machine, name)
     if unit is None:
-        context.err(not_found(name))
+        context.err(format_not_found(name))
         return 4
-    state = systemd.state_of(context.machine, name)
-    if systemd.changed_on_disk(context.machine, name):
+    state = systemd.get_state(context.machine, name)
+    if systemd.has_changed_on_disk(context.machine, name):
         context.err(f"Warning: {name} changed on disk. Run 'systemctl daemon-reload' to reload units.\n")
     for line in _lines(context, unit, state):
         context.out(line + "\n")
-    recent = unit_lines(context, unit)[-journal_lines:] if journal_lines else []
+    recent = filter_unit_lines(context, unit)[-journal_lines:] if journal_lines else []
     if recent:
         context.out("\n" + "".join(line + "\n" for line in recent))
     return 0 if state.active in ("active", "reloading") else 3
 
 
-def not_found(name: str) -> str:
+def format_not_found(name: str) -> str:
     """The error message for a unit without a file."""
     return f"Unit {name} could not be found.\n"
 
@@ -45,9 +45,9 @@ def _lines(context: MachineContext, unit: UnitFile, state: UnitState) -> Iterato
     mark = "●" if state.active != "inactive" or old else "○"
     yield f"{'×' if state.active == 'failed' and not old else mark} {unit.name} - {unit.description}"
     preset = "vendor preset: disabled" if old else "preset: disabled"
-    yield f"{' ' * pad}   Loaded: loaded ({unit.path}; {enablement(context.tree, unit)}; {preset})"
+    yield f"{' ' * pad}   Loaded: loaded ({unit.path}; {get_enablement(context.tree, unit)}; {preset})"
     yield f"{' ' * pad}   Active: {_active(context, state)}"
-    documents = [word for value in unit.values("Unit", "Documentation") for word in value.split()]
+    documents = [word for value in unit.get_all("Unit", "Documentation") for word in value.split()]
     for index, document in enumerate(documents):
         yield f"{' ' * pad}     {'Docs:' if not index else '     '} {document}"
     if state.main_pid:
@@ -70,7 +70,7 @@ def _active(context: MachineContext, state: UnitState) -> str:
         return text
     epoch = context.stage.start + state.since / 1000
     ago = _span((context.stage.time - state.since) // 1000)
-    return f"{text} since {systemd_time(epoch, context.stage.timezone)}; {ago} ago"
+    return f"{text} since {format_systemd_time(epoch, context.stage.timezone)}; {ago} ago"
 
 
 def _span(seconds: int) -> str:
@@ -86,12 +86,12 @@ def _span(seconds: int) -> str:
 
 
 def _main(context: MachineContext, state: UnitState) -> str:
-    process = context.machine.process(state.main_pid)
+    process = context.machine.find_process(state.main_pid)
     if process is not None and state.active != "failed":
         return f"({process.name})"
     if state.signal:
-        return f"(code=killed, signal={signal_name(state.signal)})"
-    return f"(code=exited, status={state.status}/{status_name(state.status)})"
+        return f"(code=killed, signal={get_signal_name(state.signal)})"
+    return f"(code=exited, status={state.status}/{get_status_name(state.status)})"
 
 
 def _tree(members: list[Process], indent: str) -> Iterator[str]:

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 
 from hasim.cib import Unsupported
 from hasim.linux import libvirt
-from hasim.linux.libvirt import DEFINED, DomainError, definition, process_of
+from hasim.linux.libvirt import DEFINED, DomainError, find_process, get_definition
 from hasim.linux.process import CONT, STOP, kill
 from hasim.linux.programs.command import command, getopt
 from hasim.linux.programs.machine_context import MachineContext
@@ -36,13 +36,13 @@ def _named(context: MachineContext, rest: Sequence[str]) -> str:
     """The domain in the first operand. Raises DomainError if there is none of that name."""
     if not rest:
         raise DomainError("command requires <domain> option")
-    if not definition(context.machine, rest[0]) and process_of(context.machine, rest[0]) is None:
+    if not get_definition(context.machine, rest[0]) and find_process(context.machine, rest[0]) is None:
         raise DomainError(f"failed to get domain '{rest[0]}'")
     return rest[0]
 
 
 def _list(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
-    running = [str(one.data["domain"]) for one in libvirt.domains(context.machine)]
+    running = [str(one.data["domain"]) for one in libvirt.list_domains(context.machine)]
     folder = context.tree.listdir(DEFINED) if context.tree.is_dir(DEFINED) else []
     known = [name.removesuffix(".xml") for name in folder if name.endswith(".xml")]
     rows = [(str(number), name, "running") for number, name in enumerate(running, 1)]
@@ -58,40 +58,40 @@ def _list(context: MachineContext, rest: Sequence[str], options: frozenset[str])
 
 def _start(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
     name = _named(context, rest)
-    if process_of(context.machine, name) is not None:
+    if find_process(context.machine, name) is not None:
         raise DomainError("Domain is already active")
-    libvirt.start(context.stage, context.node, definition(context.machine, name))
+    libvirt.start(context.stage, context.node, get_definition(context.machine, name))
     context.out(f"Domain '{name}' started\n\n")
 
 
 def _create(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
-    text = context.tree.read(context.path(rest[0] if rest else ""))
+    text = context.tree.read(context.resolve_path(rest[0] if rest else ""))
     libvirt.start(context.stage, context.node, text)
-    context.out(f"Domain '{libvirt.name_in(text)}' created from {rest[0]}\n\n")
+    context.out(f"Domain '{libvirt.parse_name(text)}' created from {rest[0]}\n\n")
 
 
 def _define(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
-    name = libvirt.define(context.stage, context.node, context.tree.read(context.path(rest[0] if rest else "")))
+    name = libvirt.define(context.stage, context.node, context.tree.read(context.resolve_path(rest[0] if rest else "")))
     context.out(f"Domain '{name}' defined from {rest[0]}\n\n")
 
 
 def _undefine(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
     name = _named(context, rest)
-    if definition(context.machine, name):
+    if get_definition(context.machine, name):
         context.stage.machines[context.node] = context.machine.without_file(f"{DEFINED}/{name}.xml")
     context.out(f"Domain '{name}' has been undefined\n\n")
 
 
 def _active(context: MachineContext, rest: Sequence[str]) -> str:
     name = _named(context, rest)
-    if process_of(context.machine, name) is None:
+    if find_process(context.machine, name) is None:
         raise DomainError("Requested operation is not valid: domain is not running")
     return name
 
 
 def _shutdown(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
     name = _active(context, rest)
-    context.stage.after(libvirt.SHUTDOWN, "domain-shutdown", context.node, name=name)
+    context.stage.schedule(libvirt.SHUTDOWN, "domain-shutdown", context.node, name=name)
     context.out(f"Domain '{name}' is being shutdown\n\n")
 
 
@@ -110,21 +110,21 @@ def _resume(context: MachineContext, rest: Sequence[str], options: frozenset[str
 
 
 def _signal(context: MachineContext, name: str, signal: int) -> None:
-    process = process_of(context.machine, name)
+    process = find_process(context.machine, name)
     if process is not None:
         kill(context.stage, context.node, process.pid, signal)
     context.out(f"Domain '{name}' {'suspended' if signal == STOP else 'resumed'}\n\n")
 
 
 def _state(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
-    process = process_of(context.machine, _named(context, rest))
+    process = find_process(context.machine, _named(context, rest))
     context.out(f"{'shut off' if process is None else 'paused' if process.stopped else 'running'}\n\n")
 
 
 def _dump(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
     name = _named(context, rest)
-    process = process_of(context.machine, name)
-    context.out(definition(context.machine, name) or str(process.data["xml"] if process else ""))
+    process = find_process(context.machine, name)
+    context.out(get_definition(context.machine, name) or str(process.data["xml"] if process else ""))
 
 
 def _migrate(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:

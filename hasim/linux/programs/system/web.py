@@ -4,26 +4,26 @@ from __future__ import annotations
 
 import re
 
-from hasim.linux.programs.command import Given, UsageFault, command, getopt, path_of
+from hasim.linux.programs.command import CommandUsageError, ParsedOptions, command, getopt, resolve_operand
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.reachability import NoAnswer, http_get, resolve
-from hasim.linux.services.http_responses import Response
+from hasim.linux.reachability import ConnectFailure, http_get, resolve
+from hasim.linux.services.http_responses import HttpResponse
 
 _URL = re.compile(r"(?:(\w+)://)?([^/:?#]+)(?::(\d+))?([/?][^#]*)?")
 _NO_ROUTE_SECONDS = 3.0
 
 
-def _fetch(context: MachineContext, url: str) -> tuple[str, int, Response | NoAnswer | None]:
+def _fetch(context: MachineContext, url: str) -> tuple[str, int, HttpResponse | ConnectFailure | None]:
     """The host and port of a URL, and the response from there or why there is none; None for an unknown host name."""
     match = _URL.fullmatch(url)
     if match is None or (match[1] or "http") != "http":
-        raise UsageFault(f"hasim does not model this: fetching {url}", 3)
+        raise CommandUsageError(f"hasim does not model this: fetching {url}", 3)
     host, port, path = match[2], int(match[3] or 80), match[4] or "/"
     address = resolve(context.stage, context.node, host)
     if address is None:
         return host, port, None
     answer = http_get(context.stage, context.node, address, port, path if path.startswith("/") else "/" + path)
-    if answer is NoAnswer.NO_ROUTE:
+    if answer is ConnectFailure.NO_ROUTE:
         context.wait(_NO_ROUTE_SECONDS)
     return host, port, answer
 
@@ -47,21 +47,21 @@ def curl(context: MachineContext, arguments: list[str]) -> int:
     )
     given = getopt("curl", arguments, "sSfIio:w:m:", long, idle=_CURL_IDLE, refused=_CURL_REFUSED, status=2)
     if not given.operands:
-        raise UsageFault("curl: try 'curl --help' or 'curl --manual' for more information", 2)
+        raise CommandUsageError("curl: try 'curl --help' or 'curl --manual' for more information", 2)
     status = 0
     for url in given.operands:
         status = _curl_one(context, given, url)
     return status
 
 
-def _curl_one(context: MachineContext, given: Given, url: str) -> int:
+def _curl_one(context: MachineContext, given: ParsedOptions, url: str) -> int:
     quiet = given.has("s", "silent") and not given.has("S", "show-error")
     host, port, answer = _fetch(context, url)
-    if answer is None or isinstance(answer, NoAnswer) or not answer.status:
+    if answer is None or isinstance(answer, ConnectFailure) or not answer.status:
         code, text = _curl_trouble(context, given, host, port, answer)
         if not quiet:
             context.err(f"curl: ({code}) {text}\n")
-        if form := given.value("w") or given.value("write-out"):
+        if form := given.get("w") or given.get("write-out"):
             context.out(_write_out(form, 0, 0))
         return code
     failed = answer.status >= 400 and given.has("f", "fail")
@@ -74,12 +74,12 @@ def _curl_one(context: MachineContext, given: Given, url: str) -> int:
         text += f"Content-Type: {answer.kind}\r\n\r\n"
     if not given.has("I", "head") and not failed:
         text += answer.body
-    output = given.value("o") or given.value("output")
+    output = given.get("o") or given.get("output")
     if output:
-        context.files.write(path_of(context, output), text)
+        context.files.write(resolve_operand(context, output), text)
     else:
         context.out(text)
-    if form := given.value("w") or given.value("write-out"):
+    if form := given.get("w") or given.get("write-out"):
         context.out(_write_out(form, answer.status, len(answer.body.encode())))
     return 22 if failed else 0
 
@@ -90,16 +90,16 @@ def _write_out(form: str, status: int, size: int) -> str:
 
 
 def _curl_trouble(
-    context: MachineContext, given: Given, host: str, port: int, answer: Response | NoAnswer | None
+    context: MachineContext, given: ParsedOptions, host: str, port: int, answer: HttpResponse | ConnectFailure | None
 ) -> tuple[int, str]:
     if answer is None:
         unknown = "; Unknown error" if context.dialect.has_centos_7_programs else ""
         return 6, f"Could not resolve host: {host}{unknown}"
-    if isinstance(answer, NoAnswer):
+    if isinstance(answer, ConnectFailure):
         if context.dialect.has_centos_7_programs:
             return 7, f"Failed connect to {host}:{port}; {answer}"
         return 7, f"Failed to connect to {host} port {port}: {answer}"
-    seconds = float(given.value("m") or given.value("max-time") or 60)
+    seconds = float(given.get("m") or given.get("max-time") or 60)
     context.wait(seconds)
     return 28, f"Operation timed out after {round(seconds * 1000)} milliseconds with 0 bytes received"
 
@@ -110,20 +110,20 @@ def wget(context: MachineContext, arguments: list[str]) -> int:
     long = ("quiet", "output-document=", "spider", "timeout=")
     given = getopt("wget", arguments, "qO:T:", long, idle="t= tries= no-check-certificate", refused="S n v no-verbose")
     if not given.operands:
-        raise UsageFault("wget: missing URL\nUsage: wget [OPTION]... [URL]...")
+        raise CommandUsageError("wget: missing URL\nUsage: wget [OPTION]... [URL]...")
     url = given.operands[0]
     quiet = given.has("q", "quiet")
     host, port, answer = _fetch(context, url)
-    if answer is None or isinstance(answer, NoAnswer) or not answer.status:
+    if answer is None or isinstance(answer, ConnectFailure) or not answer.status:
         reason = (
             "unable to resolve host address"
             if answer is None
             else str(answer)
-            if isinstance(answer, NoAnswer)
+            if isinstance(answer, ConnectFailure)
             else "timed out"
         )
         if reason == "timed out":
-            context.wait(float(given.value("T") or given.value("timeout") or 60))
+            context.wait(float(given.get("T") or given.get("timeout") or 60))
         if not quiet:
             context.err(f"wget: {host}:{port}: failed: {reason}.\n")
         return 4
@@ -135,17 +135,15 @@ def wget(context: MachineContext, arguments: list[str]) -> int:
     return 0
 
 
-def _save(context: MachineContext, given: Given, url: str, body: str, quiet: bool) -> None:
+def _save(context: MachineContext, given: ParsedOptions, url: str, body: str, quiet: bool) -> None:
     name = (
-        given.value("O")
-        or given.value("output-document")
-        or url.partition("://")[2].partition("/")[2].rpartition("/")[2]
+        given.get("O") or given.get("output-document") or url.partition("://")[2].partition("/")[2].rpartition("/")[2]
     )
     if "spider" in given:
         return
     if name == "-":
         context.out(body)
         return
-    context.files.write(path_of(context, name or "index.html"), body)
+    context.files.write(resolve_operand(context, name or "index.html"), body)
     if not quiet:
         context.err(f"'{name or 'index.html'}' saved [{len(body.encode())}/{len(body.encode())}]\n")

@@ -6,9 +6,9 @@ from collections.abc import Callable, Sequence
 from fnmatch import fnmatchcase
 
 from hasim.linux.packages import manager
-from hasim.linux.packages.catalog import catalog
-from hasim.linux.packages.manager import MissingDependency, Package, Transaction
-from hasim.linux.programs.command import Given, UsageFault, command, getopt, path_of
+from hasim.linux.packages.catalog import get_catalog
+from hasim.linux.packages.manager import InstallTransaction, MissingDependencyError, RpmPackage
+from hasim.linux.programs.command import CommandUsageError, ParsedOptions, command, getopt, resolve_operand
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.services import systemd
 
@@ -31,7 +31,9 @@ def yum(context: MachineContext, arguments: list[str]) -> int:
     verb, *names = given.operands or ["help"]
     action = _VERBS.get(verb)
     if action is None:
-        raise UsageFault(f"Loaded plugins: fastestmirror\nNo such command: {verb}. Please use /usr/bin/yum --help")
+        raise CommandUsageError(
+            f"Loaded plugins: fastestmirror\nNo such command: {verb}. Please use /usr/bin/yum --help"
+        )
     context.out("Loaded plugins: fastestmirror\n")
     try:
         return action(context, given, names)
@@ -43,11 +45,11 @@ def yum(context: MachineContext, arguments: list[str]) -> int:
 # -- installing ----------------------------------------------------------------------------------------------------
 
 
-def _install(context: MachineContext, given: Given, names: list[str]) -> int:
+def _install(context: MachineContext, given: ParsedOptions, names: list[str]) -> int:
     if not names:
-        raise UsageFault("Error: Need to pass a list of pkgs to install")
-    everything = catalog(context.machine.dialect)
-    wanted: list[Package] = []
+        raise CommandUsageError("Error: Need to pass a list of pkgs to install")
+    everything = get_catalog(context.machine.dialect)
+    wanted: list[RpmPackage] = []
     for name in names:
         wanted += _wanted(context, everything, name)
     if not wanted:
@@ -59,15 +61,15 @@ def _install(context: MachineContext, given: Given, names: list[str]) -> int:
     context.out("Resolving Dependencies\n--> Running transaction check\n")
     try:
         transaction = manager.resolve(context.machine, everything, wanted)
-    except MissingDependency as missing:
+    except MissingDependencyError as missing:
         return _unresolved(context, missing)
     _resolution(context, transaction)
     return _carry_out(context, given, transaction)
 
 
-def _wanted(context: MachineContext, everything: Sequence[Package], name: str) -> list[Package]:
+def _wanted(context: MachineContext, everything: Sequence[RpmPackage], name: str) -> list[RpmPackage]:
     """The packages that an argument asks for: that in an RPM file, or the newest candidates for a name or pattern."""
-    if name.endswith(".rpm") and context.tree.is_file(path_of(context, name)):
+    if name.endswith(".rpm") and context.tree.is_file(resolve_operand(context, name)):
         return _from_file(context, everything, name)
     offered = _candidates(context, everything, name)
     if not offered:
@@ -83,17 +85,17 @@ def _wanted(context: MachineContext, everything: Sequence[Package], name: str) -
     return [each for each in offered if each not in installed]
 
 
-def _candidates(context: MachineContext, everything: Sequence[Package], name: str) -> list[Package]:
+def _candidates(context: MachineContext, everything: Sequence[RpmPackage], name: str) -> list[RpmPackage]:
     """The newest candidate for each package that a name or pattern matches."""
     names = [name]
     if any(char in name for char in "*?["):
         names = sorted({each.name for each in everything if fnmatchcase(each.name, name)})
-    found = (manager.candidates(context.machine, everything, each)[:1] for each in names)
+    found = (manager.find_candidates(context.machine, everything, each)[:1] for each in names)
     return [package for each in found for package in each]
 
 
-def _from_file(context: MachineContext, everything: Sequence[Package], name: str) -> list[Package]:
-    package = manager.read_rpm(context.tree.read(path_of(context, name)), everything)
+def _from_file(context: MachineContext, everything: Sequence[RpmPackage], name: str) -> list[RpmPackage]:
+    package = manager.read_rpm(context.tree.read(resolve_operand(context, name)), everything)
     if package is None:
         context.err(f"Cannot open: {name}. Skipping.\n")
         return []
@@ -110,15 +112,15 @@ def _already(context: MachineContext, names: list[str]) -> bool:
     return any(each.name in context.machine.packages for name in names for each in _named(context, name))
 
 
-def _named(context: MachineContext, name: str) -> list[Package]:
-    everything = catalog(context.machine.dialect)
-    if name.endswith(".rpm") and context.tree.is_file(path_of(context, name)):
-        found = manager.read_rpm(context.tree.read(path_of(context, name)), everything)
+def _named(context: MachineContext, name: str) -> list[RpmPackage]:
+    everything = get_catalog(context.machine.dialect)
+    if name.endswith(".rpm") and context.tree.is_file(resolve_operand(context, name)):
+        found = manager.read_rpm(context.tree.read(resolve_operand(context, name)), everything)
         return [found] if found else []
     return [each for each in everything if each.name == name]
 
 
-def _unresolved(context: MachineContext, missing: MissingDependency) -> int:
+def _unresolved(context: MachineContext, missing: MissingDependencyError) -> int:
     package = missing.wanting
     context.out("--> Finished Dependency Resolution\n")
     context.err(f"Error: Package: {package.full_name} ({package.repository})\n           Requires: {missing.needed}\n")
@@ -126,7 +128,7 @@ def _unresolved(context: MachineContext, missing: MissingDependency) -> int:
     return 1
 
 
-def _resolution(context: MachineContext, transaction: Transaction) -> None:
+def _resolution(context: MachineContext, transaction: InstallTransaction) -> None:
     for package in transaction.wanted:
         context.out(f"---> Package {package.name}.{package.arch} 0:{package.version} will be installed\n")
     for package in transaction.needed:
@@ -135,11 +137,11 @@ def _resolution(context: MachineContext, transaction: Transaction) -> None:
     context.out("--> Finished Dependency Resolution\n\nDependencies Resolved\n\n")
 
 
-def _source(context: MachineContext, package: Package) -> str:
+def _source(context: MachineContext, package: RpmPackage) -> str:
     return f"/{package.full_name}" if package.repository == "file" else package.repository
 
 
-def _table(context: MachineContext, title: str, chosen: Sequence[Package]) -> None:
+def _table(context: MachineContext, title: str, chosen: Sequence[RpmPackage]) -> None:
     if not chosen:
         return
     context.out(f"{title}\n")
@@ -150,7 +152,7 @@ def _table(context: MachineContext, title: str, chosen: Sequence[Package]) -> No
         )
 
 
-def _confirmed(context: MachineContext, given: Given) -> bool:
+def _confirmed(context: MachineContext, given: ParsedOptions) -> bool:
     if given.has("y", "assumeyes"):
         return True
     context.out("Is this ok [y/d/N]: ")
@@ -160,7 +162,7 @@ def _confirmed(context: MachineContext, given: Given) -> bool:
     return False
 
 
-def _carry_out(context: MachineContext, given: Given, transaction: Transaction) -> int:
+def _carry_out(context: MachineContext, given: ParsedOptions, transaction: InstallTransaction) -> int:
     line = "=" * _WIDTH
     head = f" {'Package':<24} {'Arch':<8} {'Version':<20} {'Repository':<14} {'Size':>8}"
     context.out(f"{line}\n{head}\n{line}\n")
@@ -180,11 +182,11 @@ def _carry_out(context: MachineContext, given: Given, transaction: Transaction) 
     return 0
 
 
-def _run(context: MachineContext, transaction: Transaction) -> None:
+def _run(context: MachineContext, transaction: InstallTransaction) -> None:
     total = len(transaction.all)
     for number, package in enumerate(transaction.all, 1):
         context.wait(_SECONDS_A_PACKAGE)
-        context.stage.machines[context.node] = manager.add(context.machine, package, context.now)
+        context.stage.machines[context.node] = manager.add_package(context.machine, package, context.now)
         _step(context, "Installing", package, number, total)
     systemd.reload(context.stage, context.node)
     for number, package in enumerate(transaction.all, 1):
@@ -192,11 +194,11 @@ def _run(context: MachineContext, transaction: Transaction) -> None:
     context.out("\n")
 
 
-def _step(context: MachineContext, verb: str, package: Package, number: int, total: int) -> None:
+def _step(context: MachineContext, verb: str, package: RpmPackage, number: int, total: int) -> None:
     context.out(f"  {verb} : {package.full_name:<54} {number:>3}/{total} \n")
 
 
-def _summary(context: MachineContext, title: str, chosen: Sequence[Package]) -> None:
+def _summary(context: MachineContext, title: str, chosen: Sequence[RpmPackage]) -> None:
     if chosen:
         context.out(f"{title}\n" + "".join(f"  {p.name}.{p.arch} 0:{p.version}\n" for p in chosen) + "\n")
 
@@ -204,7 +206,7 @@ def _summary(context: MachineContext, title: str, chosen: Sequence[Package]) -> 
 # -- removing ------------------------------------------------------------------------------------------------------
 
 
-def _remove(context: MachineContext, given: Given, names: list[str]) -> int:
+def _remove(context: MachineContext, given: ParsedOptions, names: list[str]) -> int:
     installed = {each.name: each for each in _installed(context)}
     chosen = [installed[name] for name in installed if any(fnmatchcase(name, pattern) for pattern in names)]
     for name in names:
@@ -229,7 +231,7 @@ def _remove(context: MachineContext, given: Given, names: list[str]) -> int:
     for number, package in enumerate(chosen, 1):
         context.wait(_SECONDS_A_PACKAGE)
         _stop_units(context, package)
-        context.stage.machines[context.node] = manager.drop(context.machine, package)
+        context.stage.machines[context.node] = manager.remove_package(context.machine, package)
         _step(context, "Erasing   ", package, number, len(chosen))
     systemd.reload(context.stage, context.node)
     context.out("\n")
@@ -238,10 +240,10 @@ def _remove(context: MachineContext, given: Given, names: list[str]) -> int:
     return 0
 
 
-def _stop_units(context: MachineContext, package: Package) -> None:
+def _stop_units(context: MachineContext, package: RpmPackage) -> None:
     for path in package.files:
         name = path.rpartition("/")[2]
-        if path.startswith("/usr/lib/systemd/system/") and context.machine.active(name):
+        if path.startswith("/usr/lib/systemd/system/") and context.machine.is_active(name):
             systemd.stop(context.stage, context.node, name)
             systemd.finish_jobs(context.stage, context.node, [name])
 
@@ -249,22 +251,22 @@ def _stop_units(context: MachineContext, package: Package) -> None:
 # -- asking --------------------------------------------------------------------------------------------------------
 
 
-def _installed(context: MachineContext) -> list[Package]:
+def _installed(context: MachineContext) -> list[RpmPackage]:
     held = context.machine.packages
-    return [each for each in catalog(context.machine.dialect) if held.get(each.name) == each.version]
+    return [each for each in get_catalog(context.machine.dialect) if held.get(each.name) == each.version]
 
 
-def _row(package: Package, source: str) -> str:
+def _row(package: RpmPackage, source: str) -> str:
     return f"{package.name + '.' + package.arch:<40} {package.version:<24} {source}\n"
 
 
-def _list(context: MachineContext, given: Given, names: list[str]) -> int:
+def _list(context: MachineContext, given: ParsedOptions, names: list[str]) -> int:
     kinds = [name for name in names if name in ("installed", "available", "all")]
     wanted = [name for name in names if name not in kinds]
     installed = _installed(context)
     available = _available(context)
 
-    def fits(package: Package) -> bool:
+    def fits(package: RpmPackage) -> bool:
         return not wanted or any(fnmatchcase(package.name, each) for each in wanted)
 
     shown = False
@@ -279,15 +281,15 @@ def _list(context: MachineContext, given: Given, names: list[str]) -> int:
     return int(not shown)
 
 
-def _available(context: MachineContext) -> list[Package]:
-    everything = catalog(context.machine.dialect)
+def _available(context: MachineContext) -> list[RpmPackage]:
+    everything = get_catalog(context.machine.dialect)
     held = context.machine.packages
     names = sorted({each.name for each in everything})
-    newest = [each for name in names for each in manager.candidates(context.machine, everything, name)[:1]]
+    newest = [each for name in names for each in manager.find_candidates(context.machine, everything, name)[:1]]
     return [each for each in newest if held.get(each.name) != each.version]
 
 
-def _info(context: MachineContext, given: Given, names: list[str]) -> int:
+def _info(context: MachineContext, given: ParsedOptions, names: list[str]) -> int:
     found = [each for each in (*_installed(context), *_available(context)) if each.name in names]
     for package in found:
         version, _, release = package.version.partition("-")
@@ -298,16 +300,16 @@ def _info(context: MachineContext, given: Given, names: list[str]) -> int:
     return int(not found)
 
 
-def _repolist(context: MachineContext, given: Given, names: list[str]) -> int:
-    everything = catalog(context.machine.dialect)
+def _repolist(context: MachineContext, given: ParsedOptions, names: list[str]) -> int:
+    everything = get_catalog(context.machine.dialect)
     context.out(f"{'repo id':<30} {'status':>8}\n")
-    for repository in manager.repositories(context.tree):
+    for repository in manager.list_repositories(context.tree):
         if repository.enabled:
-            context.out(f"{repository.name:<30} {sum(map(repository.offers, everything)):>8}\n")
+            context.out(f"{repository.name:<30} {sum(map(repository.has_package, everything)):>8}\n")
     return 0
 
 
-def _check_update(context: MachineContext, given: Given, names: list[str]) -> int:
+def _check_update(context: MachineContext, given: ParsedOptions, names: list[str]) -> int:
     newer = [
         each
         for each in _available(context)
@@ -319,18 +321,18 @@ def _check_update(context: MachineContext, given: Given, names: list[str]) -> in
         context.out("No packages marked for update\n")
         return 0
     context.out("Resolving Dependencies\n--> Running transaction check\n")
-    everything = catalog(context.machine.dialect)
+    everything = get_catalog(context.machine.dialect)
     transaction = manager.resolve(context.machine, everything, newer)
     _resolution(context, transaction)
     return _carry_out(context, given, transaction)
 
 
-def _nothing(context: MachineContext, given: Given, names: list[str]) -> int:
+def _nothing(context: MachineContext, given: ParsedOptions, names: list[str]) -> int:
     """Do nothing, for clean and makecache: there is no cache."""
     return 0
 
 
-_VERBS: dict[str, Callable[[MachineContext, Given, list[str]], int]] = {
+_VERBS: dict[str, Callable[[MachineContext, ParsedOptions, list[str]], int]] = {
     **dict.fromkeys(("install", "localinstall", "reinstall"), _install),
     **dict.fromkeys(("remove", "erase", "autoremove"), _remove),
     "list": _list,

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import re
 
-from hasim.linux.programs.command import UsageFault, command, getopt, lines_of, path_of, read
+from hasim.linux.programs.command import CommandUsageError, command, getopt, read, resolve_operand, split_lines
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.programs.text.awk_parser import Rule, parse_program
-from hasim.linux.programs.text.awk_runtime import Finish, NextRecord, Run
-from hasim.linux.programs.text.awk_values import AwkFault, InputText, truth
+from hasim.linux.programs.text.awk_parser import AwkRule, parse_program
+from hasim.linux.programs.text.awk_runtime import AwkRuntime, NextRecord, ProgramExit
+from hasim.linux.programs.text.awk_values import AwkError, InputText, is_true
 
 
 @command("awk", "gawk")
@@ -16,23 +16,23 @@ def awk(context: MachineContext, arguments: list[str]) -> int:
     """awk [-F SEPARATOR] [-v NAME=VALUE]... [-f FILE | PROGRAM] [FILE...]"""
     given = getopt("awk", arguments, "F:v:f:", status=2, permute=False)
     operands = list(given.operands)
-    if not given.value("f") and not operands:
-        raise UsageFault("Usage: awk [POSIX or GNU style options] -f progfile [--] file ...", 2)
-    source = context.tree.read(path_of(context, given.value("f"))) if given.value("f") else operands.pop(0)
-    run = Run(context.out)
+    if not given.get("f") and not operands:
+        raise CommandUsageError("Usage: awk [POSIX or GNU style options] -f progfile [--] file ...", 2)
+    source = context.tree.read(resolve_operand(context, given.get("f"))) if given.get("f") else operands.pop(0)
+    run = AwkRuntime(context.out)
     if "F" in given:
-        run.variables["FS"] = {"t": "\t"}.get(given.value("F"), given.value("F").replace("\\t", "\t"))
-    for each in given.values("v"):
+        run.variables["FS"] = {"t": "\t"}.get(given.get("F"), given.get("F").replace("\\t", "\t"))
+    for each in given.get_all("v"):
         name, _, value = each.partition("=")
         run.variables[name] = InputText(value.replace("\\n", "\n").replace("\\t", "\t"))
     try:
-        return _Work(context, run, parse_program(source)).go(operands)
-    except AwkFault as fault:
-        raise UsageFault(f"awk: {fault}", fault.status) from None
+        return _Interpreter(context, run, parse_program(source)).go(operands)
+    except AwkError as fault:
+        raise CommandUsageError(f"awk: {fault}", fault.status) from None
 
 
-class _Work:
-    def __init__(self, context: MachineContext, run: Run, rules: list[Rule]) -> None:
+class _Interpreter:
+    def __init__(self, context: MachineContext, run: AwkRuntime, rules: list[AwkRule]) -> None:
         self.context = context
         self.run = run
         self.rules = rules
@@ -48,11 +48,11 @@ class _Work:
             self._all("BEGIN")
             if any(rule.kind != "BEGIN" for rule in self.rules):
                 self._records(operands)
-        except Finish as end:
+        except ProgramExit as end:
             status = end.status
         try:
             self._all("END")
-        except Finish as end:
+        except ProgramExit as end:
             status = end.status or status
         return status
 
@@ -72,7 +72,7 @@ class _Work:
                 self.run.variables[name] = InputText(value)
                 continue
             self.run.variables["FILENAME"] = "" if each == "-" else each
-            for number, line in enumerate(lines_of(self._text(each)), 1):
+            for number, line in enumerate(split_lines(self._text(each)), 1):
                 count += 1
                 self.run.variables.update(NR=float(count), FNR=float(number))
                 self.run.read(line)
@@ -82,7 +82,7 @@ class _Work:
         try:
             return self.context.stdin if operand == "-" else read(self.context, operand)
         except OSError as error:
-            raise AwkFault(f"fatal: cannot open file `{operand}' for reading: {error.strerror}") from None
+            raise AwkError(f"fatal: cannot open file `{operand}' for reading: {error.strerror}") from None
 
     def _record(self) -> None:
         try:
@@ -92,15 +92,15 @@ class _Work:
         except NextRecord:
             pass
 
-    def _selected(self, index: int, rule: Rule) -> bool:
+    def _selected(self, index: int, rule: AwkRule) -> bool:
         if rule.first is None:
             return True
         if rule.last is None:
-            return truth(rule.first(self.run))
+            return is_true(rule.first(self.run))
         if index not in self.inside:
-            if not truth(rule.first(self.run)):
+            if not is_true(rule.first(self.run)):
                 return False
             self.inside.add(index)
-        if truth(rule.last(self.run)):
+        if is_true(rule.last(self.run)):
             self.inside.discard(index)
         return True

@@ -8,9 +8,9 @@ from collections.abc import Callable
 from hasim.linux.programs.text import awk_operations as forms
 from hasim.linux.programs.text import awk_runtime
 from hasim.linux.programs.text.awk_operations import Expression
-from hasim.linux.programs.text.awk_runtime import Run
-from hasim.linux.programs.text.awk_tokens import WORDS, TokenReader
-from hasim.linux.programs.text.awk_values import AwkFault, InputText, Value, number, text, truth
+from hasim.linux.programs.text.awk_runtime import AwkRuntime
+from hasim.linux.programs.text.awk_tokens import WORDS, AwkTokenReader
+from hasim.linux.programs.text.awk_values import AwkError, InputText, Value, is_true, to_number, to_string
 
 _ESCAPES = {"n": "\n", "t": "\t", "r": "\r", '"': '"', "\\": "\\", "/": "/"}
 _FUNCTIONS = frozenset(
@@ -25,7 +25,7 @@ _UNKNOWN = frozenset(
 )
 
 
-class ExpressionReader(TokenReader):
+class AwkExpressionParser(AwkTokenReader):
     """Parses expressions.
 
     While ``no_greater`` is set, ``>`` is not a comparison but a redirection, as in print.
@@ -43,9 +43,9 @@ class ExpressionReader(TokenReader):
         if self._text in ("=", "+=", "-=", "*=", "/=", "%=", "^="):
             operator = self._take(self._text)
             right = self._expression()
-            if not isinstance(left, forms.Place):
-                raise AwkFault("syntax error at source line 1: assignment to what is no variable")
-            return forms.assignment(left, operator[:-1], right)
+            if not isinstance(left, forms.AssignmentTarget):
+                raise AwkError("syntax error at source line 1: assignment to what is no variable")
+            return forms.build_assignment(left, operator[:-1], right)
         return left
 
     def _choice(self) -> Expression:
@@ -55,18 +55,18 @@ class ExpressionReader(TokenReader):
         yes = self._expression()
         self._need(":")
         no = self._expression()
-        return lambda run: yes(run) if truth(condition(run)) else no(run)
+        return lambda run: yes(run) if is_true(condition(run)) else no(run)
 
     def _either(self) -> Expression:
         left = self._both()
         while self._take("||"):
-            left = forms.logic(left, self._both(), True)
+            left = forms.build_logical(left, self._both(), True)
         return left
 
     def _both(self) -> Expression:
         left = self._membership()
         while self._take("&&"):
-            left = forms.logic(left, self._membership(), False)
+            left = forms.build_logical(left, self._membership(), False)
         return left
 
     def _membership(self) -> Expression:
@@ -75,13 +75,13 @@ class ExpressionReader(TokenReader):
             self.place += 1
             name = self._token.text
             self.place += 1
-            left = forms.member(left, name)
+            left = forms.build_membership(left, name)
         return left
 
     def _matching(self) -> Expression:
         left = self._comparison()
         while operator := self._take("~", "!~"):
-            left = forms.matching(left, self._comparison_pattern(), operator == "!~")
+            left = forms.build_match(left, self._comparison_pattern(), operator == "!~")
         return left
 
     def _comparison_pattern(self) -> Expression:
@@ -95,7 +95,7 @@ class ExpressionReader(TokenReader):
         left = self._concatenation()
         operators = ("<", "<=", "==", "!=", ">=") if self.no_greater else ("<", "<=", "==", "!=", ">=", ">")
         if operator := self._take(*operators):
-            return forms.comparison(operator, left, self._concatenation())
+            return forms.build_comparison(operator, left, self._concatenation())
         return left
 
     def _concatenation(self) -> Expression:
@@ -111,13 +111,13 @@ class ExpressionReader(TokenReader):
     def _sum(self) -> Expression:
         left = self._product()
         while operator := self._take("+", "-"):
-            left = forms.arithmetic(operator, left, self._product())
+            left = forms.build_arithmetic(operator, left, self._product())
         return left
 
     def _product(self) -> Expression:
         left = self._unary()
         while operator := self._take("*", "/", "%"):
-            left = forms.arithmetic(operator, left, self._unary())
+            left = forms.build_arithmetic(operator, left, self._unary())
         return left
 
     def _unary(self) -> Expression:
@@ -125,20 +125,20 @@ class ExpressionReader(TokenReader):
         if operator:
             value = self._unary()
             if operator == "!":
-                return lambda run: float(not truth(value(run)))
-            return lambda run: -number(value(run)) if operator == "-" else number(value(run))
+                return lambda run: float(not is_true(value(run)))
+            return lambda run: -to_number(value(run)) if operator == "-" else to_number(value(run))
         left = self._postfix()
         if self._take("^"):
-            return forms.arithmetic("^", left, self._unary())
+            return forms.build_arithmetic("^", left, self._unary())
         return left
 
     def _postfix(self) -> Expression:
         if operator := self._take("++", "--"):
             place = self._postfix()
-            return forms.increment(place, 1 if operator == "++" else -1, before=True)
+            return forms.build_increment(place, 1 if operator == "++" else -1, before=True)
         value = self._primary()
-        if isinstance(value, forms.Place) and (operator := self._take("++", "--")):
-            return forms.increment(value, 1 if operator == "++" else -1, before=False)
+        if isinstance(value, forms.AssignmentTarget) and (operator := self._take("++", "--")):
+            return forms.build_increment(value, 1 if operator == "++" else -1, before=False)
         return value
 
     def _primary(self) -> Expression:
@@ -151,21 +151,22 @@ class ExpressionReader(TokenReader):
             plain = re.sub(r"\\(.)", lambda m: _ESCAPES.get(m[1], "\\" + m[1]), token.text[1:-1], flags=re.DOTALL)
             return lambda run: plain
         if token.kind == "regex":
-            return lambda run: float(run.pattern(token.text).found_in(text(run.get(0))))
+            return lambda run: float(run.compile_regex(token.text).is_found_in(to_string(run.get(0))))
         if token.text == "$":
             index = self._dollar()
-            return forms.Place(
-                lambda run: run.get(int(number(index(run)))), lambda run, value: run.put(int(number(index(run))), value)
+            return forms.AssignmentTarget(
+                lambda run: run.get(int(to_number(index(run)))),
+                lambda run, value: run.put(int(to_number(index(run))), value),
             )
         if token.text == "(":
             return self._parenthesis()
         if token.kind == "name" and token.text not in WORDS:
             return self._named(token.text)
-        raise AwkFault(f"syntax error at source line 1 near {token.text or 'end of program'}")
+        raise AwkError(f"syntax error at source line 1 near {token.text or 'end of program'}")
 
     def _dollar(self) -> Expression:
         if operator := self._take("++", "--"):
-            return forms.increment(self._primary(), 1 if operator == "++" else -1, before=True)
+            return forms.build_increment(self._primary(), 1 if operator == "++" else -1, before=True)
         return self._primary()
 
     def _parenthesis(self) -> Expression:
@@ -177,26 +178,26 @@ class ExpressionReader(TokenReader):
 
     def _named(self, name: str) -> Expression:
         if name in _UNKNOWN:
-            raise AwkFault(f"hasim does not model awk's {name}", 3)
+            raise AwkError(f"hasim does not model awk's {name}", 3)
         if name in _FUNCTIONS:
             return self._function(name)
         if self._take("["):
             key = self._subscript()
-            return forms.Place(
-                lambda run: run.array(name).setdefault(key(run), ""),
-                lambda run, value: run.array(name).__setitem__(key(run), value),
+            return forms.AssignmentTarget(
+                lambda run: run.get_array(name).setdefault(key(run), ""),
+                lambda run, value: run.get_array(name).__setitem__(key(run), value),
             )
         if self._text == "(":
-            raise AwkFault(f"calling undefined function {name}")
-        return forms.Place(
+            raise AwkError(f"calling undefined function {name}")
+        return forms.AssignmentTarget(
             lambda run: run.variables.get(name, InputText("")),
             lambda run, value: run.variables.__setitem__(name, value),
         )
 
-    def _subscript(self) -> Callable[[Run], str]:
+    def _subscript(self) -> Callable[[AwkRuntime], str]:
         keys = self._list()
         self._need("]")
-        return lambda run: text(run.variables["SUBSEP"]).join(text(each(run)) for each in keys)
+        return lambda run: to_string(run.variables["SUBSEP"]).join(to_string(each(run)) for each in keys)
 
     def _function(self, name: str) -> Expression:
         if not self._take("("):
@@ -224,12 +225,12 @@ class ExpressionReader(TokenReader):
         target = (
             self._expression()
             if self._take(",")
-            else forms.Place(lambda run: run.get(0), lambda run, value: run.put(0, value))
+            else forms.AssignmentTarget(lambda run: run.get(0), lambda run, value: run.put(0, value))
         )
         self._need(")")
-        if not isinstance(target, forms.Place):
-            raise AwkFault(f"syntax error at source line 1: {name} into what is no variable")
-        return forms.substitution(pattern, replacement, target, name == "gsub")
+        if not isinstance(target, forms.AssignmentTarget):
+            raise AwkError(f"syntax error at source line 1: {name} into what is no variable")
+        return forms.build_substitution(pattern, replacement, target, name == "gsub")
 
     def _split(self) -> Expression:
         source = self._expression()
@@ -239,8 +240,8 @@ class ExpressionReader(TokenReader):
         separator: Expression = self._argument() if self._take(",") else lambda run: run.variables["FS"]
         self._need(")")
 
-        def split(run: Run) -> Value:
-            parts = run.split(text(source(run)), text(separator(run)))
+        def split(run: AwkRuntime) -> Value:
+            parts = run.split(to_string(source(run)), to_string(separator(run)))
             run.arrays[name] = {str(index): InputText(part) for index, part in enumerate(parts, 1)}
             return float(len(parts))
 

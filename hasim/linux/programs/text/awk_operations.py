@@ -5,24 +5,33 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.linux.execution_budget import spend
-from hasim.linux.programs.text.awk_runtime import Leave, Run, substitute
-from hasim.linux.programs.text.awk_values import AwkFault, InputText, Value, compare, number, power, text, truth
+from hasim.linux.programs.text.awk_runtime import AwkRuntime, LoopExit, substitute
+from hasim.linux.programs.text.awk_values import (
+    AwkError,
+    InputText,
+    Value,
+    compare,
+    is_true,
+    power,
+    to_number,
+    to_string,
+)
 
 _STATEMENT = 2
 """The steps of the budget that a statement costs."""
 
-Expression = Callable[[Run], Value]
-Statement = Callable[[Run], None]
+Expression = Callable[[AwkRuntime], Value]
+Statement = Callable[[AwkRuntime], None]
 
 
-class Place:
+class AssignmentTarget:
     """An expression that can be assigned to: a variable, field or element of an array."""
 
-    def __init__(self, get: Expression, put: Callable[[Run, Value], None]) -> None:
+    def __init__(self, get: Expression, put: Callable[[AwkRuntime, Value], None]) -> None:
         self.get = get
         self.put = put
 
-    def __call__(self, run: Run) -> Value:
+    def __call__(self, run: AwkRuntime) -> Value:
         return self.get(run)
 
 
@@ -30,20 +39,20 @@ def discard(value: object) -> None:
     """Ignore a value, for an expression that is used as a statement."""
 
 
-def print_record(run: Run) -> None:
+def print_record(run: AwkRuntime) -> None:
     """The statement ``print`` without arguments."""
-    run.out(text(run.get(0)) + text(run.variables["ORS"]))
+    run.out(to_string(run.get(0)) + to_string(run.variables["ORS"]))
 
 
-def joined(run: Run, parts: list[str]) -> str:
+def format_output(run: AwkRuntime, parts: list[str]) -> str:
     """The line that print writes for these texts."""
-    return text(run.variables["OFS"]).join(parts) + text(run.variables["ORS"])
+    return to_string(run.variables["OFS"]).join(parts) + to_string(run.variables["ORS"])
 
 
-def sequence(body: list[Statement]) -> Statement:
+def build_sequence(body: list[Statement]) -> Statement:
     """A statement that runs the statements in order."""
 
-    def statement(run: Run) -> None:
+    def statement(run: AwkRuntime) -> None:
         for each in body:
             spend(_STATEMENT)
             each(run)
@@ -51,16 +60,16 @@ def sequence(body: list[Statement]) -> Statement:
     return statement
 
 
-def raiser(make: Callable[[Run], Exception]) -> Statement:
+def build_jump(make: Callable[[AwkRuntime], Exception]) -> Statement:
     """A statement that raises an exception, for next, exit, break and continue."""
 
-    def statement(run: Run) -> None:
+    def statement(run: AwkRuntime) -> None:
         raise make(run)
 
     return statement
 
 
-def repeat(
+def build_loop(
     condition: Expression, body: Statement, step: Statement | None = None, *, body_first: bool = False
 ) -> Statement:
     """A loop that runs while a condition is true, with ``step`` after each pass.
@@ -68,14 +77,14 @@ def repeat(
     With ``body_first`` the condition is first looked at after the first pass, as in ``do``.
     """
 
-    def statement(run: Run) -> None:
+    def statement(run: AwkRuntime) -> None:
         unasked = body_first
-        while unasked or truth(condition(run)):
+        while unasked or is_true(condition(run)):
             unasked = False
             spend(_STATEMENT)
             try:
                 body(run)
-            except Leave as jump:
+            except LoopExit as jump:
                 if not jump.again:
                     return
             if step:
@@ -84,16 +93,16 @@ def repeat(
     return statement
 
 
-def for_each(name: str, array: str, body: Statement) -> Statement:
+def build_for_in(name: str, array: str, body: Statement) -> Statement:
     """The loop ``for (name in array)``."""
 
-    def statement(run: Run) -> None:
-        for key in list(run.array(array)):
+    def statement(run: AwkRuntime) -> None:
+        for key in list(run.get_array(array)):
             spend(_STATEMENT)
             run.variables[name] = InputText(key)
             try:
                 body(run)
-            except Leave as jump:
+            except LoopExit as jump:
                 if not jump.again:
                     return
 
@@ -103,7 +112,7 @@ def for_each(name: str, array: str, body: Statement) -> Statement:
 def calculate(operator: str, left: float, right: float) -> float:
     """The result of an arithmetic operator for two numbers."""
     if operator in ("/", "%") and right == 0:
-        raise AwkFault("fatal: division by zero attempted")
+        raise AwkError("fatal: division by zero attempted")
     if operator == "/":
         return left / right
     if operator == "%":
@@ -113,57 +122,57 @@ def calculate(operator: str, left: float, right: float) -> float:
     return left * right if operator == "*" else left + right if operator == "+" else left - right
 
 
-def arithmetic(operator: str, left: Expression, right: Expression) -> Expression:
+def build_arithmetic(operator: str, left: Expression, right: Expression) -> Expression:
     """An arithmetic operator between two expressions."""
-    return lambda run: calculate(operator, number(left(run)), number(right(run)))
+    return lambda run: calculate(operator, to_number(left(run)), to_number(right(run)))
 
 
-def assignment(place: Place, operator: str, right: Expression) -> Expression:
+def build_assignment(place: AssignmentTarget, operator: str, right: Expression) -> Expression:
     """An assignment: ``=`` for an empty ``operator``, otherwise ``+=`` and the like."""
 
-    def assign(run: Run) -> Value:
+    def assign(run: AwkRuntime) -> Value:
         value = right(run)
         if operator:
-            value = calculate(operator, number(place(run)), number(value))
+            value = calculate(operator, to_number(place(run)), to_number(value))
         place.put(run, value)
         return value
 
     return assign
 
 
-def increment(place: Expression, change: int, *, before: bool) -> Expression:
+def build_increment(place: Expression, change: int, *, before: bool) -> Expression:
     """``++`` or ``--``, before or after a variable."""
 
-    if not isinstance(place, Place):
-        raise AwkFault("syntax error at source line 1: ++ and -- need a variable")
+    if not isinstance(place, AssignmentTarget):
+        raise AwkError("syntax error at source line 1: ++ and -- need a variable")
 
-    def increment(run: Run) -> Value:
-        old = number(place(run))
+    def increment(run: AwkRuntime) -> Value:
+        old = to_number(place(run))
         place.put(run, old + change)
         return old + change if before else old
 
     return increment
 
 
-def logic(left: Expression, right: Expression, either: bool) -> Expression:
+def build_logical(left: Expression, right: Expression, either: bool) -> Expression:
     """``left && right`` or, with ``either``, ``left || right``."""
-    return lambda run: float(truth(right(run)) if truth(left(run)) != either else either)
+    return lambda run: float(is_true(right(run)) if is_true(left(run)) != either else either)
 
 
-def member(key: Expression, name: str) -> Expression:
+def build_membership(key: Expression, name: str) -> Expression:
     """The test ``key in name``."""
-    return lambda run: float(text(key(run)) in run.array(name))
+    return lambda run: float(to_string(key(run)) in run.get_array(name))
 
 
-def matching(left: Expression, pattern: Expression, negated: bool) -> Expression:
+def build_match(left: Expression, pattern: Expression, negated: bool) -> Expression:
     """The operator ``~`` or, with ``negated``, ``!~``."""
-    return lambda run: float(run.pattern(text(pattern(run))).found_in(text(left(run))) != negated)
+    return lambda run: float(run.compile_regex(to_string(pattern(run))).is_found_in(to_string(left(run))) != negated)
 
 
-def comparison(operator: str, left: Expression, right: Expression) -> Expression:
+def build_comparison(operator: str, left: Expression, right: Expression) -> Expression:
     """A comparison of two values."""
 
-    def holds(run: Run) -> Value:
+    def holds(run: AwkRuntime) -> Value:
         order = compare(left(run), right(run))
         results = {
             "<": order < 0,
@@ -181,19 +190,23 @@ def comparison(operator: str, left: Expression, right: Expression) -> Expression
 def join(left: Expression, right: Expression) -> Expression:
     """The concatenation of two texts."""
 
-    def both(run: Run) -> Value:
-        one, other = text(left(run)), text(right(run))
+    def both(run: AwkRuntime) -> Value:
+        one, other = to_string(left(run)), to_string(right(run))
         spend(1, len(one) + len(other))
         return one + other
 
     return both
 
 
-def substitution(pattern: Expression, replacement: Expression, target: Place, everywhere: bool) -> Expression:
+def build_substitution(
+    pattern: Expression, replacement: Expression, target: AssignmentTarget, everywhere: bool
+) -> Expression:
     """A call of sub or, with ``everywhere``, gsub."""
 
-    def change(run: Run) -> Value:
-        new, count = substitute(run, text(pattern(run)), text(replacement(run)), text(target(run)), everywhere)
+    def change(run: AwkRuntime) -> Value:
+        new, count = substitute(
+            run, to_string(pattern(run)), to_string(replacement(run)), to_string(target(run)), everywhere
+        )
         if count:
             target.put(run, new)
         return float(count)

@@ -5,15 +5,15 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from hasim.linux.programs.text import awk_operations as forms
-from hasim.linux.programs.text.awk_expressions import ExpressionReader
+from hasim.linux.programs.text.awk_expressions import AwkExpressionParser
 from hasim.linux.programs.text.awk_operations import Expression, Statement
-from hasim.linux.programs.text.awk_runtime import Finish, Leave, NextRecord
-from hasim.linux.programs.text.awk_tokens import tokens
-from hasim.linux.programs.text.awk_values import AwkFault, formatted, number, text, truth
+from hasim.linux.programs.text.awk_runtime import LoopExit, NextRecord, ProgramExit
+from hasim.linux.programs.text.awk_tokens import tokenize
+from hasim.linux.programs.text.awk_values import AwkError, format_printf, is_true, to_number, to_string
 
 
 @dataclass(frozen=True, slots=True)
-class Rule:
+class AwkRule:
     """A rule: its kind, its patterns and its action.
 
     The kind is BEGIN, END, "" for one pattern or none, or "range" for two patterns.
@@ -25,18 +25,18 @@ class Rule:
     action: Statement
 
 
-def parse_program(source: str) -> list[Rule]:
+def parse_program(source: str) -> list[AwkRule]:
     """The rules of a program; raises AwkFault."""
-    return _Parser(tokens(source)).rules()
+    return _Parser(tokenize(source)).rules()
 
 
-class _Parser(ExpressionReader):
+class _Parser(AwkExpressionParser):
     """``loops`` is the number of loops around the current statement; ``kind`` is the kind of the current rule."""
 
     loops = 0
     kind = ""
 
-    def rules(self) -> list[Rule]:
+    def rules(self) -> list[AwkRule]:
         found = []
         self._skip("\n", ";")
         while self._token.kind != "end":
@@ -44,17 +44,17 @@ class _Parser(ExpressionReader):
             self._skip("\n", ";")
         return found
 
-    def _rule(self) -> Rule:
+    def _rule(self) -> AwkRule:
         self.kind = self._take("BEGIN", "END")
         if self.kind:
-            return Rule(self.kind, None, None, self._block())
+            return AwkRule(self.kind, None, None, self._block())
         first = last = None
         if self._text != "{":
             first = self._expression()
             if self._take(","):
                 last = self._expression()
         action = self._block() if self._text == "{" else forms.print_record
-        return Rule("range" if last else "", first, last, action)
+        return AwkRule("range" if last else "", first, last, action)
 
     def _block(self) -> Statement:
         self._need("{")
@@ -63,7 +63,7 @@ class _Parser(ExpressionReader):
         while not self._take("}"):
             body.append(self._statement())
             self._skip("\n", ";")
-        return forms.sequence(body)
+        return forms.build_sequence(body)
 
     def _statement(self) -> Statement:
         self._skip("\n")
@@ -73,7 +73,7 @@ class _Parser(ExpressionReader):
         if word:
             return self._worded(word)
         if self._take(";"):
-            return forms.sequence([])
+            return forms.build_sequence([])
         value = self._expression()
         return lambda run: forms.discard(value(run))
 
@@ -82,7 +82,7 @@ class _Parser(ExpressionReader):
             return self._if()
         if word == "while":
             condition = self._condition()
-            return forms.repeat(condition, self._repeated())
+            return forms.build_loop(condition, self._repeated())
         if word == "do":
             return self._do()
         if word == "for":
@@ -93,15 +93,15 @@ class _Parser(ExpressionReader):
             return self._delete()
         if word == "exit":
             status = self._expression() if self._text not in ("}", ";", "\n") and self._token.kind != "end" else None
-            return forms.raiser(lambda run: Finish(int(number(status(run))) if status else 0))
+            return forms.build_jump(lambda run: ProgramExit(int(to_number(status(run))) if status else 0))
         if word == "next":
             if self.kind:
-                raise AwkFault(f"cmd. line:1: error: `next' used in {self.kind} action", 1)
-            return forms.raiser(lambda run: NextRecord())
+                raise AwkError(f"cmd. line:1: error: `next' used in {self.kind} action", 1)
+            return forms.build_jump(lambda run: NextRecord())
         if not self.loops:
             place = "a loop or switch" if word == "break" else "a loop"
-            raise AwkFault(f"cmd. line:1: error: `{word}' is not allowed outside {place}", 1)
-        return forms.raiser(lambda run: Leave(word == "continue"))
+            raise AwkError(f"cmd. line:1: error: `{word}' is not allowed outside {place}", 1)
+        return forms.build_jump(lambda run: LoopExit(word == "continue"))
 
     def _condition(self) -> Expression:
         self._need("(")
@@ -126,15 +126,15 @@ class _Parser(ExpressionReader):
         self._skip("\n", ";")
         if not self._take("else"):
             self.place = mark
-            return lambda run: yes(run) if truth(condition(run)) else None
+            return lambda run: yes(run) if is_true(condition(run)) else None
         no = self._body()
-        return lambda run: yes(run) if truth(condition(run)) else no(run)
+        return lambda run: yes(run) if is_true(condition(run)) else no(run)
 
     def _do(self) -> Statement:
         body = self._repeated()
         self._skip("\n", ";")
         self._need("while")
-        return forms.repeat(self._condition(), body, body_first=True)
+        return forms.build_loop(self._condition(), body, body_first=True)
 
     def _for(self) -> Statement:
         self._need("(")
@@ -142,18 +142,18 @@ class _Parser(ExpressionReader):
             name, array = self._token.text, self.tokens[self.place + 2].text
             self.place += 3
             self._need(")")
-            return forms.for_each(name, array, self._repeated())
+            return forms.build_for_in(name, array, self._repeated())
         start = self._simple(";")
         self._need(";")
         condition: Expression = self._expression() if self._text != ";" else lambda run: 1.0
         self._need(";")
         step = self._simple(")")
         self._need(")")
-        return forms.sequence([start, forms.repeat(condition, self._repeated(), step)])
+        return forms.build_sequence([start, forms.build_loop(condition, self._repeated(), step)])
 
     def _simple(self, end: str) -> Statement:
         if self._text == end:
-            return forms.sequence([])
+            return forms.build_sequence([])
         value = self._expression()
         return lambda run: forms.discard(value(run))
 
@@ -161,9 +161,9 @@ class _Parser(ExpressionReader):
         name = self._token.text
         self.place += 1
         if not self._take("["):
-            return lambda run: run.array(name).clear()
+            return lambda run: run.get_array(name).clear()
         key = self._subscript()
-        return lambda run: forms.discard(run.array(name).pop(key(run), ""))
+        return lambda run: forms.discard(run.get_array(name).pop(key(run), ""))
 
     def _print(self, word: str) -> Statement:
         self.no_greater = True
@@ -172,12 +172,12 @@ class _Parser(ExpressionReader):
             values = self._values()
         self.no_greater = False
         if self._text in ("|", ">"):
-            raise AwkFault("hasim does not model awk's output to files and programs", 3)
+            raise AwkError("hasim does not model awk's output to files and programs", 3)
         if word == "printf":
-            return lambda run: run.out(formatted(text(values[0](run)), [each(run) for each in values[1:]]))
+            return lambda run: run.out(format_printf(to_string(values[0](run)), [each(run) for each in values[1:]]))
         if not values:
             return forms.print_record
-        return lambda run: run.out(forms.joined(run, [text(each(run)) for each in values]))
+        return lambda run: run.out(forms.format_output(run, [to_string(each(run)) for each in values]))
 
     def _values(self) -> list[Expression]:
         """Parse the arguments of print: expressions separated by commas, which may all be in parentheses."""

@@ -7,16 +7,24 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from hasim.linux.execution_budget import spend
-from hasim.linux.posix_regex import AWK, Match, Pattern, PatternError
-from hasim.linux.programs.text.awk_values import AwkFault, InputText, Value, formatted, number, text, whole
-from hasim.linux.programs.text.regex import expression
+from hasim.linux.posix_regex import AWK, PatternError, PosixRegex, RegexMatch
+from hasim.linux.programs.text.awk_values import (
+    AwkError,
+    InputText,
+    Value,
+    format_printf,
+    to_number,
+    to_string,
+    truncate,
+)
+from hasim.linux.programs.text.regex import compile_regex
 
 
 class NextRecord(Exception):
     """``next`` ends the rules for the current record."""
 
 
-class Leave(Exception):
+class LoopExit(Exception):
     """``break`` or, with ``again``, ``continue`` in a loop."""
 
     def __init__(self, again: bool) -> None:
@@ -24,7 +32,7 @@ class Leave(Exception):
         self.again = again
 
 
-class Finish(Exception):
+class ProgramExit(Exception):
     """``exit`` ends the program with this status."""
 
     def __init__(self, status: int) -> None:
@@ -33,7 +41,7 @@ class Finish(Exception):
 
 
 @dataclass
-class Run:
+class AwkRuntime:
     """The state of a running program; ``out`` is called with what it prints.
 
     ``stale`` means that a field was changed, so that ``record`` has to be put together again.
@@ -51,7 +59,7 @@ class Run:
     def read(self, line: str) -> None:
         """Set the current record and split it into fields."""
         self.record, self.stale = line, False
-        self.fields = self.split(line, text(self.variables["FS"]))
+        self.fields = self.split(line, to_string(self.variables["FS"]))
         self.variables["NF"] = float(len(self.fields))
 
     def split(self, line: str, separator: str) -> list[str]:
@@ -66,57 +74,57 @@ class Run:
         if len(separator) == 1:
             return line.split(separator)
         parts, place = [], 0
-        for match in self.pattern(separator).matches(line):
+        for match in self.compile_regex(separator).find_all(line):
             if match.end > match.start:
                 parts.append(line[place : match.start])
                 place = match.end
         return [*parts, line[place:]]
 
-    def pattern(self, source: str) -> Pattern:
+    def compile_regex(self, source: str) -> PosixRegex:
         """A compiled regular expression; raises AwkFault if it is invalid."""
         try:
-            return expression(source, AWK)
+            return compile_regex(source, AWK)
         except PatternError as fault:
-            raise AwkFault(f"fatal: {fault}: /{source}/") from None
+            raise AwkError(f"fatal: {fault}: /{source}/") from None
 
     def get(self, index: int) -> Value:
         """The value of a field; field 0 is the whole record."""
         if index < 0:
-            raise AwkFault(f"fatal: attempt to access field {index}")
+            raise AwkError(f"fatal: attempt to access field {index}")
         if index == 0:
             if self.stale:
-                self.record, self.stale = text(self.variables["OFS"]).join(self.fields), False
+                self.record, self.stale = to_string(self.variables["OFS"]).join(self.fields), False
             return InputText(self.record)
         return InputText(self.fields[index - 1]) if index <= len(self.fields) else InputText("")
 
     def put(self, index: int, value: Value) -> None:
         """Set a field, or with index 0 the whole record."""
         if index == 0:
-            self.read(text(value))
+            self.read(to_string(value))
             return
         spend(1, 8 * max(index - len(self.fields), 0))
         self.fields += [""] * (index - len(self.fields))
-        self.fields[index - 1] = text(value)
+        self.fields[index - 1] = to_string(value)
         self.variables["NF"] = float(len(self.fields))
         self.stale = True
 
-    def array(self, name: str) -> dict[str, Value]:
+    def get_array(self, name: str) -> dict[str, Value]:
         """The array of that name, which is created if it is missing."""
         return self.arrays.setdefault(name, {})
 
 
-def substitute(run: Run, pattern: str, replacement: str, value: str, everywhere: bool) -> tuple[str, int]:
+def substitute(run: AwkRuntime, pattern: str, replacement: str, value: str, everywhere: bool) -> tuple[str, int]:
     """Replace matches as sub and gsub do; returns the new text and the number of replacements.
 
     ``&`` in the replacement is the text that was matched.
     """
 
-    def found(match: Match) -> str:
+    def found(match: RegexMatch) -> str:
         new = re.sub(r"\\\\|\\&|&", lambda m: {"\\\\": "\\", "\\&": "&"}.get(m[0], match.group()), replacement)
         spend(1, len(new))
         return new
 
-    return run.pattern(pattern).replace(value, found, most=0 if everywhere else 1)
+    return run.compile_regex(pattern).replace(value, found, most=0 if everywhere else 1)
 
 
 def _substr(value: str, start: float, length: float | None) -> str:
@@ -125,24 +133,24 @@ def _substr(value: str, start: float, length: float | None) -> str:
     return value[max(first - 1, 0) : max(last - 1, 0)]
 
 
-def call(run: Run, name: str, arguments: list[Value]) -> Value:
+def call(run: AwkRuntime, name: str, arguments: list[Value]) -> Value:
     """Call a built-in function that changes none of its arguments."""
-    texts = [text(each) for each in arguments]
+    texts = [to_string(each) for each in arguments]
     if name == "length":
-        return float(len(texts[0] if texts else text(run.get(0))))
+        return float(len(texts[0] if texts else to_string(run.get(0))))
     if name == "substr":
-        return _substr(texts[0], number(arguments[1]), number(arguments[2]) if len(arguments) > 2 else None)
+        return _substr(texts[0], to_number(arguments[1]), to_number(arguments[2]) if len(arguments) > 2 else None)
     if name == "index":
         return float(texts[0].find(texts[1]) + 1)
     if name in ("toupper", "tolower"):
         return texts[0].upper() if name == "toupper" else texts[0].lower()
     if name == "sprintf":
-        return formatted(texts[0], arguments[1:])
+        return format_printf(texts[0], arguments[1:])
     if name == "int":
-        return float(whole(number(arguments[0])))
+        return float(truncate(to_number(arguments[0])))
     if name == "match":
-        found = run.pattern(texts[1]).search(texts[0])
+        found = run.compile_regex(texts[1]).search(texts[0])
         run.variables["RSTART"] = float(found.start + 1) if found else 0.0
         run.variables["RLENGTH"] = float(found.end - found.start) if found else -1.0
         return run.variables["RSTART"]
-    raise AwkFault(f"hasim does not model awk's function {name}", 3)
+    raise AwkError(f"hasim does not model awk's function {name}", 3)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
-from hasim.linux.programs.text.awk_values import AwkFault
+from hasim.linux.programs.text.awk_values import AwkError
 
 _TOKEN = re.compile(
     r"""(?P<blank>[ \t\r]+|\\\n|\#[^\n]*)|(?P<number>\d+\.?\d*(?:[eE][-+]?\d+)?|\.\d+)|(?P<name>[A-Za-z_]\w*)
@@ -34,13 +34,13 @@ WORDS = frozenset(
 
 
 @dataclass(frozen=True, slots=True)
-class Token:
+class AwkToken:
     kind: str
     text: str
 
 
-def tokens(source: str) -> list[Token]:
-    found: list[Token] = []
+def tokenize(source: str) -> list[AwkToken]:
+    found: list[AwkToken] = []
     place = 0
     while place < len(source):
         before = found[-1] if found else None
@@ -48,22 +48,22 @@ def tokens(source: str) -> list[Token]:
         if source[place] == "/" and not value:
             match = re.compile(r"/((?:[^/\\\n]|\\.|\[[^\]]*\])*)/").match(source, place)
             if match is None:
-                raise AwkFault(f"unterminated regexp at source line 1\n source line: {source}")
-            found.append(Token("regex", match[1].replace("\\/", "/")))
+                raise AwkError(f"unterminated regexp at source line 1\n source line: {source}")
+            found.append(AwkToken("regex", match[1].replace("\\/", "/")))
         else:
             match = _TOKEN.match(source, place)
             if match is None:
-                raise AwkFault(f"syntax error at source line 1 near {source[place : place + 10]}")
+                raise AwkError(f"syntax error at source line 1 near {source[place : place + 10]}")
             if match.lastgroup != "blank":
-                found.append(Token(match.lastgroup or "", match[0]))
+                found.append(AwkToken(match.lastgroup or "", match[0]))
         place = match.end()
     return found
 
 
-class TokenReader:
+class AwkTokenReader:
     """Reads tokens with one token of look-ahead."""
 
-    def __init__(self, tokens: list[Token]) -> None:
+    def __init__(self, tokens: list[AwkToken]) -> None:
         self.tokens = tokens
         self.place = 0
         self.no_in = False
@@ -78,8 +78,8 @@ class TokenReader:
         return token.text if token.kind == "mark" or token.text in WORDS else ""
 
     @property
-    def _token(self) -> Token:
-        return self.tokens[self.place] if self.place < len(self.tokens) else Token("end", "")
+    def _token(self) -> AwkToken:
+        return self.tokens[self.place] if self.place < len(self.tokens) else AwkToken("end", "")
 
     def _take(self, *texts: str) -> str:
         if self._text in texts and self._token.kind != "end":
@@ -89,7 +89,7 @@ class TokenReader:
 
     def _need(self, wanted: str) -> None:
         if not self._take(wanted):
-            raise AwkFault(f"syntax error at source line 1 near {self._token.text or 'end of program'}")
+            raise AwkError(f"syntax error at source line 1 near {self._token.text or 'end of program'}")
 
     def _skip(self, *texts: str) -> None:
         while self._take(*texts):

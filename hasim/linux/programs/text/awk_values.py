@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 import re
 
-from hasim.linux.execution_budget import measure, spend
+from hasim.linux.execution_budget import measure_format, spend
 
 _NUMBER = re.compile(r"\s*[-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d+)?")
 
@@ -19,7 +19,7 @@ class InputText(str):
 Value = str | float
 
 
-class AwkFault(Exception):
+class AwkError(Exception):
     """An awk program that is invalid or, with ``status`` 3, uses something that is not simulated."""
 
     def __init__(self, text: str, status: int = 2) -> None:
@@ -27,7 +27,7 @@ class AwkFault(Exception):
         self.status = status
 
 
-def number(value: Value) -> float:
+def to_number(value: Value) -> float:
     """A value as a number; for a text, the number at its beginning, or 0."""
     if isinstance(value, str):
         match = _NUMBER.match(value)
@@ -35,7 +35,7 @@ def number(value: Value) -> float:
     return value
 
 
-def text(value: Value) -> str:
+def to_string(value: Value) -> str:
     """A value as a text: integers without a decimal point, other numbers with six digits (CONVFMT)."""
     if isinstance(value, str):
         return value
@@ -44,7 +44,7 @@ def text(value: Value) -> str:
     return str(int(value)) if value == int(value) else f"{value:.6g}"
 
 
-def whole(value: float) -> float:
+def truncate(value: float) -> float:
     """A number without its decimal places; infinity is returned as it is."""
     return float(int(value)) if math.isfinite(value) else value
 
@@ -60,10 +60,10 @@ def power(base: float, exponent: float) -> float:
     return math.nan if isinstance(result, complex) else result
 
 
-def truth(value: Value) -> bool:
+def is_true(value: Value) -> bool:
     """Whether a value counts as true."""
     if isinstance(value, InputText) and _looks_numeric(value):
-        return number(value) != 0
+        return to_number(value) != 0
     return value != "" if isinstance(value, str) else value != 0
 
 
@@ -80,9 +80,9 @@ def compare(left: Value, right: Value) -> int:
     one: Value
     other: Value
     if _numeric(left) and _numeric(right):
-        one, other = number(left), number(right)
+        one, other = to_number(left), to_number(right)
         return (one > other) - (one < other)
-    first, second = text(left), text(right)
+    first, second = to_string(left), to_string(right)
     return (first > second) - (first < second)
 
 
@@ -90,29 +90,29 @@ def _numeric(value: Value) -> bool:
     return not isinstance(value, str) or (isinstance(value, InputText) and (value == "" or _looks_numeric(value)))
 
 
-def formatted(form: str, values: list[Value]) -> str:
+def format_printf(form: str, values: list[Value]) -> str:
     """The text that printf writes for a format and its values."""
     rest = list(values)
 
     def one(match: re.Match[str]) -> str:
         if match[0] == "%%":
             return "%"
-        width = text(whole(number(rest.pop(0)))) if match[2] == "*" and rest else match[2]
+        width = to_string(truncate(to_number(rest.pop(0)))) if match[2] == "*" and rest else match[2]
         if not rest:
-            raise AwkFault(f"fatal: not enough arguments to satisfy format string\n\t`{form}'")
+            raise AwkError(f"fatal: not enough arguments to satisfy format string\n\t`{form}'")
         value = rest.pop(0)
-        spend(1, measure(width, match[3]))
+        spend(1, measure_format(width, match[3]))
         if match[4] in "diouxXc" and not isinstance(value, str) and not math.isfinite(value):
-            return text(value)
+            return to_string(value)
         spec = f"%{match[1]}{width}{match[3] or ''}"
         if match[4] in "di":
-            return f"{spec}d" % int(number(value))
+            return f"{spec}d" % int(to_number(value))
         if match[4] in "xXou":
-            return f"{spec}{'d' if match[4] == 'u' else match[4]}" % int(number(value))
+            return f"{spec}{'d' if match[4] == 'u' else match[4]}" % int(to_number(value))
         if match[4] in "feEgG":
-            return f"{spec}{match[4]}" % number(value)
+            return f"{spec}{match[4]}" % to_number(value)
         if match[4] == "c":
-            return f"{spec}s" % (text(value)[:1] if isinstance(value, str) else chr(int(value) % 0xD800))
-        return f"{spec}s" % text(value)
+            return f"{spec}s" % (to_string(value)[:1] if isinstance(value, str) else chr(int(value) % 0xD800))
+        return f"{spec}s" % to_string(value)
 
     return re.sub(r"%%|%([-+ 0#]*)(\*|\d*)(\.\d+)?([a-zA-Z])", one, form)

@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 from hasim.linux.programs.command import (
-    Given,
-    UsageFault,
+    CommandUsageError,
+    ParsedOptions,
     command,
     getopt,
-    inputs,
-    lines_of,
-    path_of,
+    parse_integer,
     read,
-    whole_number,
+    read_inputs,
+    resolve_operand,
+    split_lines,
 )
 from hasim.linux.programs.machine_context import MachineContext
 
@@ -25,21 +25,21 @@ def diff(context: MachineContext, arguments: list[str]) -> int:
         "diff", arguments, "uqbwisU:", ("unified?", "brief", "ignore-case"), idle="a text", refused="B r N", status=2
     )
     if len(given.operands) != 2:
-        raise UsageFault("diff: missing operand\ndiff: Try 'diff --help' for more information.", 2)
+        raise CommandUsageError("diff: missing operand\ndiff: Try 'diff --help' for more information.", 2)
     first, second = given.operands
-    if context.tree.is_dir(path_of(context, second)) and first != "-":
+    if context.tree.is_dir(resolve_operand(context, second)) and first != "-":
         second = f"{second.rstrip('/')}/{first.rpartition('/')[2]}"
     texts = []
     for name in (first, second):
         try:
             texts.append(context.stdin if name == "-" else read(context, name))
         except OSError as error:
-            raise UsageFault(f"diff: {name}: {error.strerror}", 2) from None
+            raise CommandUsageError(f"diff: {name}: {error.strerror}", 2) from None
     return _compare(context, given, (first, second), texts)
 
 
-def _compare(context: MachineContext, given: Given, names: tuple[str, str], texts: list[str]) -> int:
-    old, new = lines_of(texts[0]), lines_of(texts[1])
+def _compare(context: MachineContext, given: ParsedOptions, names: tuple[str, str], texts: list[str]) -> int:
+    old, new = split_lines(texts[0]), split_lines(texts[1])
     changes = _changes([_key(given, line) for line in old], [_key(given, line) for line in new])
     if not changes:
         if "s" in given:
@@ -49,22 +49,22 @@ def _compare(context: MachineContext, given: Given, names: tuple[str, str], text
         context.out(f"Files {names[0]} and {names[1]} differ\n")
     elif given.has("u", "U", "unified"):
         for mark, name in zip(("---", "+++"), names, strict=True):
-            entry = context.tree.find(path_of(context, name))
-            stamp = context.calendar_time(entry.mtime if entry else context.now)
+            entry = context.tree.find(resolve_operand(context, name))
+            stamp = context.format_ctime(entry.mtime if entry else context.now)
             context.out(f"{mark} {name}\t{stamp}\n")
         _unified(
             context,
             old,
             new,
             changes,
-            whole_number("diff", given.value("U") or str(_CONTEXT), "invalid context length", 2),
+            parse_integer("diff", given.get("U") or str(_CONTEXT), "invalid context length", 2),
         )
     else:
         _normal(context, old, new, changes)
     return 1
 
 
-def _key(given: Given, line: str) -> str:
+def _key(given: ParsedOptions, line: str) -> str:
     if "w" in given:
         line = "".join(line.split())
     elif "b" in given:
@@ -149,7 +149,7 @@ def _span(first: int, last: int) -> str:
 def cmp(context: MachineContext, arguments: list[str]) -> int:
     """cmp [-s] FILE FILE"""
     given = getopt("cmp", arguments, "s", ("quiet", "silent"), refused="l b", status=2)
-    texts, status = inputs(context, "cmp", given.operands[:2])
+    texts, status = read_inputs(context, "cmp", given.operands[:2])
     if status or len(texts) < 2:
         return 2
     (first, one), (second, two) = texts

@@ -5,11 +5,19 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from hasim.linux.filesystem import normal
-from hasim.linux.posix_regex import BASIC, EGREP, Pattern, PatternError
-from hasim.linux.programs.command import Given, UsageFault, command, getopt, lines_of, path_of, whole_number
+from hasim.linux.filesystem import normalize_path
+from hasim.linux.posix_regex import BASIC, EGREP, PatternError, PosixRegex
+from hasim.linux.programs.command import (
+    CommandUsageError,
+    ParsedOptions,
+    command,
+    getopt,
+    parse_integer,
+    resolve_operand,
+    split_lines,
+)
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.programs.text.regex import expression
+from hasim.linux.programs.text.regex import compile_regex
 from hasim.linux.shell import globbing
 
 _SHORT = "EFGPivnclLqshHrRowxe:f:m:A:B:C:"
@@ -77,9 +85,9 @@ def fgrep(context: MachineContext, arguments: list[str]) -> int:
 
 
 class _Search:
-    def __init__(self, context: MachineContext, given: Given) -> None:
+    def __init__(self, context: MachineContext, given: ParsedOptions) -> None:
         self.context = context
-        self.given = Given([(_NAMES.get(name, name), value) for name, value in given.options], given.operands)
+        self.given = ParsedOptions([(_NAMES.get(name, name), value) for name, value in given.options], given.operands)
         self.operands = list(given.operands)
         self.kind = next((name for name, _ in reversed(self.given.options) if name in ("E", "F", "G", "P")), "G")
         self.expressions = [self._pattern(text) for text in self._patterns()]
@@ -87,26 +95,26 @@ class _Search:
         self.trouble = False
 
     def _patterns(self) -> list[str]:
-        texts = self.given.values("e")
-        for name in self.given.values("f"):
-            texts += lines_of(self.context.tree.read(path_of(self.context, name)))
+        texts = self.given.get_all("e")
+        for name in self.given.get_all("f"):
+            texts += split_lines(self.context.tree.read(resolve_operand(self.context, name)))
         if not texts:
             if not self.operands:
-                raise UsageFault(
+                raise CommandUsageError(
                     "Usage: grep [OPTION]... PATTERN [FILE]...\nTry 'grep --help' for more information.", 2
                 )
             texts = [self.operands.pop(0)]
         return [line for text in texts for line in text.split("\n")]
 
-    def _pattern(self, text: str) -> Pattern:
+    def _pattern(self, text: str) -> PosixRegex:
         if self.kind == "P":
-            raise UsageFault("grep: this version does not support Perl-compatible expressions (-P)", 2)
+            raise CommandUsageError("grep: this version does not support Perl-compatible expressions (-P)", 2)
         grammar = BASIC if self.kind == "G" else EGREP
         try:
-            source = globbing.quoted(text) if self.kind == "F" else text
-            return expression(source, grammar, ignore_case="i" in self.given)
+            source = globbing.escape_regex(text) if self.kind == "F" else text
+            return compile_regex(source, grammar, ignore_case="i" in self.given)
         except PatternError as fault:
-            raise UsageFault(f"grep: {fault}", 2) from None
+            raise CommandUsageError(f"grep: {fault}", 2) from None
 
     def run(self) -> int:
         """Search all inputs and return the exit status."""
@@ -127,17 +135,17 @@ class _Search:
             yield from self._named(operand)
 
     def _named(self, operand: str) -> Iterator[tuple[str, str]]:
-        tree, path = self.context.tree, path_of(self.context, operand)
+        tree, path = self.context.tree, resolve_operand(self.context, operand)
         if tree.is_dir(path) and self.recursive:
             base = tree.resolve(path.rstrip("/") or "/")
-            for each in tree.below(base):
+            for each in tree.list_tree(base):
                 if tree.is_file(each) and self._is_wanted(each.rpartition("/")[2]):
                     inside = each[len(base.rstrip("/")) :]
                     shown = operand.rstrip("/") + inside if self.operands else inside.lstrip("/")
                     yield shown, tree.read(each)
             return
         try:
-            yield operand, tree.read(normal(path))
+            yield operand, tree.read(normalize_path(path))
         except OSError as error:
             self.trouble = True
             if "s" not in self.given:
@@ -145,16 +153,16 @@ class _Search:
 
     def _is_wanted(self, name: str) -> bool:
         """Whether a file found by a recursive search is to be searched, by --include and --exclude."""
-        included = self.given.values("include")
-        if included and not any(globbing.matches(each, name) for each in included):
+        included = self.given.get_all("include")
+        if included and not any(globbing.is_match(each, name) for each in included):
             return False
-        return not any(globbing.matches(each, name) for each in self.given.values("exclude"))
+        return not any(globbing.is_match(each, name) for each in self.given.get_all("exclude"))
 
     def _file(self, prefix: str, name: str, text: str) -> bool:
-        given, lines = self.given, lines_of(text)
+        given, lines = self.given, split_lines(text)
         wanted = [i for i, line in enumerate(lines) if self._is_found(line) != ("v" in given)]
-        if given.value("m"):
-            wanted = wanted[: whole_number("grep", given.value("m"), "invalid max count", 2)]
+        if given.get("m"):
+            wanted = wanted[: parse_integer("grep", given.get("m"), "invalid max count", 2)]
         if "q" in given:
             return bool(wanted)
         if "l" in given or "L" in given:
@@ -168,8 +176,8 @@ class _Search:
 
     def _print(self, prefix: str, lines: list[str], wanted: list[int]) -> None:
         before, after = (
-            whole_number(
-                "grep", self.given.value(name) or self.given.value("C") or "0", "invalid context length argument", 2
+            parse_integer(
+                "grep", self.given.get(name) or self.given.get("C") or "0", "invalid context length argument", 2
             )
             for name in "BA"
         )
@@ -199,10 +207,10 @@ class _Search:
 
     def _is_found(self, line: str) -> bool:
         if "x" in self.given:
-            return any(each.matches_all(line) for each in self.expressions)
+            return any(each.is_full_match(line) for each in self.expressions)
         if "w" in self.given:
             return self._next(line, 0) is not None
-        return any(each.found_in(line) for each in self.expressions)
+        return any(each.is_found_in(line) for each in self.expressions)
 
     def _next(self, line: str, start: int) -> tuple[int, int] | None:
         """The start and end of the next match: of all expressions the first match, and of those the longest."""
@@ -212,7 +220,9 @@ class _Search:
             found = [(match.start, -match.end) for each in self.expressions if (match := each.search(line, start))]
             return (min(found)[0], -min(found)[1]) if found else None
         for place in range(start, len(line) + 1):
-            ends = [end for each in self.expressions for end in each.ends(line, place) if _is_word(line, place, end)]
+            ends = [
+                end for each in self.expressions for end in each.find_ends(line, place) if _is_word(line, place, end)
+            ]
             if ends:
                 return place, max(ends)
         return None

@@ -7,10 +7,10 @@ from collections.abc import Iterator
 
 from hasim.cib import Unsupported
 from hasim.linux.execution_budget import spend
-from hasim.linux.posix_regex import Match, Pattern
-from hasim.linux.programs.command import UsageFault, command, getopt, inputs, path_of
+from hasim.linux.posix_regex import PosixRegex, RegexMatch
+from hasim.linux.programs.command import CommandUsageError, command, getopt, read_inputs, resolve_operand
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.programs.text.sed_parser import Address, Command, SedFault, parse_script
+from hasim.linux.programs.text.sed_parser import SedAddress, SedCommand, SedError, parse_script
 
 _LONG = ("expression=", "quiet", "silent", "in-place?", "regexp-extended", "file=")
 
@@ -21,35 +21,37 @@ def sed(context: MachineContext, arguments: list[str]) -> int:
     arguments = [f"--in-place={each[2:]}" if re.fullmatch(r"-i.*", each) else each for each in arguments]
     given = getopt("sed", arguments, "ne:Erf:", _LONG, refused="s separate z u")
     operands = list(given.operands)
-    scripts = [*given.values("e"), *given.values("expression")]
-    scripts += [context.tree.read(path_of(context, name)) for name in (*given.values("f"), *given.values("file"))]
+    scripts = [*given.get_all("e"), *given.get_all("expression")]
+    scripts += [
+        context.tree.read(resolve_operand(context, name)) for name in (*given.get_all("f"), *given.get_all("file"))
+    ]
     if not scripts:
         if not operands:
-            raise UsageFault("Usage: sed [OPTION]... {script-only-if-no-other-script} [input-file]...")
+            raise CommandUsageError("Usage: sed [OPTION]... {script-only-if-no-other-script} [input-file]...")
         scripts = [operands.pop(0)]
     quiet, extended = given.has("n", "quiet", "silent"), given.has("E", "r", "regexp-extended")
     text = "\n".join(scripts)
     try:
         parse_script(text, extended)
         if "in-place" in given:
-            return _in_place(context, text, extended, quiet, operands, given.value("in-place"))
-        texts, status = inputs(context, "sed", operands)
+            return _in_place(context, text, extended, quiet, operands, given.get("in-place"))
+        texts, status = read_inputs(context, "sed", operands)
         files = _Files(context)
         output = _Output(files.open("/dev/stdout").pieces)
         editor = _Editor(parse_script(text, extended), quiet, files, output)
         editor.run("".join(each for _, each in texts))
         files.save()
-    except SedFault as fault:
-        raise UsageFault(f"sed: {fault}") from None
+    except SedError as fault:
+        raise CommandUsageError(f"sed: {fault}") from None
     return editor.status or 2 * status
 
 
 def _in_place(context: MachineContext, text: str, extended: bool, quiet: bool, operands: list[str], suffix: str) -> int:
     if not operands:
-        raise UsageFault("sed: no input files")
+        raise CommandUsageError("sed: no input files")
     status, files = 0, _Files(context)
     for operand in operands:
-        path = path_of(context, operand)
+        path = resolve_operand(context, operand)
         try:
             old = context.tree.read(path)
         except OSError as error:
@@ -65,7 +67,7 @@ def _in_place(context: MachineContext, text: str, extended: bool, quiet: bool, o
         editor.run(old)
         if suffix:
             backup = suffix.replace("*", path.rpartition("/")[2]) if "*" in suffix else path + suffix
-            context.files.write(path_of(context, backup), old)
+            context.files.write(resolve_operand(context, backup), old)
         context.files.write(path, new.text)
         status = editor.status or status
     files.save()
@@ -99,11 +101,11 @@ class _Files:
 
     def open(self, name: str) -> _Output:
         """The output to a file."""
-        return self.written.setdefault(path_of(self.context, name), _Output())
+        return self.written.setdefault(resolve_operand(self.context, name), _Output())
 
     def read(self, name: str) -> str:
         """The text of a file for the command r; a file that cannot be read counts as empty."""
-        path = path_of(self.context, name)
+        path = resolve_operand(self.context, name)
         if path == "/dev/stdin":
             raise Unsupported("sed's command r with /dev/stdin")
         readable = path not in self.written and self.context.tree.is_file(path)
@@ -122,7 +124,7 @@ class _Files:
                 self.context.files.write(path, output.text)
 
 
-def _all(commands: list[Command]) -> Iterator[Command]:
+def _all(commands: list[SedCommand]) -> Iterator[SedCommand]:
     """The commands of a script, including those in braces."""
     for each in commands:
         yield each
@@ -154,7 +156,7 @@ _COMMAND = 2
 class _Editor:
     """One run of a script over a text, which writes the edited text to ``output``."""
 
-    def __init__(self, commands: list[Command], quiet: bool, files: _Files, output: _Output) -> None:
+    def __init__(self, commands: list[SedCommand], quiet: bool, files: _Files, output: _Output) -> None:
         self.commands = commands
         self.quiet = quiet
         self.files = files
@@ -164,7 +166,7 @@ class _Editor:
                 files.open(each.text)
         self.status = 0
         self.hold = ""
-        self.last_pattern: Pattern | None = None
+        self.last_pattern: PosixRegex | None = None
 
     def run(self, text: str) -> None:
         """Edit a text."""
@@ -231,7 +233,7 @@ class _Editor:
         for index, each in enumerate(self.commands):
             if (each.name, each.text) == (":", name):
                 return index
-        raise SedFault(f"-e expression #1, char 0: can't find label for jump to `{name}'")
+        raise SedError(f"-e expression #1, char 0: can't find label for jump to `{name}'")
 
     def _print_space(self) -> None:
         if not self.quiet:
@@ -247,7 +249,7 @@ class _Editor:
         for name, text in self.appended:
             self.output.write(self.files.read(text) if name == "r" else text)
 
-    def _run(self, commands: list[Command]) -> None:
+    def _run(self, commands: list[SedCommand]) -> None:
         for each in commands:
             spend(_COMMAND, len(self.space) // 10)
             if self._selected(each) != each.negated:
@@ -255,28 +257,28 @@ class _Editor:
 
     # -- addresses ---------------------------------------------------------------------------------------------
 
-    def _selected(self, each: Command) -> bool:
+    def _selected(self, each: SedCommand) -> bool:
         if each.first is None:
             return True
         if each.until is None:
             return self._matches(each.first)
-        if each.first == Address() and not each.begun:
+        if each.first == SedAddress() and not each.begun:
             each.active = each.begun = True
         if each.active:
             each.active = not self._range_ends(each)
             return each.end_line == 0 or self.number <= each.end_line
-        if each.first == Address() or not self._matches(each.first):
+        if each.first == SedAddress() or not self._matches(each.first):
             return False
-        each.end_line = self.number + each.count if each.until == Address() else each.until.line
-        each.active = self.number < each.end_line if each.end_line or each.until == Address() else not self._at_last
+        each.end_line = self.number + each.count if each.until == SedAddress() else each.until.line
+        each.active = self.number < each.end_line if each.end_line or each.until == SedAddress() else not self._at_last
         return True
 
-    def _range_ends(self, each: Command) -> bool:
+    def _range_ends(self, each: SedCommand) -> bool:
         if each.end_line:
             return self.number >= each.end_line
         return each.until is None or self._matches(each.until)
 
-    def _matches(self, address: Address) -> bool:
+    def _matches(self, address: SedAddress) -> bool:
         if address.last:
             return self._at_last
         if address.line or address.step:
@@ -284,17 +286,17 @@ class _Editor:
                 return self.number >= address.line and (self.number - address.line) % address.step == 0
             return self.number == address.line
         pattern = self._used(address.pattern)
-        return pattern.found_in(self.space)
+        return pattern.is_found_in(self.space)
 
-    def _used(self, pattern: Pattern | None) -> Pattern:
+    def _used(self, pattern: PosixRegex | None) -> PosixRegex:
         self.last_pattern = pattern or self.last_pattern
         if self.last_pattern is None:
-            raise SedFault("-e expression #1, char 0: no previous regular expression")
+            raise SedError("-e expression #1, char 0: no previous regular expression")
         return self.last_pattern
 
     # -- commands ----------------------------------------------------------------------------------------------
 
-    def _do(self, each: Command) -> None:
+    def _do(self, each: SedCommand) -> None:
         name = each.name
         if name == "{":
             self._run(each.body)
@@ -315,12 +317,12 @@ class _Editor:
         else:
             self._move(each)
 
-    def _branch(self, each: Command) -> None:
+    def _branch(self, each: SedCommand) -> None:
         if each.name == "b" or (each.name == "t" and self.changed) or (each.name == "T" and not self.changed):
             self.changed = False
             raise _Jump(each.text)
 
-    def _insert(self, each: Command) -> None:
+    def _insert(self, each: SedCommand) -> None:
         if each.name in "ar":
             self.appended.append((each.name, each.text))
         elif each.name == "i":
@@ -348,7 +350,7 @@ class _Editor:
             spend(1, len(self.hold) + len(self.space))
             self.space = self.hold if name == "g" else f"{self.space}\n{self.hold}"
 
-    def _move(self, each: Command) -> None:
+    def _move(self, each: SedCommand) -> None:
         if each.name == "d":
             raise _NextCycle
         if each.name == "D":
@@ -379,11 +381,11 @@ class _Editor:
         else:
             self.space += "\n" + self._read()
 
-    def _substitute(self, each: Command) -> None:
+    def _substitute(self, each: SedCommand) -> None:
         pattern = self._used(each.pattern)
         result: list[str] = []
         place, count, changed = 0, 0, False
-        for match in pattern.matches(self.space):
+        for match in pattern.find_all(self.space):
             count += 1
             if count < each.occurrence:
                 continue
@@ -413,7 +415,7 @@ def _listed(text: str) -> str:
     return f"{lines}{line}$\n"
 
 
-def _filled(pieces: tuple[str | int, ...], match: Match) -> str:
+def _filled(pieces: tuple[str | int, ...], match: RegexMatch) -> str:
     result, case, once = "", "", ""
     for piece in pieces:
         if isinstance(piece, str) and len(piece) == 2 and piece[0] == "\\" and piece[1] in "ULEul":

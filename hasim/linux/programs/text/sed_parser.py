@@ -6,19 +6,19 @@ import re
 from dataclasses import dataclass, field
 
 from hasim.cib import Unsupported
-from hasim.linux.posix_regex import Grammar, Pattern, PatternError
-from hasim.linux.programs.text.regex import expression
+from hasim.linux.posix_regex import PatternError, PosixRegex, RegexSyntax
+from hasim.linux.programs.text.regex import compile_regex
 
-_BASIC = Grammar(basic=True, leading="itself", controls=True)
-_EXTENDED = Grammar(controls=True, lone=False)
+_BASIC = RegexSyntax(basic=True, leading="itself", controls=True)
+_EXTENDED = RegexSyntax(controls=True, lone=False)
 
 
-class SedFault(Exception):
+class SedError(Exception):
     """An invalid script; ``str()`` is sed's message without the program's name."""
 
 
 @dataclass(frozen=True, slots=True)
-class Address:
+class SedAddress:
     """An address: a line number, the last line, or a pattern (None: the last one that was used).
 
     With ``step``, every step-th line from ``line`` on.
@@ -26,12 +26,12 @@ class Address:
 
     line: int = 0
     last: bool = False
-    pattern: Pattern | None = None
+    pattern: PosixRegex | None = None
     step: int = 0
 
 
 @dataclass(slots=True)
-class Command:
+class SedCommand:
     """A command with its addresses and arguments, and the state of its range while the script runs.
 
     ``first`` and ``until`` are the addresses, ``count`` the number in ``,+N`` or the exit status of q. ``text`` is the
@@ -40,23 +40,23 @@ class Command:
     """
 
     name: str
-    first: Address | None = None
-    until: Address | None = None
+    first: SedAddress | None = None
+    until: SedAddress | None = None
     count: int = 0
     negated: bool = False
     text: str = ""
-    pattern: Pattern | None = None
+    pattern: PosixRegex | None = None
     replacement: tuple[str | int, ...] = ()
     flags: str = ""
     occurrence: int = 1
     table: dict[int, str] = field(default_factory=dict)
-    body: list[Command] = field(default_factory=list)
+    body: list[SedCommand] = field(default_factory=list)
     active: bool = False
     begun: bool = False
     end_line: int = 0
 
 
-def parse_script(text: str, extended: bool) -> list[Command]:
+def parse_script(text: str, extended: bool) -> list[SedCommand]:
     """Parse a script; raises SedFault."""
     return _Reader(text, extended).block(False)
 
@@ -67,8 +67,8 @@ class _Reader:
         self.place = 0
         self.extended = extended
 
-    def fault(self, reason: str) -> SedFault:
-        return SedFault(f"-e expression #1, char {min(self.place, len(self.text))}: {reason}")
+    def fault(self, reason: str) -> SedError:
+        return SedError(f"-e expression #1, char {min(self.place, len(self.text))}: {reason}")
 
     def _peek(self) -> str:
         return self.text[self.place : self.place + 1]
@@ -77,13 +77,13 @@ class _Reader:
         while self._peek() and self._peek() in chars:
             self.place += 1
 
-    def block(self, nested: bool) -> list[Command]:
-        commands: list[Command] = []
+    def block(self, nested: bool) -> list[SedCommand]:
+        commands: list[SedCommand] = []
         while True:
             self._skip(" \t\n;")
             if not self._peek():
                 if nested:
-                    raise SedFault("-e expression #1, char 0: unmatched `{'")
+                    raise SedError("-e expression #1, char 0: unmatched `{'")
                 return commands
             if self._peek() == "}":
                 if not nested:
@@ -97,8 +97,8 @@ class _Reader:
                 continue
             commands.append(self._command())
 
-    def _command(self) -> Command:
-        command = Command("")
+    def _command(self) -> SedCommand:
+        command = SedCommand("")
         command.first = self._address()
         self._skip(" \t")
         if command.first is not None and self._peek() == ",":
@@ -107,7 +107,7 @@ class _Reader:
             if self._peek() == "+":
                 self.place += 1
                 command.count = self._number()
-                command.until = Address()
+                command.until = SedAddress()
             elif self._peek() == "~":
                 raise Unsupported("sed's address ,~N")
             else:
@@ -131,17 +131,17 @@ class _Reader:
         self.place = match.end()
         return int(match.group())
 
-    def _address(self) -> Address | None:
+    def _address(self) -> SedAddress | None:
         char = self._peek()
         if char.isdigit():
             line = self._number()
             if self._peek() == "~":
                 self.place += 1
-                return Address(line, step=self._number())
-            return Address(line)
+                return SedAddress(line, step=self._number())
+            return SedAddress(line)
         if char == "$":
             self.place += 1
-            return Address(last=True)
+            return SedAddress(last=True)
         if char == "/" or char == "\\":
             self.place += 1
             delimiter = char
@@ -151,14 +151,14 @@ class _Reader:
             text = self._until(delimiter, "unterminated address regex")
             fold = self._peek() == "I"
             self.place += fold
-            return Address(pattern=self._regex(text, fold))
+            return SedAddress(pattern=self._regex(text, fold))
         return None
 
-    def _regex(self, text: str, fold: bool = False) -> Pattern | None:
+    def _regex(self, text: str, fold: bool = False) -> PosixRegex | None:
         if not text:
             return None
         try:
-            return expression(text, _EXTENDED if self.extended else _BASIC, ignore_case=fold)
+            return compile_regex(text, _EXTENDED if self.extended else _BASIC, ignore_case=fold)
         except PatternError as fault:
             raise self.fault(str(fault)) from None
 
@@ -180,7 +180,7 @@ class _Reader:
         self.place = len(self.text)
         raise self.fault(missing)
 
-    def _arguments(self, command: Command) -> None:
+    def _arguments(self, command: SedCommand) -> None:
         name = command.name
         if name == "s":
             self._substitution(command)
@@ -269,7 +269,7 @@ class _Reader:
         char = self.text[self.place]
         return {"a": "\a", "f": "\f", "n": "\n", "r": "\r", "t": "\t", "v": "\v"}.get(char, char)
 
-    def _substitution(self, command: Command) -> None:
+    def _substitution(self, command: SedCommand) -> None:
         delimiter = self._peek()
         self.place += 1
         if not delimiter or delimiter in "\n\\":
@@ -295,7 +295,7 @@ class _Reader:
             if isinstance(piece, int) and piece > groups:
                 raise self.fault(f"invalid reference \\{piece} on `s' command's RHS")
 
-    def _transliteration(self, command: Command) -> None:
+    def _transliteration(self, command: SedCommand) -> None:
         delimiter = self._peek()
         self.place += 1
         first = self._until(delimiter, "unterminated `y' command")

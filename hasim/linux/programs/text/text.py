@@ -8,7 +8,15 @@ from dataclasses import dataclass
 from functools import cmp_to_key
 
 from hasim.linux.execution_budget import spend
-from hasim.linux.programs.command import Given, UsageFault, command, getopt, inputs, lines_of, path_of
+from hasim.linux.programs.command import (
+    CommandUsageError,
+    ParsedOptions,
+    command,
+    getopt,
+    read_inputs,
+    resolve_operand,
+    split_lines,
+)
 from hasim.linux.programs.machine_context import MachineContext
 
 
@@ -16,7 +24,7 @@ from hasim.linux.programs.machine_context import MachineContext
 def cat(context: MachineContext, arguments: list[str]) -> int:
     """cat [-nbsETA] [FILE...]"""
     given = getopt("cat", arguments, "nbsETAet", ("number", "show-all"), refused="v")
-    texts, status = inputs(context, "cat", given.operands)
+    texts, status = read_inputs(context, "cat", given.operands)
     number = 0
     for _, text in texts:
         if not given.options:
@@ -39,7 +47,7 @@ def cat(context: MachineContext, arguments: list[str]) -> int:
 @command("less", "more")
 def pager(context: MachineContext, arguments: list[str]) -> int:
     """less or more: prints the whole text, since there is no terminal to scroll in."""
-    texts, status = inputs(context, "less", [each for each in arguments if not each.startswith(("-", "+"))])
+    texts, status = read_inputs(context, "less", [each for each in arguments if not each.startswith(("-", "+"))])
     for _, text in texts:
         context.out(text)
     return status
@@ -48,7 +56,7 @@ def pager(context: MachineContext, arguments: list[str]) -> int:
 def _count(name: str, given: str) -> tuple[int, str]:
     match = re.fullmatch(r"([-+]?)(\d+)", given)
     if match is None:
-        raise UsageFault(f"{name}: invalid number of lines: '{given}'")
+        raise CommandUsageError(f"{name}: invalid number of lines: '{given}'")
     return int(match[2]), match[1]
 
 
@@ -60,7 +68,7 @@ def _old_style(arguments: list[str]) -> list[str]:
 
 
 def _with_headings(
-    context: MachineContext, given: Given, texts: list[tuple[str, str]], cut: Callable[[str], str]
+    context: MachineContext, given: ParsedOptions, texts: list[tuple[str, str]], cut: Callable[[str], str]
 ) -> None:
     for index, (name, text) in enumerate(texts):
         if "v" in given or (len(texts) > 1 and not given.has("q", "quiet")):
@@ -73,9 +81,9 @@ def _with_headings(
 def head(context: MachineContext, arguments: list[str]) -> int:
     """head [-n NUMBER | -c NUMBER] [FILE...]"""
     given = getopt("head", _old_style(arguments), "n:c:qv", ("lines=", "bytes=", "quiet"))
-    texts, status = inputs(context, "head", given.operands)
-    size = given.value("c") or given.value("bytes")
-    count, sign = _count("head", size or given.value("n") or given.value("lines") or "10")
+    texts, status = read_inputs(context, "head", given.operands)
+    size = given.get("c") or given.get("bytes")
+    count, sign = _count("head", size or given.get("n") or given.get("lines") or "10")
 
     def cut(text: str) -> str:
         if size:
@@ -91,9 +99,9 @@ def head(context: MachineContext, arguments: list[str]) -> int:
 def tail(context: MachineContext, arguments: list[str]) -> int:
     """tail [-n NUMBER] [-f] [FILE...]; ``-f`` does not wait for more text."""
     given = getopt("tail", _old_style(arguments), "n:c:qv", ("lines=", "quiet"), idle="f F follow? retry")
-    texts, status = inputs(context, "tail", given.operands)
-    size = given.value("c")
-    count, sign = _count("tail", size or given.value("n") or given.value("lines") or "10")
+    texts, status = read_inputs(context, "tail", given.operands)
+    size = given.get("c")
+    count, sign = _count("tail", size or given.get("n") or given.get("lines") or "10")
 
     def cut(text: str) -> str:
         if size:
@@ -109,7 +117,7 @@ def tail(context: MachineContext, arguments: list[str]) -> int:
 def wc(context: MachineContext, arguments: list[str]) -> int:
     """wc [-lwcm] [FILE...]"""
     given = getopt("wc", arguments, "lwcm", ("lines", "words", "bytes", "chars"))
-    texts, status = inputs(context, "wc", given.operands)
+    texts, status = read_inputs(context, "wc", given.operands)
     rows = [(name if given.operands else "", _counts(text)) for name, text in texts]
     total = tuple(map(sum, zip(*(counts for _, counts in rows), strict=True))) if rows else (0, 0, 0, 0)
     if len(given.operands) > 1:
@@ -140,19 +148,19 @@ _BLANKS = r"[ \t\n]*[^ \t\n]+"
 def sort(context: MachineContext, arguments: list[str]) -> int:
     """sort [-nrufVhbs] [-k FIELD[,FIELD][nrfVhb]] [-t SEPARATOR] [-o FILE] [FILE...]; sorts as in the C locale."""
     given = getopt("sort", arguments, "nrufbVhsk:t:o:", ("unique", "reverse", "numeric-sort", "key="), status=2)
-    texts, status = inputs(context, "sort", given.operands)
-    lines = [line for _, text in texts for line in lines_of(text)]
+    texts, status = read_inputs(context, "sort", given.operands)
+    lines = [line for _, text in texts for line in split_lines(text)]
     long = {"unique": "u", "reverse": "r", "numeric-sort": "n"}
     flags = frozenset(long.get(name, name) for name, _ in given.options)
-    keys = [_SortKey.parse(text, flags) for text in (*given.values("k"), *given.values("key"))]
-    order = _Order(keys or [_SortKey(0, None, flags)], flags, given.value("t"))
+    keys = [_SortKey.parse(text, flags) for text in (*given.get_all("k"), *given.get_all("key"))]
+    order = _Order(keys or [_SortKey(0, None, flags)], flags, given.get("t"))
     spend(_COMPARISON * len(lines) * len(lines).bit_length())
     lines.sort(key=cmp_to_key(order.compare))
     if "u" in flags:
         lines = [line for index, line in enumerate(lines) if not index or order.by_keys(lines[index - 1], line)]
     text = "".join(line + "\n" for line in lines)
-    if given.value("o"):
-        context.files.write(path_of(context, given.value("o")), text)
+    if given.get("o"):
+        context.files.write(resolve_operand(context, given.get("o")), text)
     else:
         context.out(text)
     return 2 if status else 0
@@ -171,7 +179,7 @@ class _SortKey:
         own = frozenset(re.sub(r"[\d.,]", "", text))
         first, _, last = re.sub(r"[a-zA-Z]", "", text).partition(",")
         if not re.fullmatch(r"[1-9]\d*(\.\d+)?", first) or not re.fullmatch(r"(\d+(\.\d+)?)?", last):
-            raise UsageFault(f"sort: invalid number at field start: invalid count at start of '{text}'", 2)
+            raise CommandUsageError(f"sort: invalid number at field start: invalid count at start of '{text}'", 2)
         return cls(int(first.split(".")[0]) - 1, int(last.split(".")[0]) if last else None, own or common)
 
 
@@ -215,9 +223,9 @@ class _Order:
 def uniq(context: MachineContext, arguments: list[str]) -> int:
     """uniq [-cdui] [FILE]"""
     given = getopt("uniq", arguments, "cdui", ("count", "repeated", "unique", "ignore-case"))
-    texts, status = inputs(context, "uniq", given.operands[:1])
+    texts, status = read_inputs(context, "uniq", given.operands[:1])
     runs: list[tuple[str, int]] = []
-    for line in (line for _, text in texts for line in lines_of(text)):
+    for line in (line for _, text in texts for line in split_lines(text)):
         fold = given.has("i", "ignore-case")
         if runs and (runs[-1][0] == line or (fold and runs[-1][0].lower() == line.lower())):
             runs[-1] = (runs[-1][0], runs[-1][1] + 1)
@@ -264,13 +272,13 @@ def tr(context: MachineContext, arguments: list[str]) -> int:
     """tr [-cds] SET1 [SET2]"""
     given = getopt("tr", arguments, "cCds", ("delete", "squeeze-repeats", "complement"), refused="t")
     if not given.operands:
-        raise UsageFault("tr: missing operand\nTry 'tr --help' for more information.")
+        raise CommandUsageError("tr: missing operand\nTry 'tr --help' for more information.")
     first = _tr_set(given.operands[0])
     second = _tr_set(given.operands[1]) if len(given.operands) > 1 else ""
     delete, squeeze = given.has("d", "delete"), given.has("s", "squeeze-repeats")
     if not second and not delete and not squeeze:
         shown = given.operands[0]
-        raise UsageFault(f"tr: missing operand after '{shown}'\nTwo strings must be given when translating.")
+        raise CommandUsageError(f"tr: missing operand after '{shown}'\nTwo strings must be given when translating.")
     inverted = given.has("c", "C", "complement")
     table = (
         {char: second[min(index, len(second) - 1)] for index, char in reversed(list(enumerate(first)))}
@@ -298,7 +306,7 @@ def _cut_ranges(text: str) -> Callable[[int], bool]:
     for part in text.split(","):
         match = re.fullmatch(r"(\d*)(-?)(\d*)", part)
         if match is None or not (match[1] or match[3]):
-            raise UsageFault("cut: invalid field value\nTry 'cut --help' for more information.")
+            raise CommandUsageError("cut: invalid field value\nTry 'cut --help' for more information.")
         first = int(match[1] or 1)
         last = int(match[3] or 10**9) if match[2] else first
         ranges.append((first, last))
@@ -309,16 +317,16 @@ def _cut_ranges(text: str) -> Callable[[int], bool]:
 def cut(context: MachineContext, arguments: list[str]) -> int:
     """cut -d SEPARATOR -f LIST | -c LIST [FILE...]"""
     given = getopt("cut", arguments, "d:f:c:b:s", ("delimiter=", "fields=", "characters=", "only-delimited"))
-    separator = given.value("d") or given.value("delimiter", "\t")
-    fields = given.value("f") or given.value("fields")
-    characters = given.value("c") or given.value("characters") or given.value("b")
+    separator = given.get("d") or given.get("delimiter", "\t")
+    fields = given.get("f") or given.get("fields")
+    characters = given.get("c") or given.get("characters") or given.get("b")
     if not fields and not characters:
-        raise UsageFault(
+        raise CommandUsageError(
             "cut: you must specify a list of bytes, characters, or fields\nTry 'cut --help' for more information."
         )
     wanted = _cut_ranges(fields or characters)
-    texts, status = inputs(context, "cut", given.operands)
-    for line in (line for _, text in texts for line in lines_of(text)):
+    texts, status = read_inputs(context, "cut", given.operands)
+    for line in (line for _, text in texts for line in split_lines(text)):
         if characters:
             context.out("".join(char for number, char in enumerate(line, 1) if wanted(number)) + "\n")
         elif separator in line:
@@ -338,9 +346,9 @@ def tee(context: MachineContext, arguments: list[str]) -> int:
     for operand in given.operands:
         try:
             if given.has("a", "append"):
-                context.files.append(path_of(context, operand), context.stdin)
+                context.files.append(resolve_operand(context, operand), context.stdin)
             else:
-                context.files.write(path_of(context, operand), context.stdin)
+                context.files.write(resolve_operand(context, operand), context.stdin)
         except OSError as error:
             context.err(f"tee: {operand}: {error.strerror}\n")
             status = 1
@@ -350,9 +358,9 @@ def tee(context: MachineContext, arguments: list[str]) -> int:
 @command("tac")
 def tac(context: MachineContext, arguments: list[str]) -> int:
     """tac [FILE...]"""
-    texts, status = inputs(context, "tac", arguments)
+    texts, status = read_inputs(context, "tac", arguments)
     for _, text in texts:
-        context.out("".join(line + "\n" for line in reversed(lines_of(text))))
+        context.out("".join(line + "\n" for line in reversed(split_lines(text))))
     return status
 
 
@@ -360,10 +368,10 @@ def tac(context: MachineContext, arguments: list[str]) -> int:
 def nl(context: MachineContext, arguments: list[str]) -> int:
     """nl [-b a|t] [FILE...]"""
     given = getopt("nl", arguments, "b:")
-    texts, status = inputs(context, "nl", given.operands)
+    texts, status = read_inputs(context, "nl", given.operands)
     number = 0
-    for line in (line for _, text in texts for line in lines_of(text)):
-        if line or given.value("b") == "a":
+    for line in (line for _, text in texts for line in split_lines(text)):
+        if line or given.get("b") == "a":
             number += 1
             context.out(f"{number:6d}\t{line}\n")
         else:

@@ -12,8 +12,18 @@ from typing import ClassVar
 from hasim.cib.values import is_true
 from hasim.linux.machine import Machine
 from hasim.linux.process import TERM, Process, kill, spawn
-from hasim.pacemaker.agents.base import ERROR, NOT_RUNNING, OK, PROMOTED, Agent, Call, Done, Outcome, agent
-from hasim.pacemaker.agents.simple import StateFile
+from hasim.pacemaker.agents.base import (
+    ERROR,
+    NOT_RUNNING,
+    OK,
+    PROMOTED,
+    ActionOutcome,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
+    register_agent,
+)
+from hasim.pacemaker.agents.simple import StateFileAgent
 from hasim.pacemaker.daemons import attributes
 
 QUICK, START, STOP, TAKEOVER = 300, 20_000, 8000, 12_000
@@ -31,14 +41,14 @@ def mode_path(system: str) -> str:
     return f"/usr/sap/{system}/SYS/global/hdb/mode"
 
 
-class Hana(Agent):
+class HanaAgent(ResourceAgent):
     """What both agents know of the database."""
 
     fits_any_server = False
     has_metadata = False
     wide = True
 
-    def _mode(self, call: Call, node: str = "") -> str:
+    def _mode(self, call: AgentCall, node: str = "") -> str:
         """The mode of a node's database; before anything has happened, the first node is the primary."""
         path, node = mode_path(call.parameters.get("SID", "")), node or call.node
         files = call.stage.machines[node].files
@@ -48,54 +58,54 @@ class Hana(Agent):
 
     def _database(self, machine: Machine, parameters: Mapping[str, str]) -> Process | None:
         system = parameters.get("SID", "")
-        return next((one for one in machine.processes.named(PROGRAM) if one.data.get("system") == system), None)
+        return next((one for one in machine.processes.find_by_name(PROGRAM) if one.data.get("system") == system), None)
 
-    def _lacking(self, call: Call) -> Done | None:
+    def _validate(self, call: AgentCall) -> ActionResult | None:
         missing = next((name for name in ("SID", "InstanceNumber") if not call.parameters.get(name)), None)
-        return Done(ARGUMENTS, f"Please set parameter {missing}", QUICK) if missing else None
+        return ActionResult(ARGUMENTS, f"Please set parameter {missing}", QUICK) if missing else None
 
-    def _publish(self, call: Call, name: str, value: str | None) -> None:
+    def _publish(self, call: AgentCall, name: str, value: str | None) -> None:
         system = call.parameters["SID"].lower()
         attributes.update(call.stage, call.node, call.node, f"hana_{system}_{name}", value)
 
 
-@agent("ocf:suse:SAPHanaTopology", "ocf:heartbeat:SAPHanaTopology")
-class SapHanaTopology(Hana, StateFile):
+@register_agent("ocf:suse:SAPHanaTopology", "ocf:heartbeat:SAPHanaTopology")
+class SapHanaTopology(HanaAgent, StateFileAgent):
     """ocf:suse:SAPHanaTopology: tells in node attributes which role each node's database has."""
 
     parameters = ("SID", "InstanceNumber")
     required = ("SID", "InstanceNumber")
     timeouts: ClassVar[Mapping[str, int]] = {"start": 600, "stop": 300, "monitor": 600}
 
-    def _tell(self, call: Call) -> None:
+    def _publish_roles(self, call: AgentCall) -> None:
         up = self._database(call.machine, call.parameters) is not None
         letter = "P" if self._mode(call) == PRIMARY else "S"
         self._publish(call, "roles", f"{4 if up else 1}:{letter}:master1:master:worker:master")
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Update the attributes."""
-        lacking = self._lacking(call)
+        lacking = self._validate(call)
         if lacking or not self._is_up(call):
-            return lacking or Done(NOT_RUNNING, after=QUICK)
-        self._tell(call)
-        return Done(OK, after=QUICK)
+            return lacking or ActionResult(NOT_RUNNING, after=QUICK)
+        self._publish_roles(call)
+        return ActionResult(OK, after=QUICK)
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Begin to tell."""
-        lacking = self._lacking(call)
+        lacking = self._validate(call)
         if not lacking:
             self._set(call, True)
-            self._tell(call)
-        return lacking or Done(OK, after=QUICK)
+            self._publish_roles(call)
+        return lacking or ActionResult(OK, after=QUICK)
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """No longer tell."""
         self._set(call, False)
-        return Done(OK, after=QUICK)
+        return ActionResult(OK, after=QUICK)
 
 
-@agent("ocf:suse:SAPHana", "ocf:heartbeat:SAPHana")
-class SapHana(Hana):
+@register_agent("ocf:suse:SAPHana", "ocf:heartbeat:SAPHana")
+class SapHana(HanaAgent):
     """ocf:suse:SAPHana: a database, its replica, and the takeover; how long it loads is not seen."""
 
     parameters = (
@@ -106,74 +116,74 @@ class SapHana(Hana):
         "start": 3600, "stop": 3600, "promote": 3600, "demote": 320, "monitor": 700,
     }  # fmt: skip
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether the database runs."""
         return self._database(machine, parameters) is not None
 
-    def promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """While the running database is the one that is written to."""
         process = self._database(machine, parameters)
         return process is not None and bool(process.data.get("primary"))
 
-    def _primary(self, call: Call) -> str:
+    def _find_primary(self, call: AgentCall) -> str:
         """A node that this one reaches, with a running primary; "" if there is none."""
         for node, machine in call.stage.machines.items():
-            linked = node != call.node and machine.on and call.stage.network.joined(call.node, node)
-            if linked and self._mode(call, node) == PRIMARY and self.running(machine, call.parameters):
+            linked = node != call.node and machine.on and call.stage.network.is_connected(call.node, node)
+            if linked and self._mode(call, node) == PRIMARY and self.is_running(machine, call.parameters):
                 return node
         return ""
 
-    def _judge(self, call: Call) -> None:
+    def _update_status(self, call: AgentCall) -> None:
         """Set the promotion score and the state of the replication."""
         mode = self._mode(call)
-        synced = mode == PRIMARY or (mode == SECONDARY and self._in_sync(call))
+        synced = mode == PRIMARY or (mode == SECONDARY and self._is_in_sync(call))
         state = "PRIM" if mode == PRIMARY else "SOK" if synced else "SFAIL"
         self._publish(call, "sync_state", state)
         score = SCORES[mode] if synced or mode == UNREGISTERED else CUT_OFF
         attributes.update(call.stage, call.node, call.node, f"master-{call.request.resource}", score)
 
-    def _in_sync(self, call: Call) -> bool:
+    def _is_in_sync(self, call: AgentCall) -> bool:
         """Whether the secondary has all data: it replicates now, or did until its primary was lost."""
         cut = f"{mode_path(call.parameters['SID'])}.behind"
-        primary = self._primary(call)
+        primary = self._find_primary(call)
         machine = call.machine
-        if primary and machine.file(cut) is not None:
-            call.put(machine.without_file(cut))
+        if primary and machine.find_file(cut) is not None:
+            call.set_machine(machine.without_file(cut))
         written = any(
-            self._mode(call, node) == PRIMARY and self.running(other, call.parameters) and other.on
+            self._mode(call, node) == PRIMARY and self.is_running(other, call.parameters) and other.on
             for node, other in call.stage.machines.items()
             if node != call.node
         )
-        if not primary and written and machine.file(cut) is None:
-            call.put(machine.with_file(cut, "", now=call.stage.now))
-        return call.machine.file(cut) is None
+        if not primary and written and machine.find_file(cut) is None:
+            call.set_machine(machine.with_file(cut, "", now=call.stage.now))
+        return call.machine.find_file(cut) is None
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Tell whether the database runs, and as what; update the score."""
-        lacking = self._lacking(call)
-        if lacking or not self.running(call.machine, call.parameters):
-            return lacking or Done(NOT_RUNNING, after=QUICK)
+        lacking = self._validate(call)
+        if lacking or not self.is_running(call.machine, call.parameters):
+            return lacking or ActionResult(NOT_RUNNING, after=QUICK)
         if not call.probe:
-            self._judge(call)
-        return Done(PROMOTED if self.promoted(call.machine, call.parameters) else OK, after=QUICK)
+            self._update_status(call)
+        return ActionResult(PROMOTED if self.is_promoted(call.machine, call.parameters) else OK, after=QUICK)
 
-    def _set_mode(self, call: Call, mode: str) -> None:
+    def _set_mode(self, call: AgentCall, mode: str) -> None:
         path = mode_path(call.parameters["SID"])
-        call.put(call.machine.with_file(path, f"{mode}\n", now=call.stage.now))
+        call.set_machine(call.machine.with_file(path, f"{mode}\n", now=call.stage.now))
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Start the database. One that another has replaced is registered first, if AUTOMATED_REGISTER allows it."""
-        lacking = self._lacking(call)
-        if lacking or self.running(call.machine, call.parameters):
-            return lacking or Done(OK, after=QUICK)
-        replaced = self._mode(call) in (PRIMARY, UNREGISTERED) and self._primary(call) != ""
+        lacking = self._validate(call)
+        if lacking or self.is_running(call.machine, call.parameters):
+            return lacking or ActionResult(OK, after=QUICK)
+        replaced = self._mode(call) in (PRIMARY, UNREGISTERED) and self._find_primary(call) != ""
         if replaced:
             self._set_mode(call, SECONDARY if is_true(call.parameters.get("AUTOMATED_REGISTER")) else UNREGISTERED)
         self._launch(call, primary=False)
-        self._judge(call)
-        return Done(OK, after=START)
+        self._update_status(call)
+        return ActionResult(OK, after=START)
 
-    def _launch(self, call: Call, *, primary: bool) -> None:
+    def _launch(self, call: AgentCall, *, primary: bool) -> None:
         system = call.parameters["SID"]
         command = f"{PROGRAM} -n {system} -i {call.parameters['InstanceNumber']}"
         spawn(
@@ -185,38 +195,38 @@ class SapHana(Hana):
             data={"system": system, "primary": primary},
         )
 
-    def _end(self, call: Call) -> None:
+    def _terminate(self, call: AgentCall) -> None:
         process = self._database(call.machine, call.parameters)
         if process is not None:
             kill(call.stage, call.node, process.pid, TERM)
 
-    def promote(self, call: Call) -> Outcome:
+    def promote(self, call: AgentCall) -> ActionOutcome:
         """Open the primary for work, or take over: the secondary becomes the primary, and the old one is replaced."""
-        if not self.running(call.machine, call.parameters):
-            return Done(NOT_RUNNING, after=QUICK)
+        if not self.is_running(call.machine, call.parameters):
+            return ActionResult(NOT_RUNNING, after=QUICK)
         if self._mode(call) == UNREGISTERED:
-            return Done(ERROR, after=QUICK)
+            return ActionResult(ERROR, after=QUICK)
         taken = self._mode(call) != PRIMARY
         self._set_mode(call, PRIMARY)
-        self._end(call)
+        self._terminate(call)
         self._launch(call, primary=True)
-        self._judge(call)
-        return Done(OK, after=TAKEOVER if taken else QUICK)
+        self._update_status(call)
+        return ActionResult(OK, after=TAKEOVER if taken else QUICK)
 
-    def demote(self, call: Call) -> Outcome:
+    def demote(self, call: AgentCall) -> ActionOutcome:
         """No longer count as the primary."""
-        if not self.running(call.machine, call.parameters):
-            return Done(NOT_RUNNING, after=QUICK)
-        self._end(call)
+        if not self.is_running(call.machine, call.parameters):
+            return ActionResult(NOT_RUNNING, after=QUICK)
+        self._terminate(call)
         self._launch(call, primary=False)
-        return Done(OK, after=QUICK)
+        return ActionResult(OK, after=QUICK)
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the database."""
-        running = self.running(call.machine, call.parameters)
-        self._end(call)
-        return Done(OK, after=STOP if running else QUICK)
+        running = self.is_running(call.machine, call.parameters)
+        self._terminate(call)
+        return ActionResult(OK, after=STOP if running else QUICK)
 
-    def notify(self, call: Call) -> Outcome:
+    def notify(self, call: AgentCall) -> ActionOutcome:
         """Ignore notifications."""
-        return Done(OK, after=QUICK)
+        return ActionResult(OK, after=QUICK)

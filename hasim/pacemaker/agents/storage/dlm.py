@@ -8,122 +8,126 @@ from typing import ClassVar
 
 from hasim.cib.values import is_true
 from hasim.linux.machine import Machine
-from hasim.linux.process import TERM, kill, running, spawn
-from hasim.linux.storage.lvm import CONFIGURATION, locks, setting
+from hasim.linux.process import TERM, find_pids, kill, spawn
+from hasim.linux.storage.lvm import CONFIGURATION, get_locks, read_setting
 from hasim.pacemaker.agents.base import (
     ERROR,
     NOT_CONFIGURED,
     NOT_INSTALLED,
     NOT_RUNNING,
     OK,
-    Again,
-    Agent,
-    Call,
-    Done,
-    Outcome,
-    agent,
+    ActionOutcome,
+    ActionPending,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
+    register_agent,
 )
-from hasim.pacemaker.daemons.controller import option
+from hasim.pacemaker.daemons.controller import get_cluster_option
 
 QUICK, START, STOP = 80, 1100, 1100
 DLM, LOCKD = "dlm_controld", "lvmlockd"
 
 
-@agent("ocf:pacemaker:controld")
-class Controld(Agent):
+@register_agent("ocf:pacemaker:controld")
+class Controld(ResourceAgent):
     """ocf:pacemaker:controld: the distributed lock manager. It needs fencing; that it waits for it is not seen here."""
 
     fits_any_server = False
     parameters = ("args", "daemon", "allow_stonith_disabled")
     timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 100}
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether the daemon runs."""
-        return bool(machine.processes.named(parameters.get("daemon") or DLM))
+        return bool(machine.processes.find_by_name(parameters.get("daemon") or DLM))
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Look for the daemon's process."""
-        return Done(OK if self.running(call.machine, call.parameters) else NOT_RUNNING, after=QUICK)
+        return ActionResult(OK if self.is_running(call.machine, call.parameters) else NOT_RUNNING, after=QUICK)
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Start the daemon; refused if the cluster has no fencing."""
-        if self.running(call.machine, call.parameters):
-            return Done(OK, after=QUICK)
-        if not is_true(call.parameters.get("allow_stonith_disabled")) and not self._fences(call):
-            return Done(NOT_CONFIGURED, after=QUICK)
+        if self.is_running(call.machine, call.parameters):
+            return ActionResult(OK, after=QUICK)
+        if not is_true(call.parameters.get("allow_stonith_disabled")) and not self._is_fencing_enabled(call):
+            return ActionResult(NOT_CONFIGURED, after=QUICK)
         daemon = call.parameters.get("daemon") or DLM
-        if call.machine.file(f"/usr/sbin/{daemon}") is None:
-            return Done(NOT_RUNNING, after=START)
+        if call.machine.find_file(f"/usr/sbin/{daemon}") is None:
+            return ActionResult(NOT_RUNNING, after=START)
         spawn(call.stage, call.node, daemon, f"{daemon} {call.parameters.get('args') or '-s 0'}")
-        return Done(OK, after=START)
+        return ActionResult(OK, after=START)
 
-    def _fences(self, call: Call) -> bool:
-        old = option(call.stage, call.node, "stonith-enabled", "true")
-        return is_true(option(call.stage, call.node, "fencing-enabled", old))
+    def _is_fencing_enabled(self, call: AgentCall) -> bool:
+        old = get_cluster_option(call.stage, call.node, "stonith-enabled", "true")
+        return is_true(get_cluster_option(call.stage, call.node, "fencing-enabled", old))
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """End the daemon, which waits as long as somebody holds locks: GFS2 or lvmlockd."""
-        if not self.running(call.machine, call.parameters):
-            return Done(OK, after=QUICK)
+        if not self.is_running(call.machine, call.parameters):
+            return ActionResult(OK, after=QUICK)
         shared = any(
             name == call.node and one.fstype == "gfs2" for (name, _), one in call.stage.storage.attached.items()
         )
-        if shared or running(call.stage, call.node, LOCKD):
-            return Again("locks", 1000)
-        for pid in running(call.stage, call.node, call.parameters.get("daemon") or DLM):
+        if shared or find_pids(call.stage, call.node, LOCKD):
+            return ActionPending("locks", 1000)
+        for pid in find_pids(call.stage, call.node, call.parameters.get("daemon") or DLM):
             kill(call.stage, call.node, pid, TERM)
-        return Done(OK, after=STOP)
+        return ActionResult(OK, after=STOP)
 
 
-@agent("ocf:heartbeat:lvmlockd")
-class Lvmlockd(Agent):
+@register_agent("ocf:heartbeat:lvmlockd")
+class Lvmlockd(ResourceAgent):
     """ocf:heartbeat:lvmlockd: locks for volume groups that all nodes use. It turns itself on in lvm.conf."""
 
     fits_any_server = False
     parameters = ("pidfile", "socket_path", "syslog_priority", "adopt")
     timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 90, "monitor": 90}
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether the daemon runs."""
-        return bool(machine.processes.named(LOCKD))
+        return bool(machine.processes.find_by_name(LOCKD))
 
-    def _lacking(self, call: Call) -> Done | None:
-        missing = next((name for name in (LOCKD, "dlm_tool") if call.machine.file(f"/usr/sbin/{name}") is None), None)
-        return Done(NOT_INSTALLED, f"Setup problem: couldn't find command: {missing}", QUICK) if missing else None
+    def _validate(self, call: AgentCall) -> ActionResult | None:
+        missing = next(
+            (name for name in (LOCKD, "dlm_tool") if call.machine.find_file(f"/usr/sbin/{name}") is None), None
+        )
+        return (
+            ActionResult(NOT_INSTALLED, f"Setup problem: couldn't find command: {missing}", QUICK) if missing else None
+        )
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Look for the daemon's process."""
-        up = self.running(call.machine, call.parameters)
-        return self._lacking(call) or Done(OK if up else NOT_RUNNING, after=QUICK)
+        up = self.is_running(call.machine, call.parameters)
+        return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=QUICK)
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Set use_lvmlockd, and start the daemon; the lock manager has to run."""
-        lacking = self._lacking(call)
+        lacking = self._validate(call)
         if lacking:
             return lacking
-        self._turn_on(call)
-        if not running(call.stage, call.node, DLM):
-            return Done(NOT_CONFIGURED, "DLM is not running. Is it configured?", QUICK)
-        if not self.running(call.machine, call.parameters):
+        self._enable(call)
+        if not find_pids(call.stage, call.node, DLM):
+            return ActionResult(NOT_CONFIGURED, "DLM is not running. Is it configured?", QUICK)
+        if not self.is_running(call.machine, call.parameters):
             spawn(call.stage, call.node, LOCKD, f"{LOCKD} -p /run/lvmlockd.pid -A 1 -g dlm")
-        return Done(OK, after=START)
+        return ActionResult(OK, after=START)
 
-    def _turn_on(self, call: Call) -> None:
-        if setting(call.machine, "use_lvmlockd", "0") == "1":
+    def _enable(self, call: AgentCall) -> None:
+        if read_setting(call.machine, "use_lvmlockd", "0") == "1":
             return
         files = call.machine.files
         text = files.read(CONFIGURATION) if files.is_file(CONFIGURATION) else ""
         text, count = re.subn(r"(?m)^[ \t]*use_lvmlockd\s*=.*", "    use_lvmlockd = 1", text)
         text = text if count else f"{text}\nglobal {{\n    use_lvmlockd = 1\n}}\n"
-        call.put(call.machine.with_file(CONFIGURATION, text, now=call.stage.now))
+        call.set_machine(call.machine.with_file(CONFIGURATION, text, now=call.stage.now))
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """End the daemon; fails while a volume of a shared group is active."""
-        lacking = self._lacking(call)
-        if lacking or not self.running(call.machine, call.parameters):
-            return lacking or Done(OK, after=QUICK)
-        if any("=" in one for one in locks(call.machine)):
-            return Done(ERROR, "Failed to close lockspace, exit code: 1", STOP)
-        for pid in running(call.stage, call.node, LOCKD):
+        lacking = self._validate(call)
+        if lacking or not self.is_running(call.machine, call.parameters):
+            return lacking or ActionResult(OK, after=QUICK)
+        if any("=" in one for one in get_locks(call.machine)):
+            return ActionResult(ERROR, "Failed to close lockspace, exit code: 1", STOP)
+        for pid in find_pids(call.stage, call.node, LOCKD):
             kill(call.stage, call.node, pid, TERM)
-        return Done(OK, after=STOP)
+        return ActionResult(OK, after=STOP)

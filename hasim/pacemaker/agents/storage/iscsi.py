@@ -6,18 +6,18 @@ from collections.abc import Mapping
 
 from hasim.linux.machine import Machine
 from hasim.linux.mount_table import is_block_device
-from hasim.linux.storage.iscsi import add_target, drop_target, has_target, set_unit, units
+from hasim.linux.storage.iscsi import add_target, get_luns, has_target, remove_target, set_lun
 from hasim.pacemaker.agents.base import (
     ERROR,
     NOT_CONFIGURED,
     NOT_INSTALLED,
     NOT_RUNNING,
     OK,
-    Agent,
-    Call,
-    Done,
-    Outcome,
-    agent,
+    ActionOutcome,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
+    register_agent,
 )
 
 QUICK, CHANGE = 100, 700
@@ -25,92 +25,92 @@ PROGRAMS = {"iet": "ietadm", "tgt": "tgtadm", "lio": "lio_node", "lio-t": "targe
 """The program of each implementation, in the order in which the agents look for them."""
 
 
-class Iscsi(Agent):
+class IscsiAgent(ResourceAgent):
     """Base class of both: which implementation there is."""
 
     fits_any_server = False
 
-    def _lacking(self, call: Call) -> Done | None:
+    def _validate(self, call: AgentCall) -> ActionResult | None:
         """The error for missing parameters, or if there is no program for targets."""
         if missing := [name for name in self.required if not call.parameters.get(name)]:
-            return Done(NOT_CONFIGURED, f'Missing resource parameter "{missing[0]}"!', QUICK)
+            return ActionResult(NOT_CONFIGURED, f'Missing resource parameter "{missing[0]}"!', QUICK)
         there = (kind for kind, name in PROGRAMS.items() if self._program(call.machine, name))
         chosen = call.parameters.get("implementation") or next(there, "")
         if not chosen:
-            return Done(NOT_INSTALLED, "Undefined iSCSI target implementation", QUICK)
+            return ActionResult(NOT_INSTALLED, "Undefined iSCSI target implementation", QUICK)
         if chosen not in PROGRAMS:
-            return Done(NOT_CONFIGURED, f'Unsupported iSCSI target implementation "{chosen}"!', QUICK)
+            return ActionResult(NOT_CONFIGURED, f'Unsupported iSCSI target implementation "{chosen}"!', QUICK)
         if not call.probe and not self._program(call.machine, PROGRAMS[chosen]):
-            return Done(NOT_INSTALLED, f"Setup problem: couldn't find command: {PROGRAMS[chosen]}", QUICK)
+            return ActionResult(NOT_INSTALLED, f"Setup problem: couldn't find command: {PROGRAMS[chosen]}", QUICK)
         return None
 
     def _program(self, machine: Machine, name: str) -> bool:
-        return any(machine.file(f"{folder}/{name}") is not None for folder in ("/usr/bin", "/usr/sbin"))
+        return any(machine.find_file(f"{folder}/{name}") is not None for folder in ("/usr/bin", "/usr/sbin"))
 
 
-@agent("ocf:heartbeat:iSCSITarget")
-class IscsiTarget(Iscsi):
+@register_agent("ocf:heartbeat:iSCSITarget")
+class IscsiTarget(IscsiAgent):
     """ocf:heartbeat:iSCSITarget: a name under which devices are exported."""
 
     parameters = ("implementation", "iqn", "portals", "allowed_initiators")
     required = ("iqn",)
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether the machine has the target."""
         return has_target(machine, parameters.get("iqn", ""))
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Look for the target."""
-        up = self.running(call.machine, call.parameters)
-        return self._lacking(call) or Done(OK if up else NOT_RUNNING, after=QUICK)
+        up = self.is_running(call.machine, call.parameters)
+        return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=QUICK)
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Create the target."""
-        lacking = self._lacking(call)
-        if not lacking and not self.running(call.machine, call.parameters):
+        lacking = self._validate(call)
+        if not lacking and not self.is_running(call.machine, call.parameters):
             add_target(call.stage, call.node, call.parameters["iqn"])
-        return lacking or Done(OK, after=CHANGE)
+        return lacking or ActionResult(OK, after=CHANGE)
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """Remove the target."""
-        lacking = self._lacking(call)
-        if not lacking and self.running(call.machine, call.parameters):
-            drop_target(call.stage, call.node, call.parameters["iqn"])
-        return lacking or Done(OK, after=CHANGE)
+        lacking = self._validate(call)
+        if not lacking and self.is_running(call.machine, call.parameters):
+            remove_target(call.stage, call.node, call.parameters["iqn"])
+        return lacking or ActionResult(OK, after=CHANGE)
 
 
-@agent("ocf:heartbeat:iSCSILogicalUnit")
-class IscsiLogicalUnit(Iscsi):
+@register_agent("ocf:heartbeat:iSCSILogicalUnit")
+class IscsiLogicalUnit(IscsiAgent):
     """ocf:heartbeat:iSCSILogicalUnit: a device that a target exports; it has to be there, and so has the target."""
 
     parameters = ("implementation", "target_iqn", "lun", "path")
     required = ("target_iqn", "lun", "path")
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether the target exports the device under this number."""
         path = parameters.get("path", "")
-        return bool(path) and units(machine, parameters.get("target_iqn", "")).get(parameters.get("lun", "")) == path
+        return bool(path) and get_luns(machine, parameters.get("target_iqn", "")).get(parameters.get("lun", "")) == path
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Look for the device, then for the logical unit."""
-        there = call.machine.file(call.parameters.get("path", "")) is not None
-        up = there and self.running(call.machine, call.parameters)
-        return self._lacking(call) or Done(OK if up else NOT_RUNNING, after=QUICK)
+        there = call.machine.find_file(call.parameters.get("path", "")) is not None
+        up = there and self.is_running(call.machine, call.parameters)
+        return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=QUICK)
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Export the device."""
-        lacking = self._lacking(call)
+        lacking = self._validate(call)
         if lacking:
             return lacking
         iqn, path = call.parameters["target_iqn"], call.parameters["path"]
         if not has_target(call.machine, iqn) or not is_block_device(call.machine, path):
-            return Done(ERROR, after=CHANGE)
-        set_unit(call.stage, call.node, iqn, call.parameters["lun"], path)
-        return Done(OK, after=CHANGE)
+            return ActionResult(ERROR, after=CHANGE)
+        set_lun(call.stage, call.node, iqn, call.parameters["lun"], path)
+        return ActionResult(OK, after=CHANGE)
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """No longer export the device."""
-        lacking = self._lacking(call)
-        if not lacking and self.running(call.machine, call.parameters):
-            set_unit(call.stage, call.node, call.parameters["target_iqn"], call.parameters["lun"], "")
-        return lacking or Done(OK, after=CHANGE)
+        lacking = self._validate(call)
+        if not lacking and self.is_running(call.machine, call.parameters):
+            set_lun(call.stage, call.node, call.parameters["target_iqn"], call.parameters["lun"], "")
+        return lacking or ActionResult(OK, after=CHANGE)

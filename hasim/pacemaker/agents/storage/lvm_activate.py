@@ -8,28 +8,38 @@ from typing import ClassVar
 
 from hasim.linux.fast_replace import replace
 from hasim.linux.machine import Machine
-from hasim.linux.process import running
-from hasim.linux.storage.device_paths import MAPPER, mapper_path, reached_groups, reaches
-from hasim.linux.storage.disks import Group
+from hasim.linux.process import find_pids
+from hasim.linux.storage.device_paths import MAPPER, can_reach, get_mapper_path, list_reachable_groups
+from hasim.linux.storage.disks import VolumeGroup
 from hasim.linux.storage.lvm import (
     LvmError,
     activate,
     deactivate,
-    foreign,
-    group_of,
-    setting,
+    get_group,
+    get_system_id,
+    is_foreign,
+    read_setting,
     start_locks,
-    system_id,
 )
-from hasim.pacemaker.agents.base import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK, Agent, Call, Done, Outcome, agent
+from hasim.pacemaker.agents.base import (
+    ERROR,
+    NOT_CONFIGURED,
+    NOT_RUNNING,
+    OK,
+    ActionOutcome,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
+    register_agent,
+)
 
 QUICK, START, STOP = 120, 450, 300
 ARGUMENTS = 2
 """The exit status for settings of the machine that do not fit the parameters."""
 
 
-@agent("ocf:heartbeat:LVM-activate")
-class LvmActivate(Agent):
+@register_agent("ocf:heartbeat:LVM-activate")
+class LvmActivate(ResourceAgent):
     """ocf:heartbeat:LVM-activate: the volumes of a group, for one machine (system_id, tagging) or all (lvmlockd)."""
 
     fits_any_server = False
@@ -37,115 +47,115 @@ class LvmActivate(Agent):
     required = ("vgname", "vg_access_mode")
     timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 90, "monitor": 90}
 
-    def running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Whether a volume of the group, or the one that is named, is active."""
         group, volume = parameters.get("vgname", ""), parameters.get("lvname", "")
         if volume:
-            return machine.file(mapper_path(group, volume)) is not None
+            return machine.find_file(get_mapper_path(group, volume)) is not None
         if not machine.files.is_dir(MAPPER.rstrip("/")):
             return False
         start = re.compile(re.escape(group.replace("-", "--")) + "-[^-]")
         return any(start.match(name) for name in machine.files.listdir(MAPPER.rstrip("/")))
 
-    def _up(self, call: Call) -> bool:
-        return self.running(call.machine, call.parameters)
+    def _is_active(self, call: AgentCall) -> bool:
+        return self.is_running(call.machine, call.parameters)
 
-    def monitor(self, call: Call) -> Outcome:
+    def monitor(self, call: AgentCall) -> ActionOutcome:
         """Look for active devices; at level 10 also read from one, which fails without a path to the disk."""
-        if not self._up(call):
-            return Done(NOT_RUNNING if call.probe else ERROR, after=QUICK)
+        if not self._is_active(call):
+            return ActionResult(NOT_RUNNING if call.probe else ERROR, after=QUICK)
         level = call.parameters.get("OCF_CHECK_LEVEL", "0")
         if level not in ("0", "10"):
-            return Done(NOT_CONFIGURED, f"unsupported monitor level {level}", QUICK)
+            return ActionResult(NOT_CONFIGURED, f"unsupported monitor level {level}", QUICK)
         group = next((one for one in call.stage.storage.groups.values() if one.name == call.parameters["vgname"]), None)
-        lost = group is None or not all(reaches(call.stage, call.node, place) for place in group.places)
-        return Done(ERROR if level == "10" and lost else OK, after=QUICK)
+        lost = group is None or not all(can_reach(call.stage, call.node, place) for place in group.places)
+        return ActionResult(ERROR if level == "10" and lost else OK, after=QUICK)
 
     # -- before a start ------------------------------------------------------------------------------------------------
 
-    def _misread(self, call: Call) -> Done | None:
+    def _validate(self, call: AgentCall) -> ActionResult | None:
         """The error for parameters that can never work."""
         mode = call.parameters.get("activation_mode") or "exclusive"
         if not call.parameters.get("vgname"):
-            return Done(NOT_CONFIGURED, "You must identify the volume group name!", QUICK)
+            return ActionResult(NOT_CONFIGURED, "You must identify the volume group name!", QUICK)
         if mode not in ("shared", "exclusive"):
-            return Done(NOT_CONFIGURED, f"Invalid value for activation_mode: {mode}", QUICK)
+            return ActionResult(NOT_CONFIGURED, f"Invalid value for activation_mode: {mode}", QUICK)
         return None
 
-    def _group(self, call: Call) -> Group | Done:
+    def _group(self, call: AgentCall) -> VolumeGroup | ActionResult:
         """The group to start, or the error for which the agent does not touch it."""
         name, wanted = call.parameters["vgname"], call.parameters.get("vg_access_mode", "")
         try:
-            group = group_of(call.stage, call.node, name, others=True)
+            group = get_group(call.stage, call.node, name, others=True)
         except LvmError:
-            return Done(ERROR, f"Volume group[{name}] doesn't exist, or not visible on this node!", QUICK)
+            return ActionResult(ERROR, f"Volume group[{name}] doesn't exist, or not visible on this node!", QUICK)
         if wanted != "tagging" and wanted != self._mode(group):
             text = "The specified vg_access_mode doesn't match the lock_type on VG metadata!"
-            return Done(NOT_CONFIGURED, text, QUICK)
+            return ActionResult(NOT_CONFIGURED, text, QUICK)
         if not group.volumes:
-            return Done(NOT_CONFIGURED, f"Volume group [{name}] doesn't contain any logical volume!", QUICK)
+            return ActionResult(NOT_CONFIGURED, f"Volume group [{name}] doesn't contain any logical volume!", QUICK)
         volume = call.parameters.get("lvname")
         if volume and volume not in group.volumes:
-            return Done(NOT_CONFIGURED, f"LV ({volume}) is not in the given VG ({name}).", QUICK)
-        return self._unprepared(call, group) or group
+            return ActionResult(NOT_CONFIGURED, f"LV ({volume}) is not in the given VG ({name}).", QUICK)
+        return self._check_setup(call, group) or group
 
-    def _mode(self, group: Group) -> str:
+    def _mode(self, group: VolumeGroup) -> str:
         return "lvmlockd" if group.lock_type else "system_id" if group.system_id else "tagging" if group.tags else ""
 
-    def _unprepared(self, call: Call, group: Group) -> Done | None:
+    def _check_setup(self, call: AgentCall, group: VolumeGroup) -> ActionResult | None:
         """The error if lvm.conf or the daemons do not fit the way in which the group is shared."""
         mode, machine = call.parameters.get("vg_access_mode", ""), call.machine
-        if mode == "system_id" and not system_id(machine):
-            return Done(ARGUMENTS, "system_id_source in lvm.conf is not set correctly!", QUICK)
-        if mode == "lvmlockd" and setting(machine, "use_lvmlockd", "0") != "1":
-            real = setting(machine, "use_lvmlockd", "0")
-            return Done(ARGUMENTS, f"config item global/use_lvmlockd: expect=1 but real={real}", QUICK)
-        if mode == "lvmlockd" and not running(call.stage, call.node, "lvmlockd"):
-            return Done(ERROR, "lvmlockd daemon is not running!", QUICK)
+        if mode == "system_id" and not get_system_id(machine):
+            return ActionResult(ARGUMENTS, "system_id_source in lvm.conf is not set correctly!", QUICK)
+        if mode == "lvmlockd" and read_setting(machine, "use_lvmlockd", "0") != "1":
+            real = read_setting(machine, "use_lvmlockd", "0")
+            return ActionResult(ARGUMENTS, f"config item global/use_lvmlockd: expect=1 but real={real}", QUICK)
+        if mode == "lvmlockd" and not find_pids(call.stage, call.node, "lvmlockd"):
+            return ActionResult(ERROR, "lvmlockd daemon is not running!", QUICK)
         if mode == "tagging":
-            return self._untagged(machine, group, call.parameters.get("tag") or "pacemaker")
+            return self._check_tagging(machine, group, call.parameters.get("tag") or "pacemaker")
         return None
 
-    def _untagged(self, machine: Machine, group: Group, tag: str) -> Done | None:
-        listed = setting(machine, "volume_list")
+    def _check_tagging(self, machine: Machine, group: VolumeGroup, tag: str) -> ActionResult | None:
+        listed = read_setting(machine, "volume_list")
         if not listed:
             text = "The volume_list filter must be initialized in lvm.conf for exclusive activation without clvmd"
-            return Done(ARGUMENTS, text, QUICK)
+            return ActionResult(ARGUMENTS, text, QUICK)
         if f'"@{tag}"' in listed or f'"{group.name}"' in listed:
             text = (
                 f'The volume_list in lvm.conf must not contain the cluster tag, "{tag}", or volume group, {group.name}'
             )
-            return Done(ARGUMENTS, text, QUICK)
+            return ActionResult(ARGUMENTS, text, QUICK)
         return None
 
     # -- actions -------------------------------------------------------------------------------------------------------
 
-    def start(self, call: Call) -> Outcome:
+    def start(self, call: AgentCall) -> ActionOutcome:
         """Make the group this machine's own, or start its locks, and activate its volumes."""
-        group = self._misread(call) or self._group(call)
-        if isinstance(group, Done):
+        group = self._validate(call) or self._group(call)
+        if isinstance(group, ActionResult):
             return group
-        if self._up(call):
-            return Done(OK, after=QUICK)
-        group = self._taken(call, group)
+        if self._is_active(call):
+            return ActionResult(OK, after=QUICK)
+        group = self._claim_group(call, group)
         shared = call.parameters.get("activation_mode") == "shared"
         named = f"{group.name}/{call.parameters['lvname']}" if call.parameters.get("lvname") else group.name
         try:
             for volume in self._volumes(call, group):
                 activate(call.stage, call.node, group, volume, shared=shared)
         except LvmError:
-            return Done(ERROR, f"{named}: failed to activate.", START)
-        return Done(OK, after=START)
+            return ActionResult(ERROR, f"{named}: failed to activate.", START)
+        return ActionResult(OK, after=START)
 
-    def _volumes(self, call: Call, group: Group) -> list[str]:
+    def _volumes(self, call: AgentCall, group: VolumeGroup) -> list[str]:
         return [call.parameters["lvname"]] if call.parameters.get("lvname") else list(group.volumes)
 
-    def _taken(self, call: Call, group: Group) -> Group:
+    def _claim_group(self, call: AgentCall, group: VolumeGroup) -> VolumeGroup:
         """The group with this machine as its owner, as far as the way of sharing has one."""
         mode = call.parameters.get("vg_access_mode")
         changed = group
         if mode == "system_id":
-            changed = replace(group, system_id=system_id(call.machine), autoactivation=False)
+            changed = replace(group, system_id=get_system_id(call.machine), autoactivation=False)
         elif mode == "tagging":
             changed = replace(group, tags=group.tags | {call.parameters.get("tag") or "pacemaker"})
         elif mode == "lvmlockd":
@@ -154,34 +164,34 @@ class LvmActivate(Agent):
             call.stage.storage = call.stage.storage.with_group(changed)
         return changed
 
-    def stop(self, call: Call) -> Outcome:
+    def stop(self, call: AgentCall) -> ActionOutcome:
         """Deactivate the volumes; fails if one is in use, or if the group is out of reach or has become another's."""
-        misread = self._misread(call)
+        misread = self._validate(call)
         if misread:
             return misread
-        if not self._up(call):
-            return Done(OK, after=QUICK)
+        if not self._is_active(call):
+            return ActionResult(OK, after=QUICK)
         name = call.parameters["vgname"]
-        group = next((one for one in reached_groups(call.stage, call.node) if one.name == name), None)
+        group = next((one for one in list_reachable_groups(call.stage, call.node) if one.name == name), None)
         named = f"{name}/{call.parameters['lvname']}" if call.parameters.get("lvname") else name
-        if group is None or foreign(call.machine, group):
-            return Done(ERROR, f"{named}: failed to deactivate.", STOP)
+        if group is None or is_foreign(call.machine, group):
+            return ActionResult(ERROR, f"{named}: failed to deactivate.", STOP)
         try:
             for volume in self._volumes(call, group):
                 deactivate(call.stage, call.node, group, volume)
         except LvmError:
-            return Done(ERROR, f"{named}: failed to deactivate.", STOP)
-        self._given_back(call, group)
-        return Done(OK, after=STOP)
+            return ActionResult(ERROR, f"{named}: failed to deactivate.", STOP)
+        self._release_group(call, group)
+        return ActionResult(OK, after=STOP)
 
-    def _given_back(self, call: Call, group: Group) -> None:
+    def _release_group(self, call: AgentCall, group: VolumeGroup) -> None:
         if call.parameters.get("vg_access_mode") == "tagging":
             tags = group.tags - {call.parameters.get("tag") or "pacemaker"}
             call.stage.storage = call.stage.storage.with_group(replace(group, tags=tags))
-        elif group.lock_type and not self.running(call.machine, {"vgname": group.name}):
+        elif group.lock_type and not self.is_running(call.machine, {"vgname": group.name}):
             start_locks(call.stage, call.node, group, start=False)
 
-    def validate_all(self, call: Call) -> Outcome:
+    def validate_all(self, call: AgentCall) -> ActionOutcome:
         """The checks of a start."""
-        found = self._misread(call) or self._group(call)
-        return found if isinstance(found, Done) else Done(OK, after=QUICK)
+        found = self._validate(call) or self._group(call)
+        return found if isinstance(found, ActionResult) else ActionResult(OK, after=QUICK)

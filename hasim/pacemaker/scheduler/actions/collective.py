@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from hasim.cib.score import INFINITY
 from hasim.cib.values import is_true
 from hasim.pacemaker.scheduler.actions.flags import MIGRATABLE, OPTIONAL, PSEUDO, RUNNABLE
-from hasim.pacemaker.scheduler.actions.notify import Notifications, create_notifications
+from hasim.pacemaker.scheduler.actions.notify import CloneNotifications, create_notifications
 from hasim.pacemaker.scheduler.actions.primitive import create_primitive_actions
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Group, Primitive, Resource
 
@@ -33,7 +33,7 @@ def create_actions(plan: Plan, resource: Resource) -> None:
         _create_bundle_actions(plan, resource)
 
 
-def milestone(plan: Plan, resource: Resource, task: str, *, optional: bool, runnable: bool) -> Action:
+def get_pseudo_action(plan: Plan, resource: Resource, task: str, *, optional: bool, runnable: bool) -> Action:
     """The pseudo-action of a group, clone or bundle for a task or its completion, created if it is missing."""
     action = plan.get(resource, task, None, optional=optional)
     action.flags |= PSEUDO | (RUNNABLE if runnable else 0)
@@ -47,7 +47,7 @@ def _create_group_actions(plan: Plan, group: Group) -> None:
     if is_true(group.meta.get("promotable", "")):
         tasks += ["demote", "demoted", "promote", "promoted"]
     for task in tasks:
-        milestone(plan, group, task, optional=True, runnable=True)
+        get_pseudo_action(plan, group, task, optional=True, runnable=True)
 
 
 @dataclass(slots=True)
@@ -60,7 +60,7 @@ class _InstanceState:
     restarting: bool = False
 
 
-def _look_at(resource: Resource, state: _InstanceState) -> None:
+def _update_instance_state(resource: Resource, state: _InstanceState) -> None:
     for leaf in resource.leaves():
         state.active = state.active or bool(leaf.active_on)
         starting = any(a.task == "start" and a.flags & (OPTIONAL | RUNNABLE) == RUNNABLE for a in leaf.actions)
@@ -84,14 +84,14 @@ def _create_instance_actions(plan: Plan, clone: Resource) -> tuple[Action, Actio
     state = _InstanceState()
     for child in clone.instances:
         create_actions(plan, child)
-        _look_at(child, state)
-    start = milestone(plan, clone, "start", optional=not state.starting, runnable=True)
-    running = milestone(plan, clone, "running", optional=not state.starting, runnable=False)
+        _update_instance_state(child, state)
+    start = get_pseudo_action(plan, clone, "start", optional=not state.starting, runnable=True)
+    running = get_pseudo_action(plan, clone, "running", optional=not state.starting, runnable=False)
     running.priority = INFINITY
     if state.active or state.starting:
         running.flags |= RUNNABLE
-    stop = milestone(plan, clone, "stop", optional=not state.stopping, runnable=True)
-    stopped = milestone(plan, clone, "stopped", optional=not state.stopping, runnable=True)
+    stop = get_pseudo_action(plan, clone, "stop", optional=not state.stopping, runnable=True)
+    stopped = get_pseudo_action(plan, clone, "stopped", optional=not state.stopping, runnable=True)
     stopped.priority = INFINITY
     if not state.restarting:
         stop.flags |= MIGRATABLE
@@ -109,11 +109,11 @@ def _create_bundle_actions(plan: Plan, bundle: Bundle) -> None:
     create_actions(plan, bundle.inner)
     if bundle.inner.promotable:
         for task in ("promote", "promoted", "demote", "demoted"):
-            action = milestone(plan, bundle, task, optional=True, runnable=True)
+            action = get_pseudo_action(plan, bundle, task, optional=True, runnable=True)
             action.priority = INFINITY if task.endswith("ed") else 0
 
 
-def _create_promotable_actions(plan: Plan, clone: Clone, notifications: Notifications | None) -> None:
+def _create_promotable_actions(plan: Plan, clone: Clone, notifications: CloneNotifications | None) -> None:
     promoting = demoting = False
     for child in clone.children:
         create_actions(plan, child)
@@ -121,8 +121,8 @@ def _create_promotable_actions(plan: Plan, clone: Clone, notifications: Notifica
             promoting = promoting or any(a.task == "promote" and a.required for a in leaf.actions)
             demoting = demoting or any(a.task == "demote" and a.required for a in leaf.actions)
     for task, done, needed in (("promote", "promoted", promoting), ("demote", "demoted", demoting)):
-        action = milestone(plan, clone, task, optional=not needed, runnable=True)
-        complete = milestone(plan, clone, done, optional=not needed, runnable=True)
+        action = get_pseudo_action(plan, clone, task, optional=not needed, runnable=True)
+        complete = get_pseudo_action(plan, clone, done, optional=not needed, runnable=True)
         complete.priority = INFINITY
         if notifications is not None:
             notifications.add(plan, clone, task, action, complete)

@@ -24,9 +24,9 @@ from hasim.pacemaker.scheduler.resource import Clone, Primitive
 
 if TYPE_CHECKING:
     from hasim.cib.element import Element
-    from hasim.cib.status import Operation
+    from hasim.cib.status import HistoryEntry
     from hasim.pacemaker.scheduler.actions.plan import Plan
-    from hasim.pacemaker.scheduler.cluster import Cluster, ResourceHistory
+    from hasim.pacemaker.scheduler.cluster import ResourceHistory, WorkingSet
     from hasim.pacemaker.scheduler.node import Node
 
 _CHECKED = frozenset({"monitor", "start", "promote", "migrate_from"})
@@ -34,7 +34,7 @@ _STARTED_BY = frozenset({"migrate_from", "promote"})
 DEFINITION_CHANGE = Reason(ReasonKind.DEFINITION)
 
 
-class Change(Enum):
+class DigestComparison(Enum):
     """How a recorded operation's parameters compare with those it would have now."""
 
     NONE = auto()
@@ -59,7 +59,7 @@ def handle_changes(plan: Plan) -> None:
                     _compare_history(plan, resource, node, history)
 
 
-def _by_recorded_name(cluster: Cluster) -> dict[str, list[Primitive]]:
+def _by_recorded_name(cluster: WorkingSet) -> dict[str, list[Primitive]]:
     """The primitives that a history under each name may belong to, in list order."""
     found: dict[str, list[Primitive]] = {}
     for leaf in cluster.leaves():
@@ -95,7 +95,7 @@ def _agent_changed(resource: Primitive, history: Element) -> bool:
     return resource.agent != (recorded.get("class", ""), recorded.get("provider", ""), recorded.get("type", ""))
 
 
-def _compare_operation(plan: Plan, resource: Primitive, node: Node, operation: Operation) -> None:
+def _compare_operation(plan: Plan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
     if operation.interval_ms > 0 and (resource.maintenance or node.maintenance):
         _cancel(plan, resource, node, operation)
     elif operation.interval_ms > 0 or operation.operation in _CHECKED:
@@ -105,7 +105,7 @@ def _compare_operation(plan: Plan, resource: Primitive, node: Node, operation: O
             _check(plan, resource, node, operation)
 
 
-def _check(plan: Plan, resource: Primitive, node: Node, operation: Operation) -> None:
+def _check(plan: Plan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
     if _react_to_change(plan, resource, node, operation) and fail_count(resource, node).count:
         clear_failcount(plan, resource, node)
 
@@ -126,13 +126,13 @@ def clean_up(plan: Plan, resource: Primitive, node: Node, *, optional: bool) -> 
     plan.order_tasks(resource, "delete", resource, "start", flags)
 
 
-def _cancel(plan: Plan, resource: Primitive, node: Node, operation: Operation) -> None:
+def _cancel(plan: Plan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
     cancel = cancel_action(plan, resource, operation.operation, operation.interval_ms, node)
     cancel.meta["call_id"] = str(operation.call_id)
     plan.order(resource, operation_key(resource.id, "stop"), resource, cancel, ORDERED)
 
 
-def _react_to_change(plan: Plan, resource: Primitive, node: Node, operation: Operation) -> bool:
+def _react_to_change(plan: Plan, resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
     """Respond to a change in the definition of a recorded operation; returns whether there was one."""
     task, interval = operation.operation, operation.interval_ms
     if interval > 0 and not _is_configured(resource, task, interval):
@@ -140,8 +140,8 @@ def _react_to_change(plan: Plan, resource: Primitive, node: Node, operation: Ope
         if parse_boolean(values.get("cancel-removed-actions", values.get("stop-orphan-actions"))) is not False:
             _cancel(plan, resource, node, operation)
         return True
-    change = compare(resource, node, operation)
-    if change is Change.NONE:
+    change = compare_digests(resource, node, operation)
+    if change is DigestComparison.NONE:
         return False
     if plan.sanitized and _only_private_changed(resource, node, operation):
         return False
@@ -149,14 +149,16 @@ def _react_to_change(plan: Plan, resource: Primitive, node: Node, operation: Ope
     return True
 
 
-def _apply_change(plan: Plan, resource: Primitive, node: Node, operation: Operation, change: Change) -> None:
+def _apply_change(
+    plan: Plan, resource: Primitive, node: Node, operation: HistoryEntry, change: DigestComparison
+) -> None:
     task, interval = operation.operation, operation.interval_ms
     fence_device = resource.is_fence_device and plan.cluster.unfencing_used
-    if change is Change.ALL and interval > 0:
+    if change is DigestComparison.ALL and interval > 0:
         if fence_device:
             trigger_unfencing(plan, node, Reason(ReasonKind.DEVICE_RESCHEDULED))
         plan.get(resource, task, node, optional=True, interval=interval).flags |= RESCHEDULE
-    elif change is Change.ALL and "op-restart-digest" in operation.other:
+    elif change is DigestComparison.ALL and "op-restart-digest" in operation.other:
         if fence_device:
             trigger_unfencing(plan, node, Reason(ReasonKind.DEVICE_RELOADED))
         reload(plan, resource, node)
@@ -171,7 +173,7 @@ def _is_configured(resource: Primitive, task: str, interval: int) -> bool:
     return op is not None and parse_boolean(op.get("enabled")) is not False
 
 
-def compare(resource: Primitive, node: Node, operation: Operation) -> Change:
+def compare_digests(resource: Primitive, node: Node, operation: HistoryEntry) -> DigestComparison:
     """How the parameters recorded with an operation compare with those it would have now."""
     values = operation_parameters(resource, node, operation.operation, operation.interval_ms)
     recurring = operation.interval_ms > 0
@@ -180,20 +182,22 @@ def compare(resource: Primitive, node: Node, operation: Operation) -> Change:
         listed = operation.other.get("op-force-restart")
         only = listed.split() if listed is not None else None
         if parameter_digest(values, recurring=recurring, only=only) != restart_digest:
-            return Change.RESTART
+            return DigestComparison.RESTART
     if digest is None:
-        return Change.ALL
+        return DigestComparison.ALL
     if parameter_digest(values, recurring=recurring) == digest:
-        return Change.NONE
-    return Change.RESTART if not recurring and _has_own_parameters(resource, operation) else Change.ALL
+        return DigestComparison.NONE
+    return (
+        DigestComparison.RESTART if not recurring and _has_own_parameters(resource, operation) else DigestComparison.ALL
+    )
 
 
-def _has_own_parameters(resource: Primitive, operation: Operation) -> bool:
+def _has_own_parameters(resource: Primitive, operation: HistoryEntry) -> bool:
     op = find_operation(resource, operation.operation, operation.interval_ms)
     return op is not None and any(pairs.children for pairs in op.all("instance_attributes"))
 
 
-def _only_private_changed(resource: Primitive, node: Node, operation: Operation) -> bool:
+def _only_private_changed(resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
     secure = operation.other.get("op-secure-digest")
     if secure is None:
         return False

@@ -62,7 +62,7 @@ def is_failed_remote(node: Node) -> bool:
 _BEFORE_MOVE = frozenset({"cancel", "stop", "demote", "migrate_from", "migrate_to"})
 
 
-def host_of(action: Action) -> Node | None:
+def find_router_node(action: Action) -> Node | None:
     """The cluster node through which an action on a remote or guest node goes; None for other actions.
 
     While the connection moves to another cluster node, actions such as stop and demote still go through the old one.

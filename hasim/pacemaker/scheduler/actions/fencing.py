@@ -18,7 +18,7 @@ from hasim.pacemaker.scheduler.actions.flags import (
     RUNNABLE,
     UNRUNNABLE_FIRST_BLOCKS,
 )
-from hasim.pacemaker.scheduler.actions.notify import announce_fencing
+from hasim.pacemaker.scheduler.actions.notify import notify_fencing
 from hasim.pacemaker.scheduler.actions.plan import set_reason
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.resource import Primitive
@@ -138,7 +138,7 @@ def _order_ends(plan: Plan, leaf: Primitive, node: Node, fence: Action) -> None:
             if collective is not None:
                 connect(fence, collective, GUEST_ALLOWED)
         if is_true(leaf.meta.get("notify")):
-            announce_fencing(plan, stop, fence)
+            notify_fencing(plan, stop, fence)
     for demote in list(plan.find_exact(leaf, operation_key(leaf.id, "demote"), node)):
         if not node.online or node.unclean or leaf.failed:
             demote.flags |= PSEUDO | RUNNABLE

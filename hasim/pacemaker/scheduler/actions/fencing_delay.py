@@ -13,16 +13,16 @@ from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.roles import Role
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.scheduler.cluster import Cluster
+    from hasim.pacemaker.scheduler.cluster import WorkingSet
     from hasim.pacemaker.scheduler.node import Node
 
 
-def priority_fencing_delay(cluster: Cluster) -> int:
+def priority_fencing_delay(cluster: WorkingSet) -> int:
     """The configured delay in seconds, 0 for none."""
     return to_seconds(parse_duration(cluster.options.values.get("priority-fencing-delay")))
 
 
-def delay_for(cluster: Cluster, target: Node) -> int:
+def delay_for(cluster: WorkingSet, target: Node) -> int:
     """Seconds by which the fencing of a node is to be delayed.
 
     There is a delay only for a node with the highest priority, only if this partition has no majority of the nodes,

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from hasim.pacemaker.scheduler.resource import Primitive, Resource
 
 
-def may_migrate(plan: Plan, resource: Primitive, current: Node | None, target: Node | None) -> bool:
+def can_migrate(plan: Plan, resource: Primitive, current: Node | None, target: Node | None) -> bool:
     """Whether a resource that moves can be migrated live."""
     if current is None or target is None or current.unclean or target.unclean:
         return False
@@ -59,13 +59,13 @@ def create_migration(plan: Plan, resource: Primitive, current: Node, target: Nod
     plan.order_tasks(resource, "migrate_from", resource, "start", ORDERED | UNMIGRATABLE_THEN_BLOCKS | FIRST_ELSE_THEN)
 
 
-def shadow(plan: Plan, relation: Relation, first: Resource, then: Resource) -> None:
+def add_migration_orderings(plan: Plan, relation: Relation, first: Resource, then: Resource) -> None:
     """Add the relations that correspond to `relation` if its resources are migrated rather than stopped and started."""
     if first.contains(then) or then.contains(first):
         return
     step = (_task(relation.first_key, first, relation), _task(relation.then_key, then, relation, then=True))
     if step == ("start", "start"):
-        _shadow_starts(plan, first, then)
+        _order_migration_starts(plan, first, then)
     elif step == ("stop", "stop") and then.allow_migrate:
         _before_migration(plan, first, "stop", then, _unless_migrated(first))
     elif step == ("promote", "start") and then.allow_migrate:
@@ -84,7 +84,7 @@ def _task(key: str, resource: Resource, relation: Relation, *, then: bool = Fals
     return ""
 
 
-def _shadow_starts(plan: Plan, first: Resource, then: Resource) -> None:
+def _order_migration_starts(plan: Plan, first: Resource, then: Resource) -> None:
     if first.allow_migrate and then.allow_migrate:
         plan.order_tasks(first, "migrate_from", then, "migrate_to", ORDERED)
     if then.allow_migrate:

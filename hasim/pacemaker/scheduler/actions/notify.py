@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(slots=True, eq=False)
-class Announcement:
+class NotifyActions:
     """The pseudo-actions around the notifications before a task of a clone and after its completion."""
 
     task: str
@@ -36,14 +36,14 @@ class Announcement:
 
 
 @dataclass(slots=True, eq=False)
-class Notifications:
+class CloneNotifications:
     """The announcements of one clone, by task."""
 
-    by_task: dict[str, Announcement] = field(default_factory=dict)
+    by_task: dict[str, NotifyActions] = field(default_factory=dict)
 
     def add(self, plan: Plan, clone: Resource, task: str, action: Action, complete: Action) -> None:
         """Create the announcement for a task of the clone."""
-        self.by_task[task] = announce(plan, clone, task, action, complete)
+        self.by_task[task] = create_notify_actions(plan, clone, task, action, complete)
 
     def order_promotions(self, clone: Resource) -> None:
         """Order the notifications of promotions after all others, and those of starts and stops after demotions."""
@@ -57,11 +57,11 @@ class Notifications:
 
 def create_notifications(
     plan: Plan, clone: Clone, start: Action, running: Action, stop: Action, stopped: Action
-) -> Notifications | None:
+) -> CloneNotifications | None:
     """Create the announcements for starts and stops if the clone has notifications enabled; else None."""
     if not clone.notify:
         return None
-    notifications = Notifications()
+    notifications = CloneNotifications()
     notifications.add(plan, clone, "start", start, running)
     notifications.add(plan, clone, "stop", stop, stopped)
     connect(notifications.by_task["stop"].post_done, notifications.by_task["start"].pre, ORDERED)
@@ -69,20 +69,22 @@ def create_notifications(
     return notifications
 
 
-def announce(plan: Plan, resource: Resource, task: str, action: Action | None, complete: Action) -> Announcement:
+def create_notify_actions(
+    plan: Plan, resource: Resource, task: str, action: Action | None, complete: Action
+) -> NotifyActions:
     """Create the pseudo-actions for the notifications before `action` (if given) and after `complete`."""
     pre = pre_done = None
     if action is not None:
-        pre = _milestone(plan, resource, "pre", "notify", action.task, action)
+        pre = _create_pseudo_action(plan, resource, "pre", "notify", action.task, action)
         pre.flags |= RUNNABLE
-        pre_done = _milestone(plan, resource, "confirmed-pre", "notified", action.task, action)
+        pre_done = _create_pseudo_action(plan, resource, "confirmed-pre", "notified", action.task, action)
         pre_done.flags |= RUNNABLE
         for milestone in (pre, pre_done):
             milestone.meta |= {"notify_type": "pre", "notify_operation": task}
         connect(pre, pre_done, ORDERED)
         connect(pre_done, action, ORDERED)
-    post = _milestone(plan, resource, "post", "notify", complete.task, complete)
-    post_done = _milestone(plan, resource, "confirmed-post", "notified", complete.task, complete)
+    post = _create_pseudo_action(plan, resource, "post", "notify", complete.task, complete)
+    post_done = _create_pseudo_action(plan, resource, "confirmed-post", "notified", complete.task, complete)
     for milestone in (post, post_done):
         milestone.priority = INFINITY
         milestone.flags = (milestone.flags & ~RUNNABLE) | (complete.flags & RUNNABLE)
@@ -91,10 +93,10 @@ def announce(plan: Plan, resource: Resource, task: str, action: Action | None, c
     connect(post, post_done, FIRST_IMPLIES_THEN)
     if pre_done is not None:
         connect(pre_done, post, ORDERED)
-    return Announcement(task, pre or post, pre_done or post_done, post, post_done)
+    return NotifyActions(task, pre or post, pre_done or post_done, post, post_done)
 
 
-def _milestone(plan: Plan, resource: Resource, kind: str, task: str, about: str, like: Action) -> Action:
+def _create_pseudo_action(plan: Plan, resource: Resource, kind: str, task: str, about: str, like: Action) -> Action:
     key = notify_key(resource.id, kind, about)
     action = plan.get(resource, task, None, optional=like.optional, key=key)
     action.flags |= PSEUDO
@@ -109,19 +111,19 @@ _LISTS = ("inactive", "active", "unpromoted", "promoted", "start", "stop", "prom
 
 
 @dataclass(slots=True)
-class _Entry:
+class _NotifyEntry:
     resource: Primitive
     node: Node | None
 
 
 @dataclass(slots=True)
-class _Census:
+class _NotifyData:
     """The primitives of a clone by present role and by planned task, as notifications report them."""
 
-    lists: dict[str, list[_Entry]] = field(default_factory=lambda: {name: [] for name in _LISTS})
+    lists: dict[str, list[_NotifyEntry]] = field(default_factory=lambda: {name: [] for name in _LISTS})
 
     def add(self, name: str, resource: Primitive, node: Node | None) -> None:
-        self.lists[name].append(_Entry(resource, node))
+        self.lists[name].append(_NotifyEntry(resource, node))
 
 
 _TASKS = ("start", "stop", "promote", "demote")
@@ -149,29 +151,29 @@ def send_notifications(plan: Plan, clone: Clone) -> None:
             _send(plan, clone, announcement)
 
 
-def announce_fencing(plan: Plan, stop: Action, fencing: Action) -> None:
+def notify_fencing(plan: Plan, stop: Action, fencing: Action) -> None:
     """Plan the notifications that an instance was stopped by fencing."""
     instance = stop.resource
     assert instance is not None
-    announcement = announce(plan, instance, "stop", None, fencing)
-    census = _take_census(instance)
+    announcement = create_notify_actions(plan, instance, "stop", None, fencing)
+    census = _collect_notify_data(instance)
     keys = {name: value for name, value in _keys(plan, instance, census).items() if name.startswith("notify_stop_")}
     for leaf in instance.top.leaves():
-        _inform(plan, leaf, announcement, census, keys)
+        _notify_instances(plan, leaf, announcement, census, keys)
 
 
-def _send(plan: Plan, clone: Resource, announcement: Announcement) -> None:
-    census = _take_census(clone)
+def _send(plan: Plan, clone: Resource, announcement: NotifyActions) -> None:
+    census = _collect_notify_data(clone)
     keys = _keys(plan, clone, census)
     if census.lists[announcement.task]:
         for milestone in announcement.milestones():
             milestone.flags &= ~OPTIONAL
     for leaf in clone.leaves():
-        _inform(plan, leaf, announcement, census, keys)
+        _notify_instances(plan, leaf, announcement, census, keys)
 
 
-def _take_census(collective: Resource) -> _Census:
-    census = _Census()
+def _collect_notify_data(collective: Resource) -> _NotifyData:
+    census = _NotifyData()
     for leaf in collective.leaves():
         node = leaf.active_on[0] if leaf.active_on else None
         if leaf.role is Role.STOPPED:
@@ -190,7 +192,7 @@ def _take_census(collective: Resource) -> _Census:
     return census
 
 
-def _pair(entries: list[_Entry]) -> tuple[str, str]:
+def _pair(entries: list[_NotifyEntry]) -> tuple[str, str]:
     """The names of the resources and of their nodes, each once, in the order of their ids."""
     ordered = sorted(entries, key=lambda entry: (entry.resource.id, entry.node.id if entry.node else ""))
     resources: list[str] = []
@@ -206,7 +208,7 @@ def _pair(entries: list[_Entry]) -> tuple[str, str]:
     return " ".join(resources) or " ", " ".join(nodes) or " "
 
 
-def _keys(plan: Plan, collective: Resource, census: _Census) -> dict[str, str]:
+def _keys(plan: Plan, collective: Resource, census: _NotifyData) -> dict[str, str]:
     keys: dict[str, str] = {}
     for name, spellings in _SPELLINGS:
         resources, nodes = _pair(census.lists[name])
@@ -222,7 +224,9 @@ def _keys(plan: Plan, collective: Resource, census: _Census) -> dict[str, str]:
     return keys
 
 
-def _inform(plan: Plan, leaf: Primitive, announcement: Announcement, census: _Census, keys: dict[str, str]) -> None:
+def _notify_instances(
+    plan: Plan, leaf: Primitive, announcement: NotifyActions, census: _NotifyData, keys: dict[str, str]
+) -> None:
     for action in leaf.actions:
         if action.required and action.node is not None and action.task in _TASKS:
             action.meta |= keys
@@ -232,8 +236,8 @@ def _inform(plan: Plan, leaf: Primitive, announcement: Announcement, census: _Ce
     if task in ("stop", "demote"):
         if leaf.role is not Role.STOPPED:
             for node in list(leaf.active_on):
-                _inform_of_end(plan, leaf, announcement, node, keys)
-    elif leaf.next_role is not Role.STOPPED and leaf.assigned is not None and _can_be_told(plan, leaf.assigned):
+                _notify_stop_or_demote(plan, leaf, announcement, node, keys)
+    elif leaf.next_role is not Role.STOPPED and leaf.assigned is not None and _can_be_notified(plan, leaf.assigned):
         starts = plan.find_exact(leaf, f"{leaf.id}_start_0", leaf.assigned)
         starting = any(start.required for start in starts)
         if task != "start" or not starting:
@@ -241,13 +245,15 @@ def _inform(plan: Plan, leaf: Primitive, announcement: Announcement, census: _Ce
         _notify(plan, leaf, leaf.assigned, announcement, "post", keys)
 
 
-def _can_be_told(plan: Plan, node: Node) -> bool:
+def _can_be_notified(plan: Plan, node: Node) -> bool:
     """Whether instances on a node can be notified: not on a remote node whose connection cannot be started."""
     start = plan.newest(node.connection, "start") if node.connection is not None else None
     return start is None or start.runnable
 
 
-def _inform_of_end(plan: Plan, leaf: Primitive, announcement: Announcement, node: Node, keys: dict[str, str]) -> None:
+def _notify_stop_or_demote(
+    plan: Plan, leaf: Primitive, announcement: NotifyActions, node: Node, keys: dict[str, str]
+) -> None:
     stop = plan.newest(leaf, "stop")
     if stop is not None and stop.pseudo and (node.unclean or node.needs_reset):
         return
@@ -258,7 +264,7 @@ def _inform_of_end(plan: Plan, leaf: Primitive, announcement: Announcement, node
 
 
 def _notify(
-    plan: Plan, leaf: Primitive, node: Node, announcement: Announcement, kind: str, keys: dict[str, str]
+    plan: Plan, leaf: Primitive, node: Node, announcement: NotifyActions, kind: str, keys: dict[str, str]
 ) -> None:
     """Notify one instance. After a task, its recurring operations wait until all instances have been notified."""
     parent, done = (

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from hasim.cib.dates import parse_date
 from hasim.cib.duration import parse_duration
-from hasim.cib.nvset import name_values
+from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.values import parse_boolean
 from hasim.pacemaker.scheduler.parameters import parameters
 from hasim.pacemaker.scheduler.resource import Primitive
@@ -49,14 +49,14 @@ def operation_meta(resource: Resource, name: str, interval: int, action: Action)
     values: dict[str, str] = {}
     config = action.config
     if config is not None:
-        name_values(config, "meta_attributes", context, into=values)
+        unpack_nvpairs(config, "meta_attributes", context, into=values)
         values.update(config.attributes)
     is_probe = name == "monitor" and interval == 0
     if is_probe and "timeout" not in values and isinstance(resource, Primitive):
         timeout = _shortest_monitor_timeout(resource)
         if timeout is not None:
             values["timeout"] = timeout
-    name_values(resource.cluster.cib.op_defaults, "meta_attributes", context, into=values)
+    unpack_nvpairs(resource.cluster.cib.op_defaults, "meta_attributes", context, into=values)
     values.pop("id", None)
     values.pop("interval", None)
     if interval:
@@ -69,7 +69,7 @@ def operation_meta(resource: Resource, name: str, interval: int, action: Action)
 
 def _context(resource: Resource, name: str, interval: int) -> RuleContext:
     agent = resource.agent if isinstance(resource, Primitive) else None
-    return resource.cluster.rules.about(agent, (name, interval))
+    return resource.cluster.rules.for_agent(agent, (name, interval))
 
 
 def _shortest_monitor_timeout(resource: Primitive) -> str | None:
@@ -135,5 +135,5 @@ def operation_parameters(action: Action) -> dict[str, str]:
     resource, node = action.resource, action.node
     context = _context(resource, configured_name(action), action.interval)
     if node is not None:
-        context = context.on(node.attributes)
-    return dict(name_values(action.config, "instance_attributes", context))
+        context = context.for_node(node.attributes)
+    return dict(unpack_nvpairs(action.config, "instance_attributes", context))

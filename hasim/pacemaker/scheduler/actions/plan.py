@@ -13,26 +13,26 @@ from typing import TYPE_CHECKING
 
 from hasim.pacemaker.scheduler.actions.action import Action, Relation, operation_key
 from hasim.pacemaker.scheduler.actions.flags import MIGRATABLE, ON_DC, OPTIONAL, PSEUDO, RUNNABLE
-from hasim.pacemaker.scheduler.actions.migration import shadow
+from hasim.pacemaker.scheduler.actions.migration import add_migration_orderings
 from hasim.pacemaker.scheduler.history.device_digests import device_digests
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.operations import find_operation
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Requires, Role
-from hasim.pacemaker.scheduler.unclean_nodes import can_fence, note_unclean, unstarted_guest
+from hasim.pacemaker.scheduler.unclean_nodes import can_fence, is_unstarted_guest, mark_unclean
 
 if TYPE_CHECKING:
-    from hasim.cib.status import Operation
-    from hasim.pacemaker.scheduler.actions.notify import Notifications
-    from hasim.pacemaker.scheduler.cluster import Cluster
+    from hasim.cib.status import HistoryEntry
+    from hasim.pacemaker.scheduler.actions.notify import CloneNotifications
+    from hasim.pacemaker.scheduler.cluster import WorkingSet
 
 
 @dataclass(slots=True, eq=False)
 class Plan:
     """All actions and relations, in the order of their creation."""
 
-    cluster: Cluster
+    cluster: WorkingSet
     actions: list[Action] = field(default_factory=list)
     relations: list[Relation] = field(default_factory=list)
     reloading: set[Resource] = field(default_factory=set)
@@ -43,9 +43,9 @@ class Plan:
     """Resources active in several places, of which only the unexpected ones are stopped."""
     start_pending: set[Resource] = field(default_factory=set)
     """Resources whose start is under way, by history or because their definition changed."""
-    notifications: dict[Resource, Notifications] = field(default_factory=dict)
+    notifications: dict[Resource, CloneNotifications] = field(default_factory=dict)
     """For each clone with notifications enabled."""
-    deferred: list[tuple[Primitive, Node, Operation]] = field(default_factory=list)
+    deferred: list[tuple[Primitive, Node, HistoryEntry]] = field(default_factory=list)
     """Recorded operations whose definitions can be compared only after the assignment."""
     sanitized: bool = False
     """Ignore changes of private parameters."""
@@ -144,7 +144,7 @@ class Plan:
             return
         if node is None:
             action.flags &= ~RUNNABLE
-        elif not action.flags & ON_DC and not node.online and not unstarted_guest(node):
+        elif not action.flags & ON_DC and not node.online and not is_unstarted_guest(node):
             action.flags &= ~RUNNABLE
             if resource.managed and action.task == "stop" and not node.unclean:
                 self.mark_for_fencing(node, Reason(ReasonKind.STOP_UNRUNNABLE))
@@ -189,7 +189,7 @@ class Plan:
 
     def mark_for_fencing(self, node: Node, reason: Reason) -> None:
         """Mark a node as unclean and plan its fencing, unless that has been done already."""
-        if note_unclean(node):
+        if mark_unclean(node):
             self.fence_action(node, optional=True, reason=reason)
 
     def fence_action(self, node: Node, *, optional: bool, reason: Reason | None = None, operation: str = "") -> Action:
@@ -232,7 +232,7 @@ class Plan:
         self.relations.append(relation)
         if first is not None and then is not None and first is not then:
             if first.allow_migrate or then.allow_migrate:
-                shadow(self, relation, first, then)
+                add_migration_orderings(self, relation, first, then)
 
     def order_tasks(self, first: Resource, first_task: str, then: Resource, then_task: str, flags: int) -> None:
         """Add a relation between one-off tasks of resources."""

@@ -21,7 +21,7 @@ from hasim.pacemaker.scheduler.actions.flags import (
     RUNNABLE,
     THEN_IMPLIES_FIRST,
 )
-from hasim.pacemaker.scheduler.actions.migration import create_migration, may_migrate
+from hasim.pacemaker.scheduler.actions.migration import can_migrate, create_migration
 from hasim.pacemaker.scheduler.actions.plan import set_reason
 from hasim.pacemaker.scheduler.actions.recurring import create_recurring
 from hasim.pacemaker.scheduler.actions.unfencing import order_unfencing, unfence_action
@@ -60,7 +60,7 @@ def representative_node(resource: Primitive) -> tuple[Node | None, int, int]:
 
 
 @dataclass(slots=True)
-class _Need:
+class _RequiredActions:
     """What a primitive needs in addition to the change to its next role."""
 
     stop: bool = False
@@ -75,13 +75,13 @@ def create_primitive_actions(plan: Plan, resource: Primitive) -> None:
     current, active, clean = representative_node(resource)
     for source in resource.dangling_sources:
         plan.get(resource, "stop", source, optional=False).flags |= ABORTS_MIGRATION
-    need = _Need()
+    need = _RequiredActions()
     target = resource.assigned
     moving = current is not None and target is not None and current is not target and resource.next_role >= Role.STARTED
     if moving:
         need.stop = True
-        need.migrate = may_migrate(plan, resource, current, target)
-    _settle_several(plan, resource, need, current, active, clean)
+        need.migrate = can_migrate(plan, resource, current, target)
+    _handle_multiple_active(plan, resource, need, current, active, clean)
     if resource in plan.start_pending or resource.start_pending:
         plan.start_pending.add(resource)
         plan.get(resource, "start", target, optional=True).flags |= FORCED
@@ -96,8 +96,8 @@ def create_primitive_actions(plan: Plan, resource: Primitive) -> None:
         create_migration(plan, resource, current, target)
 
 
-def _settle_several(
-    plan: Plan, resource: Primitive, need: _Need, current: Node | None, active: int, clean: int
+def _handle_multiple_active(
+    plan: Plan, resource: Primitive, need: _RequiredActions, current: Node | None, active: int, clean: int
 ) -> None:
     """Continue or drop a half-done migration, and respond to a resource that is active on several nodes."""
     partial = resource.partial_source is not None or resource.partial_target is not None
@@ -119,7 +119,7 @@ def _settle_several(
         plan.stop_unexpected.add(resource)
 
 
-def _need_of_staying(plan: Plan, resource: Primitive, need: _Need, current: Node | None) -> None:
+def _need_of_staying(plan: Plan, resource: Primitive, need: _RequiredActions, current: Node | None) -> None:
     if resource.failed:
         if resource.stop_if_failed:
             need.stop = True
@@ -133,7 +133,7 @@ def _need_of_staying(plan: Plan, resource: Primitive, need: _Need, current: Node
             need.stop = True
 
 
-def _restart(plan: Plan, resource: Primitive, current: Node | None, need: _Need) -> None:
+def _restart(plan: Plan, resource: Primitive, current: Node | None, need: _RequiredActions) -> None:
     """Plan the stop of a resource and its return to the present role; both are optional unless `need` requires them."""
     plan.restarting.add(resource)
     role = resource.role

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from hasim.pacemaker.scheduler.actions.action import connect
 from hasim.pacemaker.scheduler.actions.fencing_delay import delay_for, priority_fencing_delay
 from hasim.pacemaker.scheduler.actions.flags import FIRST_IMPLIES_THEN, OPTIONAL
-from hasim.pacemaker.scheduler.cluster import Early, EarlyKind
+from hasim.pacemaker.scheduler.cluster import RequestedAction, RequestedActionKind
 from hasim.pacemaker.scheduler.resource import Primitive
 
 if TYPE_CHECKING:
@@ -22,13 +22,13 @@ if TYPE_CHECKING:
     from hasim.pacemaker.scheduler.resource import Resource
 
 
-def replay(plan: Plan, requests: Iterable[Early]) -> None:
+def create_requested_actions(plan: Plan, requests: Iterable[RequestedAction]) -> None:
     """Create the requested actions, in the order of the requests."""
     for request in requests:
         _make(plan, request)
 
 
-def _make(plan: Plan, request: Early) -> None:
+def _make(plan: Plan, request: RequestedAction) -> None:
     resource, node, kind = request.resource, request.node, request.kind
     assert node is not None
     if resource is None:  # only of a fencing
@@ -36,19 +36,19 @@ def _make(plan: Plan, request: Early) -> None:
         if request.priority_delay and priority_fencing_delay(plan.cluster):
             fence.meta["priority-fencing-delay"] = str(delay_for(plan.cluster, node))
         return
-    if kind is EarlyKind.RECURRING:
+    if kind is RequestedActionKind.RECURRING:
         plan.get(resource, request.task, node, optional=True, interval=request.interval)
-    elif kind is EarlyKind.STOP:
+    elif kind is RequestedActionKind.STOP:
         plan.get(resource, "stop", node, optional=False)
-    elif kind is EarlyKind.STOPS_OPTIONAL:
+    elif kind is RequestedActionKind.STOPS_OPTIONAL:
         for stop in plan.find(resource, f"{resource.id}_stop_0", node):
             stop.flags |= OPTIONAL
-    elif kind is EarlyKind.DEMOTE:
+    elif kind is RequestedActionKind.DEMOTE:
         plan.get(resource, "demote", node, optional=False)
-    elif kind is EarlyKind.CLEAR_FAILCOUNT:
+    elif kind is RequestedActionKind.CLEAR_FAILCOUNT:
         cleared = clear_failcount(plan, resource, node)
         _clear_after_fencing(plan, resource, cleared)
-    elif kind is EarlyKind.LRM_DELETE:
+    elif kind is RequestedActionKind.LRM_DELETE:
         plan.get(resource, "lrm_delete", node, optional=False)
 
 

@@ -12,7 +12,7 @@ from hasim.pacemaker.scheduler.history.digest import parameter_digest
 from hasim.pacemaker.scheduler.parameters import parameters
 
 if TYPE_CHECKING:
-    from hasim.pacemaker.scheduler.cluster import Cluster
+    from hasim.pacemaker.scheduler.cluster import WorkingSet
     from hasim.pacemaker.scheduler.node import Node
 
 _NODE_ALL, _NODE_SECURE = "#digests-all", "#digests-secure"
@@ -32,7 +32,7 @@ class DeviceDigests:
     """The node was unfenced with other parameters."""
 
 
-def device_digests(cluster: Cluster, node: Node) -> DeviceDigests:
+def device_digests(cluster: WorkingSet, node: Node) -> DeviceDigests:
     """The digests of the unfencing devices for a node, and whether they differ from those it was unfenced with.
 
     A device has not changed if either of its two digests is known (`pe__compare_fencing_digest` in

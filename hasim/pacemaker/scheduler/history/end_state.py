@@ -6,17 +6,17 @@ Corresponds to `process_rsc_state` in Pacemaker.
 from __future__ import annotations
 
 from hasim.pacemaker.scheduler.banning import ban
-from hasim.pacemaker.scheduler.cluster import Early, EarlyKind
-from hasim.pacemaker.scheduler.history.evaluation import Reading
+from hasim.pacemaker.scheduler.cluster import RequestedAction, RequestedActionKind
+from hasim.pacemaker.scheduler.history.evaluation import HistoryState
 from hasim.pacemaker.scheduler.history.running import add_running
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.resource import Resource
 from hasim.pacemaker.scheduler.roles import OnFail, Role
-from hasim.pacemaker.scheduler.scores import CauseKind, Fact
-from hasim.pacemaker.scheduler.unclean_nodes import ask_for_stop, mark
+from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind
+from hasim.pacemaker.scheduler.unclean_nodes import request_fencing, request_stop
 
 
-def settle_state(reading: Reading) -> None:
+def finalize_state(reading: HistoryState) -> None:
     """Settle whether the resource is active on the node and whether it failed, and respond to its failures."""
     resource, node, cluster = reading.resource, reading.node, reading.cluster
     if resource.role is not Role.UNKNOWN:
@@ -27,7 +27,7 @@ def settle_state(reading: Reading) -> None:
     response = OnFail.IGNORE if node.unclean else reading.worst
     failed = response is not OnFail.IGNORE
     if failed:
-        _respond(reading, response)
+        _apply_on_fail(reading, response)
     if resource.failed and resource.is_remote_connection:
         remote = cluster.node(resource.id)
         if remote is not None and remote.unclean:
@@ -42,13 +42,13 @@ def settle_state(reading: Reading) -> None:
         cluster.by_history_name.pop(resource.history_name, None)
         resource.history_name = None
     else:
-        cluster.early.append(Early(EarlyKind.STOPS_OPTIONAL, resource, node))
+        cluster.early.append(RequestedAction(RequestedActionKind.STOPS_OPTIONAL, resource, node))
     if resource.partial_source is node and resource.partial_target is not None:
         if resource.active_on and resource.role is Role.STOPPED:
             resource.role = Role.STARTED
 
 
-def _active_where_offline(reading: Reading) -> None:
+def _active_where_offline(reading: HistoryState) -> None:
     """Mark an offline node for fencing, because the resource is thought to be active there."""
     resource, node, cluster = reading.resource, reading.node, reading.cluster
     kind = ReasonKind.THOUGHT_ACTIVE
@@ -59,36 +59,36 @@ def _active_where_offline(reading: Reading) -> None:
     elif node.is_remote and node.connection is not None and not node.connection.failed:
         node.unseen = True
         kind = ReasonKind.REMOTE_ACTIVE
-    mark(cluster, node, Reason(kind, resource.id))
+    request_fencing(cluster, node, Reason(kind, resource.id))
 
 
-def _mark_known(reading: Reading) -> None:
+def _mark_known(reading: HistoryState) -> None:
     found: Resource | None = reading.resource
     while found is not None:
         found.known_on.add(reading.node)
         found = None if found.unique else found.parent
 
 
-def _respond(reading: Reading, response: OnFail) -> None:
+def _apply_on_fail(reading: HistoryState, response: OnFail) -> None:
     resource, node, cluster = reading.resource, reading.node, reading.cluster
     match response:
         case OnFail.DEMOTE:
             resource.failed = True
-            cluster.early.append(Early(EarlyKind.DEMOTE, resource, node))
+            cluster.early.append(RequestedAction(RequestedActionKind.DEMOTE, resource, node))
         case OnFail.FENCE:
-            mark(cluster, node, Reason(ReasonKind.FAILED_THERE, resource.id))
+            request_fencing(cluster, node, Reason(ReasonKind.FAILED_THERE, resource.id))
         case OnFail.STANDBY:
             node.standby = node.standby_on_fail = True
         case OnFail.BLOCK:
             resource.managed = False
             resource.blocked = True
         case OnFail.BAN:
-            ban(resource, node, CauseKind.FAILURE, detail=Fact.of("on-fail", response="migrate"))
+            ban(resource, node, CauseKind.FAILURE, detail=CauseDetail.of("on-fail", response="migrate"))
         case OnFail.STOP:
             resource.next_role = Role.STOPPED
         case OnFail.RESTART if resource.role > Role.STOPPED:
             resource.failed = resource.stop_if_failed = True
-            ask_for_stop(cluster, resource, node)
+            request_stop(cluster, resource, node)
         case OnFail.RESET_REMOTE:
             _reset_remote(reading)
         case OnFail.RESTART_CONTAINER:
@@ -97,18 +97,18 @@ def _respond(reading: Reading, response: OnFail) -> None:
             if resource.launcher is not None and resource.bundle is not None:
                 cluster.containers_to_stop.insert(0, resource.launcher)
             elif stopped is not None:
-                ask_for_stop(cluster, stopped, node)
+                request_stop(cluster, stopped, node)
 
 
-def _reset_remote(reading: Reading) -> None:
+def _reset_remote(reading: HistoryState) -> None:
     """Respond to a lost connection: fence its node, and keep it stopped until its reconnect_interval is over."""
     resource, cluster = reading.resource, reading.cluster
     resource.failed = resource.stop_if_failed = True
     remote = cluster.node(resource.id)
     if cluster.options.fencing_enabled and remote is not None and remote.is_remote and not remote.is_guest:
         if not remote.remote_was_fenced:
-            mark(cluster, remote, Reason(ReasonKind.CONNECTION))
+            request_fencing(cluster, remote, Reason(ReasonKind.CONNECTION))
     if resource.role > Role.STOPPED:
-        ask_for_stop(cluster, resource, reading.node)
+        request_stop(cluster, resource, reading.node)
     if resource.reconnect_interval:
         resource.next_role = Role.STOPPED

@@ -12,7 +12,7 @@ from functools import lru_cache
 from hasim.cib.duration import parse_duration
 from hasim.cib.element import Element
 from hasim.cib.score import add, parse_score
-from hasim.cib.status import Operation
+from hasim.cib.status import HistoryEntry
 from hasim.cib.values import parse_integer
 from hasim.pacemaker.scheduler.history.outcome import expected_rc
 from hasim.pacemaker.scheduler.node import Node
@@ -40,7 +40,9 @@ def attribute_name(resource: Resource) -> str:
     return name if resource.unique else _INSTANCE.sub("", name)
 
 
-def fail_count(resource: Primitive, node: Node, *, effective: bool = True, entry: Operation | None = None) -> FailCount:
+def fail_count(
+    resource: Primitive, node: Node, *, effective: bool = True, entry: HistoryEntry | None = None
+) -> FailCount:
     """The failures of `resource` on `node`; unless `effective`, those older than failure-timeout count as well.
 
     If an operation with on-fail=block failed, failures never expire: the resource's failure_timeout is set to 0. Such
@@ -76,7 +78,7 @@ def _pattern(name: str, unique: bool, with_operation: bool) -> re.Pattern[str]:
     return re.compile(text + ("" if unique else "(:[0-9]+)?") + ("#.+_[0-9]+" if with_operation else ""))
 
 
-def _is_held(resource: Primitive, node: Node, entry: Operation | None) -> bool:
+def _is_held(resource: Primitive, node: Node, entry: HistoryEntry | None) -> bool:
     """Whether an operation with on-fail=block failed, so that failures of the resource must not expire."""
     blocking = [op for op in resource.operations if op.get("on-fail") == "block"]
     name = _INSTANCE.sub("", resource.id)  # so the histories of a unique clone's instances are not looked at
@@ -88,16 +90,16 @@ def _interval(op: Element) -> int:
     return parse_duration(op.get("interval"))
 
 
-def _entries(resource: Primitive, node: Node, name: str) -> list[Operation]:
+def _entries(resource: Primitive, node: Node, name: str) -> list[HistoryEntry]:
     state = next((each for each in resource.cluster.node_states if each.get("uname") == node.name), None)
     lists = state.find("lrm", "lrm_resources") if state is not None else None
     for history in lists.all("lrm_resource") if lists is not None else ():
         if history.id == name:
-            return [Operation.from_element(each) for each in history.all("lrm_rsc_op")]
+            return [HistoryEntry.from_element(each) for each in history.all("lrm_rsc_op")]
     return []
 
 
-def _failed(entry: Operation, name: str, operation: str, interval: int) -> bool:
+def _failed(entry: HistoryEntry, name: str, operation: str, interval: int) -> bool:
     if (entry.operation, entry.interval_ms) != (operation, interval):
         return False
     if entry.id == f"{name}_last_failure_0":

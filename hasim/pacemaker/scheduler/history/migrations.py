@@ -7,8 +7,8 @@ Corresponds to `unpack_migrate_to_success` in Pacemaker.
 
 from __future__ import annotations
 
-from hasim.cib.status import Operation
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.cib.status import HistoryEntry
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.history.running import add_running
 from hasim.pacemaker.scheduler.history.sorting import compare_age
 from hasim.pacemaker.scheduler.node import Node
@@ -20,7 +20,7 @@ _UNKNOWN_RC = 193
 """The exit status of an operation whose end is not known."""
 
 
-def after_migrate_to(resource: Primitive, node: Node, done: Operation) -> None:
+def after_migrate_to(resource: Primitive, node: Node, done: HistoryEntry) -> None:
     """Find out where `resource` is active after `done`, a successful ``migrate_to`` on `node`."""
     cluster = resource.cluster
     source, target = _ends(done)
@@ -62,7 +62,7 @@ def _on(resource: Primitive, node: Node | None) -> None:
         resource.allow_migrate = False
 
 
-def after_failed_migration(resource: Primitive, node: Node, failed: Operation) -> None:
+def after_failed_migration(resource: Primitive, node: Node, failed: HistoryEntry) -> None:
     """Find out where `resource` is active after `failed`, a ``migrate_to`` or ``migrate_from`` on `node`."""
     cluster = resource.cluster
     source, target = _ends(failed)
@@ -87,24 +87,24 @@ def _add_if_online(resource: Primitive, node: Node | None) -> None:
         add_running(resource, node)
 
 
-def _ends(operation: Operation) -> tuple[str, str]:
+def _ends(operation: HistoryEntry) -> tuple[str, str]:
     """The names of the source and the target of a migration."""
     return operation.other.get("migrate_source", ""), operation.other.get("migrate_target", "")
 
 
-def _operations(cluster: Cluster, resource: Primitive, node: str) -> list[Operation]:
+def _operations(cluster: WorkingSet, resource: Primitive, node: str) -> list[HistoryEntry]:
     """All recorded operations of `resource` on a node, even if the node's history has not been read yet."""
     for state in cluster.node_states:
         lists = state.find("lrm", "lrm_resources") if state.get("uname") == node else None
         for history in lists.all("lrm_resource") if lists is not None else ():
             if history.id == resource.id:
-                return [Operation.from_element(entry) for entry in history.all("lrm_rsc_op")]
+                return [HistoryEntry.from_element(entry) for entry in history.all("lrm_rsc_op")]
     return []
 
 
 def _find(
-    cluster: Cluster, resource: Primitive, node: str, task: str, other_end: str, rc: int | None = None
-) -> Operation | None:
+    cluster: WorkingSet, resource: Primitive, node: str, task: str, other_end: str, rc: int | None = None
+) -> HistoryEntry | None:
     """The record of `task` on `node` whose other end is the node `other_end`; None if there are several."""
     attribute = "migrate_source" if task == "migrate_from" else "migrate_target"
     operations = _operations(cluster, resource, node)
@@ -114,12 +114,12 @@ def _find(
     return found[0]
 
 
-def _known(cluster: Cluster, resource: Primitive, node: str) -> bool:
+def _known(cluster: WorkingSet, resource: Primitive, node: str) -> bool:
     """Whether an operation of `resource` with a known result is recorded on `node`."""
     return any(operation.rc != _UNKNOWN_RC for operation in _operations(cluster, resource, node))
 
 
-def _moved_after(cluster: Cluster, resource: Primitive, node: str, event: Operation, *, same_node: bool) -> bool:
+def _moved_after(cluster: WorkingSet, resource: Primitive, node: str, event: HistoryEntry, *, same_node: bool) -> bool:
     """Whether the resource was started, stopped or migrated on `node` after `event`."""
     return any(
         operation.operation in _MOVING and compare_age(operation, event, same_node=same_node) > 0
@@ -128,7 +128,7 @@ def _moved_after(cluster: Cluster, resource: Primitive, node: str, event: Operat
 
 
 def _found_stopped_after(
-    cluster: Cluster, resource: Primitive, node: str, event: Operation, *, same_node: bool
+    cluster: WorkingSet, resource: Primitive, node: str, event: HistoryEntry, *, same_node: bool
 ) -> bool:
     """Whether a monitor found the resource stopped on `node` after `event`."""
     return any(
@@ -140,7 +140,7 @@ def _found_stopped_after(
 
 
 def _newer_state(
-    cluster: Cluster, resource: Primitive, node: str, leaving: Operation | None, arrival: Operation | None
+    cluster: WorkingSet, resource: Primitive, node: str, leaving: HistoryEntry | None, arrival: HistoryEntry | None
 ) -> bool:
     """Whether the history of the resource on `node` has a state that is newer than the migration.
 

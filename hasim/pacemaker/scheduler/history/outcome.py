@@ -10,7 +10,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final
 
-from hasim.cib.status import Operation
+from hasim.cib.status import HistoryEntry
 
 UNREADABLE = -2
 """The status of an entry whose numbers cannot be read; it is ignored."""
@@ -18,7 +18,7 @@ UNREADABLE = -2
 RECORDED_TASKS = frozenset({"monitor", "start", "stop", "promote", "demote", "migrate_to", "migrate_from", "asyncmon"})
 
 
-class Status:
+class ExecutionStatus:
     """How the execution of an operation ended."""
 
     PENDING: Final = -1
@@ -37,7 +37,7 @@ class Status:
     NO_SECRETS: Final = 11
 
 
-class Rc:
+class ExitStatus:
     """Exit statuses of resource agents."""
 
     OK: Final = 0
@@ -55,10 +55,10 @@ class Rc:
 
 
 @dataclass(slots=True)
-class Result:
+class RecordedResult:
     """A recorded operation and its result, which is adapted while the entry is evaluated."""
 
-    operation: Operation
+    operation: HistoryEntry
     rc: int
     status: int
     expected: int
@@ -67,7 +67,7 @@ class Result:
     """A probe that failed because of missing software or invalid parameters: the resource is not active there."""
 
 
-def expected_rc(operation: Operation) -> int:
+def expected_rc(operation: HistoryEntry) -> int:
     """The exit status that was expected of the operation; -1 if the entry does not record it."""
     parts = operation.transition_key.split(":")
     try:
@@ -76,8 +76,13 @@ def expected_rc(operation: Operation) -> int:
         return -1
 
 
-def first_look(operation: Operation) -> Result:
+def read_result(operation: HistoryEntry) -> RecordedResult:
     """The entry with its result as recorded."""
     is_probe = operation.operation == "monitor" and operation.interval_ms == 0
-    hopeless = operation.rc in (Rc.NOT_INSTALLED, Rc.INVALID_PARAM) or operation.status == Status.NOT_INSTALLED
-    return Result(operation, operation.rc, operation.status, expected_rc(operation), is_probe, is_probe and hopeless)
+    hopeless = (
+        operation.rc in (ExitStatus.NOT_INSTALLED, ExitStatus.INVALID_PARAM)
+        or operation.status == ExecutionStatus.NOT_INSTALLED
+    )
+    return RecordedResult(
+        operation, operation.rc, operation.status, expected_rc(operation), is_probe, is_probe and hopeless
+    )

@@ -6,8 +6,8 @@ Corresponds to `pcmk__check_action_config` and `rsc_action_digest_cmp` in Pacema
 from __future__ import annotations
 
 from hasim.cib.duration import parse_duration
-from hasim.cib.nvset import name_values
-from hasim.cib.status import Operation
+from hasim.cib.nvset import unpack_nvpairs
+from hasim.cib.status import HistoryEntry
 from hasim.pacemaker.scheduler.history.digest import parameter_digest
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.operations import find_operation, operation_options
@@ -26,8 +26,8 @@ def operation_parameters(resource: Primitive, node: Node, name: str, interval: i
     values = dict(parameters(resource, node))
     element = find_operation(resource, name, interval)
     if element is not None and element.first("instance_attributes") is not None:
-        context = resource.cluster.rules.about(resource.agent, (name, interval), node.attributes)
-        name_values(element, "instance_attributes", context, into=values)
+        context = resource.cluster.rules.for_agent(resource.agent, (name, interval), node.attributes)
+        unpack_nvpairs(element, "instance_attributes", context, into=values)
     if interval > 0:
         timeout = parse_duration(operation_options(resource, name, interval).get("timeout"))
         values["CRM_meta_timeout"] = str(timeout if timeout > 0 else DEFAULT_TIMEOUT)
@@ -51,7 +51,7 @@ def container_host(connection: Primitive) -> Node | None:
     return container.assigned or container.current_node
 
 
-def definition_changed(resource: Primitive, node: Node, operation: Operation) -> bool:
+def definition_changed(resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
     """Whether a digest recorded with `operation` differs from that of the parameters now."""
     restart_digest, digest = operation.other.get("op-restart-digest"), operation.other.get("op-digest")
     if (restart_digest is None and digest is None) or is_addressed_by_host(resource):

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from hasim.cib.score import INFINITY
 from hasim.cib.values import is_true, parse_boolean
-from hasim.pacemaker.scheduler.banning import only_bans
+from hasim.pacemaker.scheduler.banning import reset_to_banned
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Bundle, Group, Primitive, Resource
 from hasim.pacemaker.scheduler.roles import MultipleActive
-from hasim.pacemaker.scheduler.scores import CauseKind, Fact
+from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind
 
 
 def add_running(resource: Resource, node: Node) -> None:
@@ -44,7 +44,7 @@ def add_running(resource: Resource, node: Node) -> None:
         add_running(resource.parent, node)
 
 
-def _why_unmanaged(resource: Resource, node: Node) -> Fact:
+def _why_unmanaged(resource: Resource, node: Node) -> CauseDetail:
     """The options and attributes because of which the resource is unmanaged on the node."""
     meta, options = resource.meta, resource.cluster.options
     found = {
@@ -54,7 +54,7 @@ def _why_unmanaged(resource: Resource, node: Node) -> Fact:
         "is-managed=false": parse_boolean(meta.get("is-managed")) is False,
         "blocked": resource.blocked,
     }
-    return Fact.of("unmanaged", by=", ".join(name for name, holds in found.items() if holds) or "-")
+    return CauseDetail.of("unmanaged", by=", ".join(name for name, holds in found.items() if holds) or "-")
 
 
 def is_on_several(resource: Primitive) -> bool:
@@ -67,7 +67,7 @@ def is_on_several(resource: Primitive) -> bool:
 
 def _react(resource: Primitive) -> None:
     if resource.multiple_active is MultipleActive.STOP_ONLY:
-        only_bans(resource, CauseKind.MULTIPLE_ACTIVE)
+        reset_to_banned(resource, CauseKind.MULTIPLE_ACTIVE)
     elif resource.multiple_active is MultipleActive.BLOCK:
         _block(resource)
         parent = resource.parent

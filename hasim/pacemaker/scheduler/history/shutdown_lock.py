@@ -8,10 +8,10 @@ from __future__ import annotations
 from hasim.cib.element import Element
 from hasim.cib.values import parse_integer
 from hasim.pacemaker.scheduler.banning import ban
-from hasim.pacemaker.scheduler.cluster import Cluster, Early, EarlyKind
+from hasim.pacemaker.scheduler.cluster import RequestedAction, RequestedActionKind, WorkingSet
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Group, Primitive, Resource
-from hasim.pacemaker.scheduler.scores import CauseKind, Fact
+from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind
 
 
 def lock_time(history: Element) -> int:
@@ -19,28 +19,28 @@ def lock_time(history: Element) -> int:
     return parse_integer(history.get("shutdown-lock")) or 0
 
 
-def read_lock(cluster: Cluster, resource: Primitive, node: Node, history: Element) -> None:
+def read_lock(cluster: WorkingSet, resource: Primitive, node: Node, history: Element) -> None:
     """Lock the resource to the node if its history says so; delete a lock older than shutdown-lock-limit instead."""
     since = lock_time(history)
     if not since:
         return
     limit = cluster.options.shutdown_lock_limit
     if limit > 0 and cluster.now > since + limit:
-        cluster.early.append(Early(EarlyKind.LRM_DELETE, resource, node))
+        cluster.early.append(RequestedAction(RequestedActionKind.LRM_DELETE, resource, node))
         return
     resource.lock_node, resource.lock_time = node, since
     if limit > 0:
         cluster.rules.boundaries.append(since + limit + 1)
 
 
-def apply_locks(cluster: Cluster) -> None:
+def apply_locks(cluster: WorkingSet) -> None:
     """Ban locked resources from all other nodes."""
     if cluster.options.shutdown_lock:
         for resource in cluster.resources:
             _apply(cluster, resource)
 
 
-def _apply(cluster: Cluster, resource: Resource) -> None:
+def _apply(cluster: WorkingSet, resource: Resource) -> None:
     if isinstance(resource, Group):
         for member in resource.children:
             _apply(cluster, member)
@@ -48,10 +48,10 @@ def _apply(cluster: Cluster, resource: Resource) -> None:
         _apply_primitive(cluster, resource)
 
 
-def _apply_primitive(cluster: Cluster, resource: Primitive) -> None:
+def _apply_primitive(cluster: WorkingSet, resource: Primitive) -> None:
     if resource.lock_node is not None:
         if resource.active_on:  # the lock ended when the resource was started somewhere
-            cluster.constraint_log.append(Early(EarlyKind.LRM_DELETE, resource, resource.lock_node))
+            cluster.constraint_log.append(RequestedAction(RequestedActionKind.LRM_DELETE, resource, resource.lock_node))
             resource.lock_node, resource.lock_time = None, 0
     elif len(resource.active_on) == 1:
         node = resource.active_on[0]
@@ -61,4 +61,6 @@ def _apply_primitive(cluster: Cluster, resource: Primitive) -> None:
     if resource.lock_node is not None:
         for node in cluster.nodes:
             if node is not resource.lock_node:
-                ban(resource, node, CauseKind.SHUTDOWN_LOCK, detail=Fact.of("node", node=resource.lock_node.name))
+                ban(
+                    resource, node, CauseKind.SHUTDOWN_LOCK, detail=CauseDetail.of("node", node=resource.lock_node.name)
+                )

@@ -8,24 +8,24 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import TypeVar
 
-from hasim.cib.status import Operation
+from hasim.cib.status import HistoryEntry
 
 PENDING = -1
 """The call id and the status of an operation that is under way."""
 
 
-def oldest_first(operations: Sequence[Operation]) -> list[Operation]:
+def sort_by_age(operations: Sequence[HistoryEntry]) -> list[HistoryEntry]:
     """The operations of one history in the order in which they happened."""
     if len(operations) < 2:
         return list(operations)
     newest_entry_first = list(reversed(operations))  # of equal age, the later entry counts as older
-    return merged_by(newest_entry_first, lambda left, right: compare_age(left, right, same_node=True))
+    return merge_sort(newest_entry_first, lambda left, right: compare_age(left, right, same_node=True))
 
 
 Item = TypeVar("Item")
 
 
-def merged_by(items: list[Item], compare: Callable[[Item, Item], int]) -> list[Item]:
+def merge_sort(items: list[Item], compare: Callable[[Item, Item], int]) -> list[Item]:
     """The items in ascending order, by merge sort.
 
     `compare_age` is not transitive: a pending operation may seem older than one entry and newer than an older one. So
@@ -34,14 +34,14 @@ def merged_by(items: list[Item], compare: Callable[[Item, Item], int]) -> list[I
     if len(items) < 2:
         return items
     middle = len(items) // 2
-    left, right = merged_by(items[:middle], compare), merged_by(items[middle:], compare)
+    left, right = merge_sort(items[:middle], compare), merge_sort(items[middle:], compare)
     found = []
     while left and right:
         found.append((left if compare(left[0], right[0]) <= 0 else right).pop(0))
     return found + left + right
 
 
-def compare_age(left: Operation, right: Operation, *, same_node: bool) -> int:
+def compare_age(left: HistoryEntry, right: HistoryEntry, *, same_node: bool) -> int:
     """Less than 0 if `left` is older than `right`, greater than 0 if it is newer, 0 if that is unknown.
 
     Call ids can be compared only for operations on one node. `same_node` says whether they are, unless both entries
@@ -60,13 +60,13 @@ def compare_age(left: Operation, right: Operation, *, same_node: bool) -> int:
     return _by_transition(left, right)
 
 
-def _by_time(left: Operation, right: Operation) -> int:
+def _by_time(left: HistoryEntry, right: HistoryEntry) -> int:
     if left.last_rc_change < 0 or right.last_rc_change < 0:
         return 0
     return (left.last_rc_change > right.last_rc_change) - (left.last_rc_change < right.last_rc_change)
 
 
-def _by_transition(left: Operation, right: Operation) -> int:
+def _by_transition(left: HistoryEntry, right: HistoryEntry) -> int:
     """Compare a pending operation: it is the newer one, unless both are of different transitions of one controller."""
     first, second = _transition(left), _transition(right)
     if first is None or second is None:
@@ -78,7 +78,7 @@ def _by_transition(left: Operation, right: Operation) -> int:
     return -1
 
 
-def _transition(operation: Operation) -> tuple[int, str] | None:
+def _transition(operation: HistoryEntry) -> tuple[int, str] | None:
     """The number of the transition and the id of the controller that ran the operation."""
     parts = operation.transition_magic.partition(";")[2].split(":")
     if len(parts) < 4:
@@ -89,7 +89,7 @@ def _transition(operation: Operation) -> tuple[int, str] | None:
         return None
 
 
-def active_from(operations: Sequence[Operation]) -> tuple[int, int]:
+def find_active_range(operations: Sequence[HistoryEntry]) -> tuple[int, int]:
     """Indexes of the operation that made the resource active and of the last successful stop; -1 for none.
 
     `operations` has the oldest first. Without a start, the last promotion or demotion counts as one, or else the first
@@ -112,7 +112,7 @@ def active_from(operations: Sequence[Operation]) -> tuple[int, int]:
     return start, stop
 
 
-def still_recurring(operations: Sequence[Operation], start: int, stop: int) -> list[Operation]:
-    """The recurring operations that are active, given the indexes of `active_from`."""
+def find_active_recurring(operations: Sequence[HistoryEntry], start: int, stop: int) -> list[HistoryEntry]:
+    """The recurring operations that are active, given the indexes of `find_active_range`."""
     first = stop + 1 if start < stop else max(start, 0)
     return [each for each in operations[first:] if each.interval_ms > 0 and each.status != PENDING]

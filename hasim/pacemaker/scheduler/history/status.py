@@ -8,31 +8,31 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
-from hasim.cib.cache import by_identity
+from hasim.cib.cache import cache_by_identity
 from hasim.cib.element import Element
-from hasim.cib.status import Operation
+from hasim.cib.status import HistoryEntry
 from hasim.cib.values import parse_integer
 from hasim.pacemaker.scheduler.banning import ban_everywhere
-from hasim.pacemaker.scheduler.cluster import Cluster, Early, EarlyKind, ResourceHistory
-from hasim.pacemaker.scheduler.history.end_state import settle_state
-from hasim.pacemaker.scheduler.history.evaluation import Reading, read_operation
+from hasim.pacemaker.scheduler.cluster import RequestedAction, RequestedActionKind, ResourceHistory, WorkingSet
+from hasim.pacemaker.scheduler.history.end_state import finalize_state
+from hasim.pacemaker.scheduler.history.evaluation import HistoryState, read_operation
 from hasim.pacemaker.scheduler.history.instances import instance_for
 from hasim.pacemaker.scheduler.history.outcome import UNREADABLE
 from hasim.pacemaker.scheduler.history.shutdown_lock import lock_time, read_lock
-from hasim.pacemaker.scheduler.history.sorting import active_from, oldest_first, still_recurring
+from hasim.pacemaker.scheduler.history.sorting import find_active_range, find_active_recurring, sort_by_age
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.remote import add_remote_node, link_connection
 from hasim.pacemaker.scheduler.resource import Clone, Primitive
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import CauseKind
-from hasim.pacemaker.scheduler.unclean_nodes import ask_for_stop
-from hasim.pacemaker.scheduler.unpack.remote_state import is_readable, read_remote_state, settle_remaining
+from hasim.pacemaker.scheduler.unclean_nodes import request_stop
+from hasim.pacemaker.scheduler.unpack.remote_state import finalize_remote_nodes, is_readable, read_remote_state
 from hasim.pacemaker.scheduler.unpack.resources import ResourceBuilder
 
 _INSTANCE = re.compile(r":[0-9]+$")
 
 
-def unpack_histories(cluster: Cluster, builder: ResourceBuilder) -> None:
+def unpack_histories(cluster: WorkingSet, builder: ResourceBuilder) -> None:
     """Read the histories of all nodes.
 
     That of an offline node is read only if fencing or shutdown locks are enabled. Those of remote and guest nodes are
@@ -46,11 +46,11 @@ def unpack_histories(cluster: Cluster, builder: ResourceBuilder) -> None:
         _read_states(cluster, builder, read, everything=True)
     for container in cluster.containers_to_stop:
         if container.current_node is not None:
-            ask_for_stop(cluster, container, container.current_node)
-    settle_remaining(cluster, read)
+            request_stop(cluster, container, container.current_node)
+    finalize_remote_nodes(cluster, read)
 
 
-def _read_states(cluster: Cluster, builder: ResourceBuilder, read: set[Node], *, everything: bool = False) -> bool:
+def _read_states(cluster: WorkingSet, builder: ResourceBuilder, read: set[Node], *, everything: bool = False) -> bool:
     """Read the histories that are readable so far, which may make others readable; returns whether there were any."""
     progress = False
     for state in cluster.node_states:
@@ -62,14 +62,14 @@ def _read_states(cluster: Cluster, builder: ResourceBuilder, read: set[Node], *,
     return progress
 
 
-def _is_readable(cluster: Cluster, node: Node) -> bool:
+def _is_readable(cluster: WorkingSet, node: Node) -> bool:
     """Whether the history of a node can be relied on, as far as is known yet."""
     if node.is_remote:
         return is_readable(cluster, node)
     return cluster.options.fencing_enabled or cluster.options.shutdown_lock or node.online
 
 
-def _read_state(cluster: Cluster, builder: ResourceBuilder, node: Node, state: Element) -> None:
+def _read_state(cluster: WorkingSet, builder: ResourceBuilder, node: Node, state: Element) -> None:
     if node.is_remote:
         read_remote_state(cluster, node, state)
     lists = state.find("lrm", "lrm_resources")
@@ -79,7 +79,7 @@ def _read_state(cluster: Cluster, builder: ResourceBuilder, node: Node, state: E
         _find_launcher(cluster, element)
 
 
-def _find_launcher(cluster: Cluster, element: Element) -> None:
+def _find_launcher(cluster: WorkingSet, element: Element) -> None:
     """Link a removed resource to the resource that launched it, if that is still configured."""
     resource, launcher = cluster.resource(element.id), cluster.by_id.get(element.get("container") or "")
     if resource is None or not resource.removed or resource.launcher is not None or resource is launcher:
@@ -90,12 +90,12 @@ def _find_launcher(cluster: Cluster, element: Element) -> None:
         link_connection(cluster, resource)
 
 
-def state_node(cluster: Cluster, state: Element) -> Node | None:
+def state_node(cluster: WorkingSet, state: Element) -> Node | None:
     """The node that a ``node_state`` is about, by id, else by name."""
     return cluster.node(state.id) or cluster.node(state.get("uname") or "")
 
 
-def _read_history(cluster: Cluster, builder: ResourceBuilder, node: Node, element: Element) -> None:
+def _read_history(cluster: WorkingSet, builder: ResourceBuilder, node: Node, element: Element) -> None:
     operations, by_age = _entries(element)
     locked = cluster.options.shutdown_lock and lock_time(element) > 0
     if not element.id or not (operations or locked):
@@ -106,7 +106,7 @@ def _read_history(cluster: Cluster, builder: ResourceBuilder, node: Node, elemen
     if resource is None:
         if not operations:
             return
-        resource = _removed(cluster, builder, element)
+        resource = _create_orphan(cluster, builder, element)
         if resource is None:
             return
     history.resource = resource
@@ -114,26 +114,26 @@ def _read_history(cluster: Cluster, builder: ResourceBuilder, node: Node, elemen
     if cluster.options.shutdown_lock:
         read_lock(cluster, resource, node, element)
     if operations:
-        _play(cluster, resource, history)
+        _evaluate_history(cluster, resource, history)
 
 
-@by_identity(2000)
-def _entries(element: Element) -> tuple[tuple[Operation, ...], tuple[Operation, ...]]:
+@cache_by_identity(2000)
+def _entries(element: Element) -> tuple[tuple[HistoryEntry, ...], tuple[HistoryEntry, ...]]:
     """The operations of a history as they stand there, and the oldest first; most histories are as they were."""
     operations = [read_entry(entry) for entry in element.all("lrm_rsc_op")]
-    return tuple(operations), tuple(oldest_first(operations))
+    return tuple(operations), tuple(sort_by_age(operations))
 
 
-def read_entry(element: Element) -> Operation:
+def read_entry(element: Element) -> HistoryEntry:
     """The operation that an entry records. If its numbers cannot be read, its status is `UNREADABLE`."""
-    operation = Operation.from_element(element)
+    operation = HistoryEntry.from_element(element)
     numbers = (operation.status, "op-status"), (operation.rc, "rc-code")
     if any(number == -1 and parse_integer(element.get(name)) is None for number, name in numbers):
         return replace(operation, status=UNREADABLE)
     return operation
 
 
-def _find(cluster: Cluster, builder: ResourceBuilder, node: Node, name: str) -> Primitive | None:
+def _find(cluster: WorkingSet, builder: ResourceBuilder, node: Node, name: str) -> Primitive | None:
     """The configured resource that a history called `name` on `node` belongs to."""
     found = cluster.resource(name)
     base = _INSTANCE.sub("", name)
@@ -152,7 +152,7 @@ def _find(cluster: Cluster, builder: ResourceBuilder, node: Node, name: str) -> 
     return found
 
 
-def _removed(cluster: Cluster, builder: ResourceBuilder, element: Element) -> Primitive | None:
+def _create_orphan(cluster: WorkingSet, builder: ResourceBuilder, element: Element) -> Primitive | None:
     """A resource that is no longer configured ("orphan"), made from what the history says about it."""
     names = ("id", "class", "provider", "type")
     known = {name: value for name in names if (value := element.get(name)) is not None}
@@ -173,33 +173,35 @@ def _removed(cluster: Cluster, builder: ResourceBuilder, element: Element) -> Pr
     return resource
 
 
-def _note_name(cluster: Cluster, resource: Primitive, name: str) -> None:
+def _note_name(cluster: WorkingSet, resource: Primitive, name: str) -> None:
     if name != resource.id:
         resource.history_name = name
         cluster.by_history_name.setdefault(name, resource)
 
 
-def _play(cluster: Cluster, resource: Primitive, history: ResourceHistory) -> None:
+def _evaluate_history(cluster: WorkingSet, resource: Primitive, history: ResourceHistory) -> None:
     """Find the state of `resource` on the node from the operations recorded there, the oldest first."""
     before = resource.role
     resource.role = Role.UNKNOWN
-    reading = Reading(resource, history)
+    reading = HistoryState(resource, history)
     for operation in list(history.sorted_operations):
         read_operation(reading, operation)
     _note_recurring(cluster, resource, history)
-    settle_state(reading)
+    finalize_state(reading)
     wanted = resource.target_role
     if wanted is not Role.UNKNOWN and (resource.next_role is Role.UNKNOWN or wanted < resource.next_role):
         resource.next_role = wanted
     resource.role = max(resource.role, before)
 
 
-def _note_recurring(cluster: Cluster, resource: Primitive, history: ResourceHistory) -> None:
+def _note_recurring(cluster: WorkingSet, resource: Primitive, history: ResourceHistory) -> None:
     operations = history.sorted_operations
-    history.start_index, history.stop_index = active_from(operations)
+    history.start_index, history.stop_index = find_active_range(operations)
     if not history.node.online:
         return
-    for operation in still_recurring(operations, history.start_index, history.stop_index):
+    for operation in find_active_recurring(operations, history.start_index, history.stop_index):
         task, interval = operation.operation, operation.interval_ms
         key = f"{resource.id}_{task}_{interval}"
-        cluster.early.append(Early(EarlyKind.RECURRING, resource, history.node, task, interval, key=key))
+        cluster.early.append(
+            RequestedAction(RequestedActionKind.RECURRING, resource, history.node, task, interval, key=key)
+        )

@@ -23,8 +23,8 @@ from hasim.pacemaker.scheduler.actions.flags import (
     UNRUNNABLE_FIRST_BLOCKS,
 )
 from hasim.pacemaker.scheduler.ordering.inputs import is_input
-from hasim.pacemaker.scheduler.ordering.interleave import neighbour
-from hasim.pacemaker.scheduler.ordering.update import Updater
+from hasim.pacemaker.scheduler.ordering.interleave import find_interleave_partner
+from hasim.pacemaker.scheduler.ordering.update import ActionUpdater
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Role
 
@@ -36,7 +36,7 @@ def apply_orderings(plan: Plan) -> None:
     """Create the edges for all relations, and update the actions along them until nothing changes."""
     for relation in list(plan.relations):
         _apply(plan, relation)
-    updater = Updater(plan)
+    updater = ActionUpdater(plan)
     for action in reversed(plan.actions):
         updater.block_colocated(action)
     _order_probes(plan)
@@ -168,7 +168,7 @@ def _leads_into(probe: Action, after: Action, then: Action) -> bool:
     if probe.resource.parent is collective or part.parent is not collective:
         return False
     if isinstance(collective, (Clone, Bundle)) and collective.interleave:
-        return neighbour(probe.resource, collective, current=False) is part
+        return find_interleave_partner(probe.resource, collective, current=False) is part
     return True
 
 

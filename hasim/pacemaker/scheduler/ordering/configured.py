@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from hasim.pacemaker.scheduler.constraints import Colocation
 
 
-class Kind(StrEnum):
+class OrderKind(StrEnum):
     """How strict an ordering is."""
 
     OPTIONAL = "Optional"
@@ -43,7 +43,7 @@ class Kind(StrEnum):
     SERIALIZE = "Serialize"
 
 
-class Mode(StrEnum):
+class OrderSymmetry(StrEnum):
     """The direction in which an ordering is applied. INVERSE means the opposite tasks in reverse order."""
 
     ASYMMETRIC = "asymmetric"
@@ -101,42 +101,42 @@ def order_configured(plan: Plan, element: Element) -> None:
         _order_two_sets(plan, first_set, then_set, kind, symmetric=symmetric)
         return
     first_task = first_set.task or "start"
-    step = _Step(first_set.members[0], first_task, then_set.members[0], then_set.task or first_task)
+    step = _OrderedPair(first_set.members[0], first_task, then_set.members[0], then_set.task or first_task)
     _order_simple(plan, element, step, kind, symmetric=symmetric)
 
 
-def read_order_kind(element: Element) -> Kind:
+def read_order_kind(element: Element) -> OrderKind:
     """Return the kind of an ordering or resource set; older configurations express it as a score."""
     text = element.get("kind")
     if text is not None:
-        matches = [kind for kind in Kind if kind.lower() == text.lower()]
-        return matches[0] if matches else Kind.MANDATORY
+        matches = [kind for kind in OrderKind if kind.lower() == text.lower()]
+        return matches[0] if matches else OrderKind.MANDATORY
     score = element.get("score")
-    return Kind.OPTIONAL if score is not None and parse_score(score) == 0 else Kind.MANDATORY
+    return OrderKind.OPTIONAL if score is not None and parse_score(score) == 0 else OrderKind.MANDATORY
 
 
-def _is_symmetric(element: Element, kind: Kind) -> bool:
+def _is_symmetric(element: Element, kind: OrderKind) -> bool:
     given = parse_boolean(element.get("symmetrical"))
     if given is None:
-        return kind is not Kind.SERIALIZE
-    return given and kind is not Kind.SERIALIZE
+        return kind is not OrderKind.SERIALIZE
+    return given and kind is not OrderKind.SERIALIZE
 
 
-def _flags(kind: Kind, first_task: str, mode: Mode) -> int:
-    if kind is Kind.OPTIONAL:
+def _flags(kind: OrderKind, first_task: str, mode: OrderSymmetry) -> int:
+    if kind is OrderKind.OPTIONAL:
         return ORDERED
-    if kind is Kind.SERIALIZE:
+    if kind is OrderKind.SERIALIZE:
         return SERIALIZE
-    if mode is Mode.ASYMMETRIC:
+    if mode is OrderSymmetry.ASYMMETRIC:
         return ORDERED | ASYMMETRIC
-    if mode is Mode.INVERSE:
+    if mode is OrderSymmetry.INVERSE:
         return ORDERED | THEN_IMPLIES_FIRST
     gates = UNRUNNABLE_FIRST_BLOCKS if first_task in ("start", "promote", "migrate_from") else 0
     return ORDERED | FIRST_IMPLIES_THEN | gates
 
 
 @dataclass(frozen=True, slots=True)
-class _Step:
+class _OrderedPair:
     """One task of a resource, and the task of another that goes after it."""
 
     first: Resource
@@ -145,8 +145,8 @@ class _Step:
     then_task: str
 
 
-def _order_simple(plan: Plan, element: Element, step: _Step, kind: Kind, *, symmetric: bool) -> None:
-    flags = _flags(kind, step.first_task, Mode.SYMMETRIC if symmetric else Mode.ASYMMETRIC)
+def _order_simple(plan: Plan, element: Element, step: _OrderedPair, kind: OrderKind, *, symmetric: bool) -> None:
+    flags = _flags(kind, step.first_task, OrderSymmetry.SYMMETRIC if symmetric else OrderSymmetry.ASYMMETRIC)
     minimum = _minimum_instances(element, step.first)
     if minimum:
         _order_minimum(plan, element.id, step, flags, minimum)
@@ -154,7 +154,7 @@ def _order_simple(plan: Plan, element: Element, step: _Step, kind: Kind, *, symm
         plan.order_tasks(step.first, step.first_task, step.then, step.then_task, flags)
     if symmetric and step.first_task in INVERSE and step.then_task in INVERSE:
         first, then = INVERSE[step.first_task], INVERSE[step.then_task]
-        plan.order_tasks(step.then, then, step.first, first, _flags(kind, first, Mode.INVERSE))
+        plan.order_tasks(step.then, then, step.first, first, _flags(kind, first, OrderSymmetry.INVERSE))
 
 
 def _minimum_instances(element: Element, first: Resource) -> int:
@@ -167,7 +167,7 @@ def _minimum_instances(element: Element, first: Resource) -> int:
     return 1 if parse_boolean(element.get("require-all")) is False else 0
 
 
-def _order_minimum(plan: Plan, id: str, step: _Step, flags: int, minimum: int) -> None:
+def _order_minimum(plan: Plan, id: str, step: _OrderedPair, flags: int, minimum: int) -> None:
     counter = plan.pseudo(f"clone-one-or-more:{id}")
     counter.required_runnable = minimum
     for child in step.first.children:
@@ -181,7 +181,7 @@ def _order_minimum(plan: Plan, id: str, step: _Step, flags: int, minimum: int) -
 
 
 @dataclass(frozen=True, slots=True)
-class _Set:
+class _ResourceSet:
     """One side of an ordering: several resources with the same task."""
 
     id: str
@@ -192,15 +192,15 @@ class _Set:
     require_all: bool = True
     expanded: bool = False
     """Made from a tag or template rather than written as a set."""
-    kind: Kind | None = None
+    kind: OrderKind | None = None
 
 
-def _side(plan: Plan, name: str, task: str) -> _Set:
+def _side(plan: Plan, name: str, task: str) -> _ResourceSet:
     """One side of an ordering without resource sets, given by `name`; it has no members if the name is unknown."""
     resource = find_resource(plan.cluster, name)
     if resource is not None:
-        return _Set(name, [_outermost(resource)], task)
-    return _Set(name, resolve(plan.cluster, name), task, sequential=False, expanded=True)
+        return _ResourceSet(name, [_outermost(resource)], task)
+    return _ResourceSet(name, resolve(plan.cluster, name), task, sequential=False, expanded=True)
 
 
 def _outermost(resource: Resource) -> Resource:
@@ -208,12 +208,12 @@ def _outermost(resource: Resource) -> Resource:
     return resource.in_clone if resource.instance is not None and resource.in_clone is not None else resource
 
 
-def _read_set(plan: Plan, element: Element) -> _Set:
+def _read_set(plan: Plan, element: Element) -> _ResourceSet:
     members = set_members(plan.cluster, element)
     require_all = parse_boolean(element.get("require-all"))
     task = element.get("action") or ""
     sequential = element.get("sequential")
-    return _Set(
+    return _ResourceSet(
         element.id,
         members,
         task,
@@ -223,8 +223,8 @@ def _read_set(plan: Plan, element: Element) -> _Set:
     )
 
 
-def _order_sets(plan: Plan, element: Element, kind: Kind, *, symmetric: bool) -> None:
-    previous: _Set | None = None
+def _order_sets(plan: Plan, element: Element, kind: OrderKind, *, symmetric: bool) -> None:
+    previous: _ResourceSet | None = None
     for child in resource_sets(plan.cluster, element):
         current = _read_set(plan, child)
         if not current.members:
@@ -236,19 +236,19 @@ def _order_sets(plan: Plan, element: Element, kind: Kind, *, symmetric: bool) ->
         previous = current
 
 
-def _set_symmetric(element: Element, constraint: Element, kind: Kind) -> bool:
+def _set_symmetric(element: Element, constraint: Element, kind: OrderKind) -> bool:
     text = element.get("symmetrical", constraint.get("symmetrical"))
     given = parse_boolean(text)
-    return (given is not False) and kind is not Kind.SERIALIZE
+    return (given is not False) and kind is not OrderKind.SERIALIZE
 
 
-def _order_inside(plan: Plan, current: _Set, kind: Kind, *, symmetric: bool) -> None:
+def _order_inside(plan: Plan, current: _ResourceSet, kind: OrderKind, *, symmetric: bool) -> None:
     members = current.members
     task = current.task or "start"
     if len(members) < 2:
         return
-    flags = _flags(kind, task, Mode.SYMMETRIC if symmetric else Mode.ASYMMETRIC)
-    if kind is Kind.SERIALIZE:
+    flags = _flags(kind, task, OrderSymmetry.SYMMETRIC if symmetric else OrderSymmetry.ASYMMETRIC)
+    if kind is OrderKind.SERIALIZE:
         for index, first in enumerate(members):
             for then in members[index + 1 :]:
                 plan.order_tasks(first, task, then, task, flags)
@@ -259,23 +259,23 @@ def _order_inside(plan: Plan, current: _Set, kind: Kind, *, symmetric: bool) -> 
         plan.order_tasks(first, task, then, task, flags)
     if symmetric and task in INVERSE:
         task = INVERSE[task]
-        flags = _flags(kind, task, Mode.INVERSE)
+        flags = _flags(kind, task, OrderSymmetry.INVERSE)
         for first, then in pairwise(members):
             plan.order_tasks(then, task, first, task, flags)
 
 
-def _order_two_sets(plan: Plan, first: _Set, then: _Set, kind: Kind, *, symmetric: bool) -> None:
-    _order_set_pair(plan, first, then, kind, Mode.SYMMETRIC if symmetric else Mode.ASYMMETRIC)
+def _order_two_sets(plan: Plan, first: _ResourceSet, then: _ResourceSet, kind: OrderKind, *, symmetric: bool) -> None:
+    _order_set_pair(plan, first, then, kind, OrderSymmetry.SYMMETRIC if symmetric else OrderSymmetry.ASYMMETRIC)
     if symmetric:
-        _order_set_pair(plan, then, first, kind, Mode.INVERSE)
+        _order_set_pair(plan, then, first, kind, OrderSymmetry.INVERSE)
 
 
-def _set_task(given: _Set, mode: Mode) -> str:
+def _set_task(given: _ResourceSet, mode: OrderSymmetry) -> str:
     task = given.task or "start"
-    return INVERSE.get(task, task) if mode is Mode.INVERSE else task
+    return INVERSE.get(task, task) if mode is OrderSymmetry.INVERSE else task
 
 
-def _order_set_pair(plan: Plan, first: _Set, then: _Set, kind: Kind, mode: Mode) -> None:
+def _order_set_pair(plan: Plan, first: _ResourceSet, then: _ResourceSet, kind: OrderKind, mode: OrderSymmetry) -> None:
     first_task, then_task = _set_task(first, mode), _set_task(then, mode)
     flags = _flags(kind, first_task, mode)
     if not (first.require_all or first_task in ("stop", "demote")):
@@ -283,7 +283,7 @@ def _order_set_pair(plan: Plan, first: _Set, then: _Set, kind: Kind, mode: Mode)
         for member in then.members:
             plan.order(None, counter, member, operation_key(member.id, then_task), flags | UNRUNNABLE_FIRST_BLOCKS)
         return
-    inverse = mode is Mode.INVERSE
+    inverse = mode is OrderSymmetry.INVERSE
     firsts = _end(first, last=not inverse)
     thens = _end(then, last=inverse)
     for first_resource in firsts:
@@ -291,14 +291,14 @@ def _order_set_pair(plan: Plan, first: _Set, then: _Set, kind: Kind, mode: Mode)
             plan.order_tasks(first_resource, first_task, then_resource, then_task, flags)
 
 
-def _end(given: _Set, *, last: bool) -> Sequence[Resource]:
+def _end(given: _ResourceSet, *, last: bool) -> Sequence[Resource]:
     """The last (or first) member of a set that is explicitly sequential, else all members."""
     if not given.sequential:
         return given.members
     return given.members[-1:] if last else given.members[:1]
 
 
-def _count_any(plan: Plan, first: _Set, task: str) -> Action:
+def _count_any(plan: Plan, first: _ResourceSet, task: str) -> Action:
     counter = plan.pseudo(f"one-or-more:{first.id}")
     counter.required_runnable = 1
     for member in first.members:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from hasim.pacemaker.scheduler.actions.flags import OPTIONAL, RUNNABLE
 from hasim.pacemaker.scheduler.placement.node_assignment import unassign
-from hasim.pacemaker.scheduler.placement.node_order import best_first
+from hasim.pacemaker.scheduler.placement.node_order import sort_by_preference
 from hasim.pacemaker.scheduler.roles import Role
 
 if TYPE_CHECKING:
@@ -24,7 +24,7 @@ def single_node(resource: Resource, *, current: bool) -> Node | None:
     return nodes[0] if len(nodes) == 1 else None
 
 
-def neighbour(resource: Resource, clone: Clone | Bundle, *, current: bool) -> Resource | None:
+def find_interleave_partner(resource: Resource, clone: Clone | Bundle, *, current: bool) -> Resource | None:
     """The first instance of `clone` on the node of `resource`; if that has none, on the best of its allowed nodes."""
     node = single_node(resource, current=current)
     if node is not None:
@@ -34,7 +34,7 @@ def neighbour(resource: Resource, clone: Clone | Bundle, *, current: bool) -> Re
         first_on.setdefault(place, instance)
     if not first_on:
         return None
-    nodes = (entry.node for entry in best_first(resource.cluster, resource.scores.values()))
+    nodes = (entry.node for entry in sort_by_preference(resource.cluster, resource.scores.values()))
     return next((first_on[node] for node in nodes if node in first_on), None)
 
 

@@ -43,7 +43,7 @@ from hasim.pacemaker.scheduler.roles import Role
 
 if TYPE_CHECKING:
     from hasim.pacemaker.scheduler.node import Node
-    from hasim.pacemaker.scheduler.ordering.update import Updater
+    from hasim.pacemaker.scheduler.ordering.update import ActionUpdater
 
 FIRST: int = 1
 """The first action was changed."""
@@ -51,7 +51,9 @@ THEN: int = 2
 """The second action was changed."""
 
 
-def propagate(updater: Updater, first: Action, then: Action, first_flags: int, then_flags: int, edge: Edge) -> int:
+def propagate(
+    updater: ActionUpdater, first: Action, then: Action, first_flags: int, then_flags: int, edge: Edge
+) -> int:
     """Apply all flags of an edge; returns which of its actions were changed, as `FIRST` and `THEN` combined."""
     node = then.node
     if edge.flags & FIRST_IMPLIES_SAME_NODE_THEN:
@@ -87,7 +89,7 @@ def propagate(updater: Updater, first: Action, then: Action, first_flags: int, t
     return changed
 
 
-def _count(updater: Updater, first: Action, then: Action, first_flags: int, node: Node | None) -> int:
+def _count(updater: ActionUpdater, first: Action, then: Action, first_flags: int, node: Node | None) -> int:
     if then.resource is not None:
         return apply(updater, first, then, node, first_flags, RUNNABLE, MIN_RUNNABLE, then.resource)
     if first_flags & RUNNABLE:
@@ -114,7 +116,7 @@ _GATES = (
 
 
 def _propagate_gates(
-    updater: Updater, first: Action, then: Action, first_flags: int, meaning: int, node: Node | None
+    updater: ActionUpdater, first: Action, then: Action, first_flags: int, meaning: int, node: Node | None
 ) -> int:
     changed = 0
     if meaning & UNRUNNABLE_FIRST_BLOCKS:
@@ -147,7 +149,7 @@ def _block_after_blocked_stop(first: Action, then: Action, blocked: Resource, me
 
 
 def apply(
-    updater: Updater,
+    updater: ActionUpdater,
     first: Action,
     then: Action,
     node: Node | None,
@@ -168,7 +170,7 @@ def apply(
     return _apply_clone(updater, first, then, node, flags, wanted, step)
 
 
-def _apply_primitive(updater: Updater, first: Action, then: Action, flags: int, wanted: int, step: int) -> int:
+def _apply_primitive(updater: ActionUpdater, first: Action, then: Action, flags: int, wanted: int, step: int) -> int:
     before = (first.flags, then.flags)
     if step == ASYMMETRIC:
         _require_order(first, then)
@@ -265,7 +267,7 @@ def _join_restart(first: Action, then: Action, wanted: int) -> None:
 
 
 def _apply_group(
-    updater: Updater, first: Action, then: Action, node: Node | None, flags: int, wanted: int, step: int
+    updater: ActionUpdater, first: Action, then: Action, node: Node | None, flags: int, wanted: int, step: int
 ) -> int:
     changed = _apply_primitive(updater, first, then, flags, wanted, step)
     resource = then.resource
@@ -277,7 +279,7 @@ def _apply_group(
 
 
 def _apply_clone(
-    updater: Updater, first: Action, then: Action, node: Node | None, flags: int, wanted: int, step: int
+    updater: ActionUpdater, first: Action, then: Action, node: Node | None, flags: int, wanted: int, step: int
 ) -> int:
     resource = then.resource
     if resource is None:
@@ -305,7 +307,9 @@ def _is_interleaved(first: Action, then: Action) -> bool:
     return is_true(concerned.meta.get("interleave", ""))
 
 
-def _apply_interleaved(updater: Updater, first: Action, then: Action, node: Node | None, wanted: int, step: int) -> int:
+def _apply_interleaved(
+    updater: ActionUpdater, first: Action, then: Action, node: Node | None, wanted: int, step: int
+) -> int:
     assert isinstance(first.resource, (Clone, Bundle))
     assert isinstance(then.resource, (Clone, Bundle))
     current = first.key.endswith(("_stopped_0", "_demoted_0"))
@@ -330,7 +334,7 @@ def _apply_interleaved(updater: Updater, first: Action, then: Action, node: Node
 
 
 def _instance_action(
-    updater: Updater, instance: Resource, task: str, node: Node | None, *, inside: bool
+    updater: ActionUpdater, instance: Resource, task: str, node: Node | None, *, inside: bool
 ) -> Action | None:
     """The newest action of an instance for `task`; with `inside`, of the bundled resource if it is a container."""
     if inside and isinstance(instance, Primitive) and instance.in_container is not instance:

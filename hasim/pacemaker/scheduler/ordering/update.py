@@ -13,7 +13,7 @@ from hasim.pacemaker.scheduler.actions.action import Action, connect, notify_key
 from hasim.pacemaker.scheduler.actions.collective_flags import COMPLETION, flags_for_ordering
 from hasim.pacemaker.scheduler.actions.flags import IF_ON_SAME_NODE, NONE, OPTIONAL, RUNNABLE, THEN_CANCELS_FIRST
 from hasim.pacemaker.scheduler.actions.plan import Plan, set_reason
-from hasim.pacemaker.scheduler.ordering.interleave import neighbour, withdraw_instance
+from hasim.pacemaker.scheduler.ordering.interleave import find_interleave_partner, withdraw_instance
 from hasim.pacemaker.scheduler.ordering.propagation import FIRST, THEN, propagate
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Group, Primitive, Resource
@@ -27,7 +27,7 @@ _COMPLETED = frozenset(COMPLETION) | frozenset(COMPLETION.values())
 
 
 @dataclass(slots=True, eq=False)
-class Updater:
+class ActionUpdater:
     """Updates actions along their edges until nothing changes."""
 
     plan: Plan
@@ -123,7 +123,7 @@ class Updater:
 
     def compatible_instance(self, instance: Resource, other: Clone | Bundle, *, current: bool) -> Resource | None:
         """The instance of the clone `other` on the same node as `instance`, if there is one."""
-        return neighbour(instance, other, current=current)
+        return find_interleave_partner(instance, other, current=current)
 
     def unassign(self, instance: Resource) -> bool:
         """Unassign an instance that has no partner on its node; returns whether it was assigned."""

@@ -18,18 +18,18 @@ from __future__ import annotations
 from functools import cmp_to_key
 
 from hasim.cib.score import INFINITY
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.constraints import OrderingConstraint
 from hasim.pacemaker.scheduler.history.shutdown_lock import apply_locks
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.placement.bundle import assign_bundle
 from hasim.pacemaker.scheduler.placement.clone import assign_clone
-from hasim.pacemaker.scheduler.placement.colocated_scores import Spread, spread
+from hasim.pacemaker.scheduler.placement.colocated_scores import ScoreMergeOptions, add_colocated_scores
 from hasim.pacemaker.scheduler.placement.group import assign_group
 from hasim.pacemaker.scheduler.placement.launchers import bind_replica, bind_to_machine
-from hasim.pacemaker.scheduler.placement.node_assignment import assign, ways
+from hasim.pacemaker.scheduler.placement.node_assignment import ASSIGNERS, assign
 from hasim.pacemaker.scheduler.placement.node_criteria import add_stickiness, check_thresholds
-from hasim.pacemaker.scheduler.placement.node_order import best_first
+from hasim.pacemaker.scheduler.placement.node_order import sort_by_preference
 from hasim.pacemaker.scheduler.placement.primitive import assign_primitive
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.pacemaker.scheduler.scores import ScoreTable
@@ -38,10 +38,10 @@ from hasim.pacemaker.scheduler.unpack.health import constrain_by_health, measure
 from hasim.pacemaker.scheduler.unpack.location import apply_locations, unpack_location
 from hasim.pacemaker.scheduler.unpack.tickets import unpack_ticket
 
-ways.update({Primitive: assign_primitive, Group: assign_group, Clone: assign_clone, Bundle: assign_bundle})
+ASSIGNERS.update({Primitive: assign_primitive, Group: assign_group, Clone: assign_clone, Bundle: assign_bundle})
 
 
-def prepare(cluster: Cluster) -> None:
+def prepare(cluster: WorkingSet) -> None:
     """Read the constraints, and apply all scores that do not depend on the placement of other resources."""
     measure_health(cluster)
     constrain_by_health(cluster)
@@ -63,8 +63,8 @@ def prepare(cluster: Cluster) -> None:
     check_thresholds(cluster)
 
 
-def assign_all(cluster: Cluster) -> None:
-    """Assign all resources, remote connections first; the score lines are added to `Cluster.records`."""
+def assign_all(cluster: WorkingSet) -> None:
+    """Assign all resources, remote connections first; the score lines are added to `WorkingSet.records`."""
     for resource in cluster.resources:
         _add_internal_colocations(cluster, resource)
     if cluster.options.placement_strategy != "default":
@@ -77,7 +77,7 @@ def assign_all(cluster: Cluster) -> None:
             assign(resource)
 
 
-def _add_internal_colocations(cluster: Cluster, resource: Resource) -> None:
+def _add_internal_colocations(cluster: WorkingSet, resource: Resource) -> None:
     if isinstance(resource, Clone) and resource.ordered:
         resource.children.sort(key=lambda instance: instance.instance or 0)
     for child in resource.children:
@@ -90,10 +90,10 @@ def _add_internal_colocations(cluster: Cluster, resource: Resource) -> None:
         bind_to_machine(resource)
 
 
-def _sort_by_scores(cluster: Cluster) -> None:
+def _sort_by_scores(cluster: WorkingSet) -> None:
     """Sort the resources so that of equal priority, those with the highest scores are assigned first."""
-    nodes = [entry.node for entry in best_first(cluster, (node.master for node in cluster.nodes))]
-    tables = {resource: _wishes(resource) for resource in cluster.resources}
+    nodes = [entry.node for entry in sort_by_preference(cluster, (node.master for node in cluster.nodes))]
+    tables = {resource: _get_preferences(resource) for resource in cluster.resources}
 
     def compare(left: Resource, right: Resource) -> int:
         if left.priority != right.priority:
@@ -111,8 +111,8 @@ def _sort_by_scores(cluster: Cluster) -> None:
     cluster.resources.sort(key=cmp_to_key(compare))
 
 
-def _wishes(resource: Resource) -> ScoreTable:
-    return spread(resource, None, None, 1.0, Spread(resource, follow_primaries=True))
+def _get_preferences(resource: Resource) -> ScoreTable:
+    return add_colocated_scores(resource, None, None, 1.0, ScoreMergeOptions(resource, follow_primaries=True))
 
 
 def _score(table: ScoreTable, node: Node | None) -> int:

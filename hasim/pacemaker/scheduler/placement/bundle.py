@@ -10,12 +10,12 @@ from functools import cmp_to_key
 from hasim.cib.score import INFINITY
 from hasim.pacemaker.scheduler.constraints import Colocation
 from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.placement.clone import Distribution
+from hasim.pacemaker.scheduler.placement.clone import InstanceAssigner
 from hasim.pacemaker.scheduler.placement.instance_order import InstanceOrder
 from hasim.pacemaker.scheduler.placement.node_assignment import assign, record_tables
 from hasim.pacemaker.scheduler.placement.node_criteria import threshold_reached
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Replica
-from hasim.pacemaker.scheduler.scores import CauseKind, Fact
+from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind
 from hasim.pacemaker.scheduler.unpack.colocation import add_colocation
 
 FUNCTION = "pcmk__bundle_assign"
@@ -30,7 +30,7 @@ def assign_bundle(resource: Bundle, prefer: Node | None = None, stop_if_fail: bo
         return None
     resource.deciding = True
     containers = sorted(resource.instances, key=cmp_to_key(InstanceOrder().compare))
-    Distribution(resource, containers, len(resource.replicas), resource.per_host).run()
+    InstanceAssigner(resource, containers, len(resource.replicas), resource.per_host).run()
     for replica in resource.replicas:
         _assign_replica(replica, prefer, stop_if_fail)
     if resource.inner is not None:
@@ -63,7 +63,7 @@ def _assign_replica(replica: Replica, prefer: Node | None, stop_if_fail: bool) -
             entry.put(
                 INFINITY,
                 cluster.cause(
-                    CauseKind.LAUNCHER, INFINITY, detail=Fact.of("container", container=replica.container.id)
+                    CauseKind.LAUNCHER, INFINITY, detail=CauseDetail.of("container", container=replica.container.id)
                 ),
             )
     child.parent.deciding = True

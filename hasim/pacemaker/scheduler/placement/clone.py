@@ -11,12 +11,12 @@ from functools import cmp_to_key
 from hasim.cib.score import INFINITY
 from hasim.pacemaker.scheduler.banning import ban_everywhere
 from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.placement.colocated_scores import push_up
+from hasim.pacemaker.scheduler.placement.colocated_scores import add_dependent_scores
 from hasim.pacemaker.scheduler.placement.instance_order import InstanceOrder
 from hasim.pacemaker.scheduler.placement.node_assignment import assign, record_tables, unassign
 from hasim.pacemaker.scheduler.placement.promotable import add_promotion_scores, choose_promoted
 from hasim.pacemaker.scheduler.resource import Clone, Resource
-from hasim.pacemaker.scheduler.scores import CauseKind, Fact, ScoreTable
+from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind, ScoreTable
 from hasim.pacemaker.scheduler.unpack.colocation import this_with, with_this
 
 FUNCTION = "pcmk__clone_assign"
@@ -32,17 +32,17 @@ def assign_clone(resource: Clone, prefer: Node | None = None, stop_if_fail: bool
     for each in this_with(resource):
         assign(each.primary, prefer, stop_if_fail)
     for each in with_this(resource):
-        push_up(each, resource)
+        add_dependent_scores(each, resource)
     record_tables(resource, FUNCTION)
     resource.children.sort(key=cmp_to_key(InstanceOrder().compare))
-    Distribution(resource, resource.children, resource.clone_max, resource.clone_node_max).run()
+    InstanceAssigner(resource, resource.children, resource.clone_max, resource.clone_node_max).run()
     if resource.promotable:
         choose_promoted(resource)
     resource.deciding, resource.decided = False, True
     return None
 
 
-class Distribution:
+class InstanceAssigner:
     """Assigns instances to nodes: first those that can stay where they are, then the others.
 
     At most `maximum` instances are assigned, and at most `per_node` to the same node. The score table of `collective`
@@ -71,7 +71,7 @@ class Distribution:
             if instance.decided:
                 continue
             if self.assigned >= self.maximum:
-                ban_everywhere(instance, CauseKind.LIMIT, detail=Fact.of("clone-max", most=self.maximum))
+                ban_everywhere(instance, CauseKind.LIMIT, detail=CauseDetail.of("clone-max", most=self.maximum))
             elif self._try(instance, None) is not None:
                 self.assigned += 1
 
@@ -119,7 +119,7 @@ class Distribution:
         limits = self.collective.scores
         for node, entry in instance.scores.items():
             if not self._has_room(instance, node, limits):
-                limit = through_limit(self.per_node, limits, node) if instance.cluster.explain else None
+                limit = explain_limit(self.per_node, limits, node) if instance.cluster.explain else None
                 cause = instance.cluster.cause(CauseKind.LIMIT, -INFINITY, detail=limit)
                 behind = limits.get(node)
                 if cause is not None and behind is not None and behind.score < 0 and node.available:
@@ -140,11 +140,11 @@ class Distribution:
         return entry.score >= 0 and entry.count < self.per_node
 
 
-def through_limit(per_node: int, limits: ScoreTable, node: Node) -> Fact:
+def explain_limit(per_node: int, limits: ScoreTable, node: Node) -> CauseDetail:
     """The reason why no further instance can be assigned to `node`."""
     entry = limits.get(node)
     if not node.available:
-        return Fact.of("not-available")
+        return CauseDetail.of("not-available")
     if entry is not None and entry.score >= 0:
-        return Fact.of("clone-node-max", most=per_node)
-    return Fact.of("clone-not-there")
+        return CauseDetail.of("clone-node-max", most=per_node)
+    return CauseDetail.of("clone-not-there")

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from enum import Enum
 
-from hasim.cib.score import INFINITY, score_text
+from hasim.cib.score import INFINITY, format_score
 from hasim.pacemaker.scheduler.constraints import Colocation
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.placement.colocated_scores import place_value
@@ -16,10 +16,10 @@ from hasim.pacemaker.scheduler.placement.compatible import compatible_instance
 from hasim.pacemaker.scheduler.placement.node_assignment import place
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Group, Primitive, Replica, Resource
 from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.scores import CauseKind, Fact, ScoreCause
+from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind, ScoreCause
 
 
-class Effect(Enum):
+class ColocationEffect(Enum):
     """What a colocation affects at the moment: nothing, the dependent's node, or its role."""
 
     NOTHING = "nothing"
@@ -27,21 +27,23 @@ class Effect(Enum):
     ROLE = "role"
 
 
-def effect(dependent: Resource, primary: Resource, colocation: Colocation, *, preview: bool = False) -> Effect:
+def get_colocation_effect(
+    dependent: Resource, primary: Resource, colocation: Colocation, *, preview: bool = False
+) -> ColocationEffect:
     """What `colocation` affects; with `preview`, whether or not the resources have been assigned."""
     if not preview and not primary.decided:
-        return Effect.NOTHING
+        return ColocationEffect.NOTHING
     dependent_with_role, primary_with_role = _with_role(dependent), _with_role(primary)
     by_role = colocation.dependent_role >= Role.UNPROMOTED and dependent_with_role.parent is not None
     if by_role and dependent_with_role.top.promotable and dependent_with_role.decided:
-        return Effect.ROLE
+        return ColocationEffect.ROLE
     if not preview and dependent.decided:
-        return Effect.NOTHING
+        return ColocationEffect.NOTHING
     if colocation.dependent_role not in (Role.UNKNOWN, dependent_with_role.next_role):
-        return Effect.NOTHING
+        return ColocationEffect.NOTHING
     if colocation.primary_role not in (Role.UNKNOWN, primary_with_role.next_role):
-        return Effect.NOTHING
-    return Effect.LOCATION
+        return ColocationEffect.NOTHING
+    return ColocationEffect.LOCATION
 
 
 def _with_role(resource: Resource) -> Resource:
@@ -60,14 +62,14 @@ def apply_colocation(dependent: Resource, primary: Resource, colocation: Colocat
             return _with_clone(dependent, primary, colocation)
         case Bundle():
             return _with_bundle(dependent, primary, colocation)
-    what = effect(dependent, primary, colocation)
-    if what is Effect.LOCATION:
+    what = get_colocation_effect(dependent, primary, colocation)
+    if what is ColocationEffect.LOCATION:
         _place_by(dependent, primary, colocation)
-    return _priority(dependent, primary, colocation) if what is Effect.ROLE else 0
+    return _priority(dependent, primary, colocation) if what is ColocationEffect.ROLE else 0
 
 
 def _cause(dependent: Resource, primary: Resource, colocation: Colocation, score: int) -> ScoreCause | None:
-    detail = Fact.of("apart") if colocation.score < 0 and dependent.cluster.explain else None
+    detail = CauseDetail.of("apart") if colocation.score < 0 and dependent.cluster.explain else None
     return dependent.cluster.cause(CauseKind.COLOCATION, score, colocation.id, primary.id, detail=detail)
 
 
@@ -119,13 +121,13 @@ def _place_by(dependent: Resource, primary: Resource, colocation: Colocation) ->
     if colocation.mandatory or table.has_room():
         dependent.scores = table
     else:
-        set_aside(dependent, primary, colocation)
+        record_ignored(dependent, primary, colocation)
 
 
-def set_aside(dependent: Resource, primary: Resource, colocation: Colocation) -> None:
+def record_ignored(dependent: Resource, primary: Resource, colocation: Colocation) -> None:
     """Record that a colocation is ignored, because with it the dependent could not run anywhere."""
     if dependent.cluster.explain:
-        detail = Fact.of("set-aside", score=score_text(colocation.score))
+        detail = CauseDetail.of("set-aside", score=format_score(colocation.score))
         cause = dependent.cluster.cause(CauseKind.COLOCATION, 0, colocation.id, primary.id, detail=detail)
         for entry in dependent.scores.values():
             entry.add(0, cause)

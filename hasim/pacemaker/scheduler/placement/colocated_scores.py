@@ -19,7 +19,7 @@ from hasim.cib.score import INFINITY
 from hasim.pacemaker.scheduler.constraints import Colocation
 from hasim.pacemaker.scheduler.node import Node, NodeKind
 from hasim.pacemaker.scheduler.resource import Clone, Group, Resource
-from hasim.pacemaker.scheduler.scores import CauseKind, Fact, ScoreCause, ScoreEntry, ScoreTable
+from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind, ScoreCause, ScoreEntry, ScoreTable
 from hasim.pacemaker.scheduler.unpack.colocation import has_influence, this_with, with_this
 from hasim.pacemaker.scheduler.unpack.location import apply_to_table
 
@@ -31,8 +31,8 @@ _WAYS = 20_000
 
 
 @dataclass(frozen=True, slots=True)
-class Spread:
-    """How `spread` adds the scores of other resources to those of `target`."""
+class ScoreMergeOptions:
+    """How `add_colocated_scores` adds the scores of other resources to those of `target`."""
 
     target: Resource
     active: bool = False
@@ -45,16 +45,16 @@ class Spread:
     """Counts the chains of colocations that were followed."""
 
 
-def push_up(colocation: Colocation, primary: Resource) -> None:
+def add_dependent_scores(colocation: Colocation, primary: Resource) -> None:
     """Add the scores of the dependent of `colocation` to those of `primary`, if the dependent has influence."""
     if has_influence(colocation):
-        how = Spread(primary, active=True, nonnegative=isinstance(primary, Clone))
+        how = ScoreMergeOptions(primary, active=True, nonnegative=isinstance(primary, Clone))
         factor = colocation.score / INFINITY
-        primary.scores = spread(colocation.dependent, primary.scores, colocation, factor, how)
+        primary.scores = add_colocated_scores(colocation.dependent, primary.scores, colocation, factor, how)
 
 
-def spread(
-    source: Resource, table: ScoreTable | None, colocation: Colocation | None, factor: float, how: Spread
+def add_colocated_scores(
+    source: Resource, table: ScoreTable | None, colocation: Colocation | None, factor: float, how: ScoreMergeOptions
 ) -> ScoreTable:
     """`table` plus the scores of `source` and of its dependents, weighted by `factor`.
 
@@ -66,27 +66,27 @@ def spread(
     if next(how.ways) > _WAYS:
         raise CibError(f"colocations lead to {how.target.id} in more than {_WAYS} ways")
     if isinstance(source, Group):
-        return _spread_group(source, table, colocation, factor, how)
+        return _merge_group_scores(source, table, colocation, factor, how)
     source.spreading = True
-    result = _spread(source, table, colocation, factor, how)
+    result = _merge_scores(source, table, colocation, factor, how)
     source.spreading = False
     return result
 
 
-def _spread_group(
-    group: Group, table: ScoreTable | None, colocation: Colocation | None, factor: float, how: Spread
+def _merge_group_scores(
+    group: Group, table: ScoreTable | None, colocation: Colocation | None, factor: float, how: ScoreMergeOptions
 ) -> ScoreTable:
     if not group.children:
         return group.scores if table is None else table
     group.spreading = True
     member = group.children[-1 if table is None else 0]
-    result = spread(member, table, colocation, factor, how)
+    result = add_colocated_scores(member, table, colocation, factor, how)
     group.spreading = False
     return result
 
 
-def _spread(
-    source: Resource, table: ScoreTable | None, colocation: Colocation | None, factor: float, how: Spread
+def _merge_scores(
+    source: Resource, table: ScoreTable | None, colocation: Colocation | None, factor: float, how: ScoreMergeOptions
 ) -> ScoreTable:
     if table is None or colocation is None:
         result = source.scores.copy()
@@ -99,7 +99,7 @@ def _spread(
             other = each.primary if how.follow_primaries else each.dependent
             if how.follow_primaries or has_influence(each):
                 onward = factor * each.score / INFINITY
-                result = spread(other, result, each, onward, further)
+                result = add_colocated_scores(other, result, each, onward, further)
     elif how.active and table is not None:
         return table
     if how.nonnegative:
@@ -109,7 +109,9 @@ def _spread(
     return result
 
 
-def _add_matching(table: ScoreTable, source: Resource, colocation: Colocation, factor: float, how: Spread) -> None:
+def _add_matching(
+    table: ScoreTable, source: Resource, colocation: Colocation, factor: float, how: ScoreMergeOptions
+) -> None:
     """Add to each entry the best score of `source` on a node with the same value of the colocation's node attribute."""
     scores = _scores_of(source, colocation)
     attribute = colocation.node_attribute
@@ -127,21 +129,21 @@ def _add_matching(table: ScoreTable, source: Resource, colocation: Colocation, f
         delta = _weighted(factor, best)
         score = arithmetic.add(delta, entry.score)
         if not (how.nonnegative and score < 0 and entry.score >= 0):
-            cause = _wish(wish, delta, colocation, source, how.target) if cluster.explain and delta else None
+            cause = _build_cause(wish, delta, colocation, source, how.target) if cluster.explain and delta else None
             entry.add(delta, cause)
         elif entry.score > 0:
             entry.score = _HELD
 
 
-def _wish(
+def _build_cause(
     wish: ScoreEntry | None, delta: int, colocation: Colocation, source: Resource, target: Resource
 ) -> ScoreCause:
     because = wish.causes if wish is not None else ()
     primary = colocation.primary
     direct = primary.contains(target) or target.contains(primary)
-    detail = None if direct else Fact.of("through", resource=primary.id)
+    detail = None if direct else CauseDetail.of("through", resource=primary.id)
     if wish is None:
-        detail = Fact.of("not-available")
+        detail = CauseDetail.of("not-available")
     return ScoreCause(CauseKind.DEPENDENT, delta, colocation.id, source.id, detail=detail, because=because)
 
 

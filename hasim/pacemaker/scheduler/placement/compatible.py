@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.placement.colocated_scores import place_value
-from hasim.pacemaker.scheduler.placement.node_order import best_first
+from hasim.pacemaker.scheduler.placement.node_order import sort_by_preference
 from hasim.pacemaker.scheduler.resource import Resource
 from hasim.pacemaker.scheduler.roles import Role
 
@@ -24,7 +24,7 @@ def compatible_instance(
     if len(assigned) == 1:
         nodes = assigned
     else:
-        nodes = [entry.node for entry in best_first(resource.cluster, resource.scores.values())]
+        nodes = [entry.node for entry in sort_by_preference(resource.cluster, resource.scores.values())]
     for node in nodes:
         for instance in clone.instances:
             if _fits(resource, instance, node, role, attribute):

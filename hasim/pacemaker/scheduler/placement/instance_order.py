@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from hasim.cib.score import INFINITY
 from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.placement.colocated_scores import Spread, spread
+from hasim.pacemaker.scheduler.placement.colocated_scores import ScoreMergeOptions, add_colocated_scores
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
 from hasim.pacemaker.scheduler.scores import ScoreEntry, ScoreTable
 from hasim.pacemaker.scheduler.unpack.colocation import has_influence, this_with, with_this
@@ -44,10 +44,10 @@ class InstanceOrder:
             return left_entry.count - right_entry.count
         if left.is_failed is not right.is_failed:
             return -1 if right.is_failed else 1
-        wishes = self._wish(right, right_node) - self._wish(left, left_node)
+        wishes = self._colocation_score(right, right_node) - self._colocation_score(left, left_node)
         return wishes or _number(left) - _number(right)
 
-    def _wish(self, instance: Resource, node: Node) -> int:
+    def _colocation_score(self, instance: Resource, node: Node) -> int:
         """The score that the colocations of `instance` give to `node`, its current one."""
         known = self._wishes.get(instance)
         if known is None:
@@ -78,8 +78,10 @@ def _limit(instance: Resource, node: Node) -> ScoreEntry | None:
 def _colocated_score(instance: Resource, node: Node) -> int:
     table = ScoreTable({node: node.master.copy()})
     for each in this_with(instance):
-        table = spread(each.primary, table, each, each.score / INFINITY, Spread(instance))
+        table = add_colocated_scores(each.primary, table, each, each.score / INFINITY, ScoreMergeOptions(instance))
     for each in with_this(instance):
         if has_influence(each, instance):
-            table = spread(each.dependent, table, each, each.score / INFINITY, Spread(instance, nonnegative=True))
+            table = add_colocated_scores(
+                each.dependent, table, each, each.score / INFINITY, ScoreMergeOptions(instance, nonnegative=True)
+            )
     return table[node].score

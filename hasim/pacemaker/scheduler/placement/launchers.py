@@ -9,7 +9,7 @@ from hasim.cib.score import INFINITY
 from hasim.pacemaker.scheduler.constraints import Colocation
 from hasim.pacemaker.scheduler.remote import guest_of
 from hasim.pacemaker.scheduler.resource import Primitive, Replica
-from hasim.pacemaker.scheduler.scores import CauseKind, Fact
+from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind
 from hasim.pacemaker.scheduler.unpack.colocation import add_colocation
 
 WITH_LAUNCHER = "#resource-with-container"
@@ -56,5 +56,5 @@ def bind_replica(replica: Replica) -> None:
 
 
 def _avoid_remote_nodes(resource: Primitive) -> None:
-    cause = resource.cluster.cause(CauseKind.LAUNCHER, -INFINITY, detail=Fact.of("remote-node"))
+    cause = resource.cluster.cause(CauseKind.LAUNCHER, -INFINITY, detail=CauseDetail.of("remote-node"))
     resource.scores.ban_others(lambda node: node.connection is None, cause)

@@ -12,7 +12,7 @@ from hasim.pacemaker.scheduler.resource import Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import ScoreEntry, ScoreRecord
 
-ways: dict[type[Resource], Callable[..., Node | None]] = {}
+ASSIGNERS: dict[type[Resource], Callable[..., Node | None]] = {}
 """The function that assigns each kind of resource; `assignment` fills it in, as these functions call `assign`."""
 
 
@@ -22,7 +22,7 @@ def assign(resource: Resource, prefer: Node | None = None, stop_if_fail: bool = 
     `prefer` is chosen if no other node is better. With `stop_if_fail`, a resource that can run nowhere is to be
     stopped; otherwise it is left without a node for now.
     """
-    return ways[type(resource)](resource, prefer, stop_if_fail)
+    return ASSIGNERS[type(resource)](resource, prefer, stop_if_fail)
 
 
 def place(resource: Resource, entry: ScoreEntry | None, *, force: bool = False, stop: bool = True) -> None:

@@ -6,16 +6,16 @@ in Pacemaker.
 
 from __future__ import annotations
 
-from hasim.cib.score import INFINITY, score_text
+from hasim.cib.score import INFINITY, format_score
 from hasim.pacemaker.scheduler.banning import ban
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.history.failcount import PREFIX, fail_count
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
-from hasim.pacemaker.scheduler.scores import CauseKind, Discovery, Fact
+from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind, Discovery
 
 
-def add_stickiness(cluster: Cluster) -> None:
+def add_stickiness(cluster: WorkingSet) -> None:
     """Add the stickiness of each resource active on one node to its score there; a negative one has no effect."""
     for leaf in cluster.leaves():
         if leaf.managed and leaf.stickiness >= 1 and len(leaf.active_on) == 1:
@@ -25,7 +25,7 @@ def add_stickiness(cluster: Cluster) -> None:
                 leaf.scores.add(node, leaf.stickiness, cause)
 
 
-def check_thresholds(cluster: Cluster) -> None:
+def check_thresholds(cluster: WorkingSet) -> None:
     """Ban resources from nodes where they reached migration-threshold, or that exclusive discovery does not include."""
     exclusive = any(resource.exclusive_discovery for top in cluster.resources for resource in top.walk())
     for node in cluster.nodes:
@@ -50,9 +50,9 @@ def _check_threshold(leaf: Primitive, node: Node) -> None:
         ban(victim, node, CauseKind.THRESHOLD, through="" if victim is leaf else leaf.name, detail=detail)
 
 
-def _too_many(leaf: Primitive, node: Node) -> Fact:
-    count, threshold = score_text(failures(leaf, node)), score_text(leaf.migration_threshold)
-    return Fact.of("threshold", count=count, threshold=threshold)
+def _too_many(leaf: Primitive, node: Node) -> CauseDetail:
+    count, threshold = format_score(failures(leaf, node)), format_score(leaf.migration_threshold)
+    return CauseDetail.of("threshold", count=count, threshold=threshold)
 
 
 def threshold_reached(leaf: Primitive, node: Node) -> bool:

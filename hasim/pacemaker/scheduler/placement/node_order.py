@@ -9,12 +9,14 @@ from collections.abc import Iterable, Mapping
 from functools import cmp_to_key
 
 from hasim.cib.score import INFINITY
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.scores import ScoreEntry
 
 
-def best_first(cluster: Cluster, entries: Iterable[ScoreEntry], current: Node | None = None) -> list[ScoreEntry]:
+def sort_by_preference(
+    cluster: WorkingSet, entries: Iterable[ScoreEntry], current: Node | None = None
+) -> list[ScoreEntry]:
     """The entries in the order of preference.
 
     By score (nodes that are not available last), then free capacity (placement-strategy balanced), then the number
@@ -32,7 +34,9 @@ def best_first(cluster: Cluster, entries: Iterable[ScoreEntry], current: Node | 
     return sorted(entries, key=lambda entry: (-usable_score(entry), *_order(entry, current)))
 
 
-def equals(cluster: Cluster, best: ScoreEntry, entries: Iterable[ScoreEntry], current: Node | None) -> list[Node]:
+def find_tied_nodes(
+    cluster: WorkingSet, best: ScoreEntry, entries: Iterable[ScoreEntry], current: Node | None
+) -> list[Node]:
     """The nodes that nothing but their names puts behind the best one."""
     strategy, found = cluster.options.placement_strategy, []
     for entry in entries:

@@ -9,14 +9,14 @@ from hasim.cib.score import INFINITY
 from hasim.pacemaker.scheduler.banning import ban_everywhere
 from hasim.pacemaker.scheduler.constraints import Colocation
 from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.placement.colocate import apply_colocation, set_aside
-from hasim.pacemaker.scheduler.placement.colocated_scores import push_up
+from hasim.pacemaker.scheduler.placement.colocate import apply_colocation, record_ignored
+from hasim.pacemaker.scheduler.placement.colocated_scores import add_dependent_scores
 from hasim.pacemaker.scheduler.placement.node_assignment import assign, place, record_table
-from hasim.pacemaker.scheduler.placement.node_order import best_first, equals
+from hasim.pacemaker.scheduler.placement.node_order import find_tied_nodes, sort_by_preference
 from hasim.pacemaker.scheduler.placement.utilization import reserve_capacity
 from hasim.pacemaker.scheduler.resource import Clone, Primitive
 from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.scores import CauseKind, Fact, ScoreEntry
+from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind, ScoreEntry
 from hasim.pacemaker.scheduler.unpack.colocation import this_with, with_this
 
 FUNCTION = "pcmk__primitive_assign"
@@ -31,7 +31,7 @@ def assign_primitive(resource: Primitive, prefer: Node | None = None, stop_if_fa
     if resource.deciding:
         return None
     resource.deciding = True
-    _weigh_colocations(resource)
+    _apply_colocations(resource)
     cluster = resource.cluster
     if resource.next_role is Role.STOPPED:
         _ban_what_is_to_stop(resource)
@@ -41,7 +41,7 @@ def assign_primitive(resource: Primitive, prefer: Node | None = None, stop_if_fa
     if cluster.options.fencing_enabled and not cluster.has_fence_device:
         resource.managed = False
     if not resource.managed:
-        _leave_alone(resource, stop_if_fail)
+        _assign_unmanaged(resource, stop_if_fail)
     elif cluster.options.stop_all_resources:
         place(resource, None, force=True, stop=stop_if_fail)
     else:
@@ -57,7 +57,7 @@ def _ban_what_is_to_stop(resource: Primitive) -> None:
     if resource.target_role is Role.STOPPED or not resource.stopped_by:
         ban_everywhere(resource, CauseKind.TARGET_ROLE)
     else:
-        response = Fact.of("on-fail", response="stop")
+        response = CauseDetail.of("on-fail", response="stop")
         ban_everywhere(resource, CauseKind.FAILURE, id=resource.stopped_by, detail=response)
 
 
@@ -74,7 +74,7 @@ def _switch_node(connection: Primitive) -> None:
         node.shutting_down = True
 
 
-def _weigh_colocations(resource: Primitive) -> None:
+def _apply_colocations(resource: Primitive) -> None:
     """Apply the colocations of a resource, the mandatory ones first."""
     dependencies, dependents = this_with(resource), with_this(resource)
     if not dependencies and not dependents:
@@ -82,13 +82,13 @@ def _weigh_colocations(resource: Primitive) -> None:
     for mandatory in (True, False):
         for each in dependencies:
             if each.mandatory is mandatory:
-                _follow(resource, each)
+                _apply_this_with(resource, each)
         for each in dependents:
             if each.mandatory is mandatory:
-                push_up(each, resource)
+                add_dependent_scores(each, resource)
 
 
-def _follow(resource: Primitive, colocation: Colocation) -> None:
+def _apply_this_with(resource: Primitive, colocation: Colocation) -> None:
     """Assign the primary and apply the colocation; a dispensable one is undone if it leaves the resource no node."""
     dispensable = colocation.dependent_role is Role.PROMOTED or -INFINITY < colocation.score < 0
     before = resource.scores.copy() if dispensable else None
@@ -97,10 +97,10 @@ def _follow(resource: Primitive, colocation: Colocation) -> None:
     apply_colocation(resource, colocation.primary, colocation)
     if before is not None and not resource.scores.has_room():
         resource.scores = before
-        set_aside(resource, colocation.primary, colocation)
+        record_ignored(resource, colocation.primary, colocation)
 
 
-def _leave_alone(resource: Primitive, stop_if_fail: bool) -> None:
+def _assign_unmanaged(resource: Primitive, stop_if_fail: bool) -> None:
     """Keep an unmanaged resource in its role and on its current node."""
     resource.next_role = resource.role
     node = resource.current_node
@@ -112,7 +112,7 @@ def _choose(resource: Primitive, prefer: Node | None) -> ScoreEntry | None:
     freest = reserve_capacity(resource)
     prefer = prefer or freest
     current = resource.current_node
-    nodes = best_first(resource.cluster, resource.scores.values(), current)
+    nodes = sort_by_preference(resource.cluster, resource.scores.values(), current)
     if not nodes:
         return None
     best = nodes[0]
@@ -123,7 +123,7 @@ def _choose(resource: Primitive, prefer: Node | None) -> ScoreEntry | None:
     if not (isinstance(parent, Clone) and parent.unique) and best.score > 0 and best.node.available:
         best = _keep_current(best, nodes, current)
     if resource.cluster.explain and best.node is not current:
-        resource.equals = equals(resource.cluster, best, nodes, current)
+        resource.equals = find_tied_nodes(resource.cluster, best, nodes, current)
     return best
 
 

@@ -15,11 +15,11 @@ from hasim.pacemaker.scheduler.banning import ban_everywhere
 from hasim.pacemaker.scheduler.constraints import Ticket
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.placement.colocate import apply_colocation
-from hasim.pacemaker.scheduler.placement.colocated_scores import Spread, host_attribute, spread
+from hasim.pacemaker.scheduler.placement.colocated_scores import ScoreMergeOptions, add_colocated_scores, host_attribute
 from hasim.pacemaker.scheduler.placement.instance_order import InstanceOrder
 from hasim.pacemaker.scheduler.resource import Clone, Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.scores import CauseKind, Fact, ScoreCause, ScoreEntry, ScoreRecord
+from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind, ScoreCause, ScoreEntry, ScoreRecord
 from hasim.pacemaker.scheduler.unpack.colocation import has_influence, this_with, with_this
 
 _INSTANCE = re.compile(r":[0-9]+$")
@@ -75,7 +75,7 @@ def _applies(resource: Primitive, node: Node) -> bool:
 
 def choose_promoted(clone: Clone) -> None:
     """Promote the best instances, as many as there may be; the others become (or stay) unpromoted."""
-    promotion = _Promotion(clone)
+    promotion = _PromotionChooser(clone)
     promotion.rate()
     promotion.sort()
     promotion.choose()
@@ -83,7 +83,7 @@ def choose_promoted(clone: Clone) -> None:
         instance.priority = clone.priority
 
 
-class _Promotion:
+class _PromotionChooser:
     """Chooses which instances of one clone are promoted; `scores` holds the promotion score of each."""
 
     def __init__(self, clone: Clone) -> None:
@@ -110,7 +110,8 @@ class _Promotion:
             score, default = promotion_score(instance, node)
             score = -1 if default else score
             rating.put(
-                score, self.cluster.cause(CauseKind.PROMOTION, score, detail=Fact.of("none-set") if default else None)
+                score,
+                self.cluster.cause(CauseKind.PROMOTION, score, detail=CauseDetail.of("none-set") if default else None),
             )
         elif coming in (Role.UNPROMOTED, Role.STOPPED):
             rating.put(-INFINITY, self.cluster.cause(CauseKind.TARGET_ROLE, -INFINITY))
@@ -148,8 +149,8 @@ class _Promotion:
                 entry.causes += rating.causes
         for each in with_this(clone):
             if each.primary_role is Role.PROMOTED and has_influence(each):
-                how = Spread(clone, active=True, nonnegative=True)
-                clone.scores = spread(each.dependent, clone.scores, each, each.score / INFINITY, how)
+                how = ScoreMergeOptions(clone, active=True, nonnegative=True)
+                clone.scores = add_colocated_scores(each.dependent, clone.scores, each, each.score / INFINITY, how)
         self._check_tickets()
         for instance in clone.children:
             self._set_final(instance)
@@ -161,7 +162,9 @@ class _Promotion:
         for each in self.clone.tickets:
             ticket = self.cluster.tickets.get(each.ticket, Ticket(each.ticket))
             if each.role is Role.PROMOTED and (ticket.standby or not ticket.granted):
-                ban_everywhere(self.clone, CauseKind.TICKET, id=each.id, detail=Fact.of("ticket", ticket=each.ticket))
+                ban_everywhere(
+                    self.clone, CauseKind.TICKET, id=each.id, detail=CauseDetail.of("ticket", ticket=each.ticket)
+                )
 
     def _set_final(self, instance: Resource) -> None:
         node = single_node(instance)
@@ -206,7 +209,7 @@ class _Promotion:
         if rating is not None:
             record = ScoreRecord("", instance.id, rating.node.name, rating.score, rating.causes)
         else:
-            cause = self.cluster.cause(CauseKind.NODE, -INFINITY, detail=Fact.of("not-active"))
+            cause = self.cluster.cause(CauseKind.NODE, -INFINITY, detail=CauseDetail.of("not-active"))
             record = ScoreRecord("", instance.id, "", -INFINITY, (cause,) if cause else ())
         self.cluster.records.append(record)
 

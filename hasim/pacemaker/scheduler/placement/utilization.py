@@ -11,10 +11,10 @@ from collections.abc import Mapping
 from hasim.cib.score import INFINITY
 from hasim.pacemaker.scheduler.constraints import Colocation
 from hasim.pacemaker.scheduler.node import Node
-from hasim.pacemaker.scheduler.placement.colocate import Effect, effect
+from hasim.pacemaker.scheduler.placement.colocate import ColocationEffect, get_colocation_effect
 from hasim.pacemaker.scheduler.placement.node_order import compare_capacity
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Group, Primitive, Resource
-from hasim.pacemaker.scheduler.scores import CauseKind, Fact
+from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind
 from hasim.pacemaker.scheduler.unpack.colocation import this_with, with_this
 
 
@@ -48,10 +48,10 @@ def _suffices(node: Node, needed: Mapping[str, int]) -> bool:
     return all(node.capacity.get(name, 0) >= amount for name, amount in needed.items())
 
 
-def _shortage(node: Node, needed: Mapping[str, int]) -> Fact:
+def _shortage(node: Node, needed: Mapping[str, int]) -> CauseDetail:
     short = (name for name, amount in needed.items() if node.capacity.get(name, 0) < amount)
     found = ", ".join(f"{name} {node.capacity.get(name, 0)} < {needed[name]}" for name in short)
-    return Fact.of("shortage", found=found)
+    return CauseDetail.of("shortage", found=found)
 
 
 def _bound(resource: Resource, found: dict[Resource, None]) -> dict[Resource, None]:
@@ -75,7 +75,7 @@ def _bound(resource: Resource, found: dict[Resource, None]) -> dict[Resource, No
 def _binds(colocation: Colocation, dependent: Resource, primary: Resource) -> bool:
     if colocation.score < INFINITY:
         return False
-    return effect(dependent, primary, colocation, preview=True) is Effect.LOCATION
+    return get_colocation_effect(dependent, primary, colocation, preview=True) is ColocationEffect.LOCATION
 
 
 def _counted_members(group: Group) -> list[Resource]:

@@ -12,7 +12,7 @@ from hasim.cib.values import is_true
 from hasim.pacemaker.scheduler.node import Node, NodeKind
 from hasim.pacemaker.scheduler.remote import add_remote_node
 from hasim.pacemaker.scheduler.resource import Bundle, Primitive, Replica, Resource
-from hasim.pacemaker.scheduler.scores import CauseKind, Discovery, Fact, ScoreEntry, ScoreTable
+from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind, Discovery, ScoreEntry, ScoreTable
 from hasim.pacemaker.scheduler.unpack.bundle_config import (
     BundleConfig,
     address_element,
@@ -24,7 +24,7 @@ from hasim.pacemaker.scheduler.unpack.bundle_config import (
 
 if TYPE_CHECKING:
     from hasim.cib.element import Element
-    from hasim.pacemaker.scheduler.cluster import Cluster
+    from hasim.pacemaker.scheduler.cluster import WorkingSet
     from hasim.pacemaker.scheduler.unpack.resources import ResourceBuilder
 
 _PREFERENCE = 500
@@ -100,14 +100,16 @@ def _connect(builder: ResourceBuilder, bundle: Bundle, config: BundleConfig, rep
     entry = ScoreEntry(node, discovery=Discovery.EXCLUSIVE)
     entry.put(
         _PREFERENCE,
-        cluster.cause(CauseKind.LAUNCHER, _PREFERENCE, detail=Fact.of("container", container=replica.container.id)),
+        cluster.cause(
+            CauseKind.LAUNCHER, _PREFERENCE, detail=CauseDetail.of("container", container=replica.container.id)
+        ),
     )
     child.scores = ScoreTable({node: entry})
     banned = ScoreEntry(node, discovery=Discovery.EXCLUSIVE)
     banned.ban(cluster.cause(CauseKind.LAUNCHER, -INFINITY))
     clone.scores[node] = banned
     connection = _make(builder, bundle, replica_connection_element(config, name, replica.container.id, replica.address))
-    cause = cluster.cause(CauseKind.LAUNCHER, -INFINITY, detail=Fact.of("remote-node"))
+    cause = cluster.cause(CauseKind.LAUNCHER, -INFINITY, detail=CauseDetail.of("remote-node"))
     connection.scores.ban_others(lambda allowed: not allowed.is_remote, cause)
     connection.replica, replica.connection = replica, connection
     node.connection, connection.launcher = connection, replica.container
@@ -115,7 +117,7 @@ def _connect(builder: ResourceBuilder, bundle: Bundle, config: BundleConfig, rep
     node.attributes["#kind"] = node.kind.value
 
 
-def _guest_node(cluster: Cluster, name: str) -> Node:
+def _guest_node(cluster: WorkingSet, name: str) -> Node:
     """The guest node inside a container, created if missing. All other resources are banned from it."""
     node = add_remote_node(cluster, name)
     cause = cluster.cause(CauseKind.LAUNCHER, -INFINITY)

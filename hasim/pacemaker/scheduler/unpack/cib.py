@@ -23,14 +23,14 @@ from hasim.cib.document import Cib
 from hasim.cib.references import References
 from hasim.cib.rule import RuleContext
 from hasim.cib.values import is_true, parse_integer
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.constraints import Ticket
 from hasim.pacemaker.scheduler.history.status import state_node, unpack_histories
 from hasim.pacemaker.scheduler.unpack.node_state import unpack_node_state
 from hasim.pacemaker.scheduler.unpack.nodes import unpack_nodes
 from hasim.pacemaker.scheduler.unpack.options import read_options
 from hasim.pacemaker.scheduler.unpack.resources import unpack_resources
-from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, ReadingPolicy
+from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 
 
 def unpack_cluster(
@@ -38,9 +38,9 @@ def unpack_cluster(
     now: int,
     *,
     explain: bool = False,
-    policy: ReadingPolicy = PACEMAKER_3_0,
+    policy: VersionPolicy = PACEMAKER_3_0,
     zone: tzinfo = UTC,
-) -> Cluster:
+) -> WorkingSet:
     """The nodes, resources, roles and failures that `cib` describes at `now` (epoch seconds), before any decision.
 
     With `explain`, scores keep their causes. `policy` says how the CIB is read where releases differ. `zone` is the
@@ -48,7 +48,7 @@ def unpack_cluster(
     resource.
     """
     rules = RuleContext(now, References(cib.root), zone=zone, needs_node=policy.rules_need_node)
-    cluster = Cluster(cib, now, read_options(cib, rules), rules, policy, explain)
+    cluster = WorkingSet(cib, now, read_options(cib, rules), rules, policy, explain)
     cluster.quorate = is_true(cib.root.get("have-quorum"))
     cluster.dc_uuid = cib.root.get("dc-uuid") or ""
     cluster.has_fence_device = cluster.options.have_watchdog
@@ -69,13 +69,13 @@ def unpack_cluster(
     return cluster
 
 
-def _unpack_tags(cluster: Cluster) -> None:
+def _unpack_tags(cluster: WorkingSet) -> None:
     for tag in cluster.cib.section("tags").all("tag"):
         members = (reference.id for reference in tag.all("obj_ref"))
         cluster.tags[tag.id] = list(dict.fromkeys(members))
 
 
-def _unpack_tickets(cluster: Cluster) -> None:
+def _unpack_tickets(cluster: WorkingSet) -> None:
     section = cluster.cib.status.first("tickets")
     for state in section.all("ticket_state") if section is not None else ():
         granted, standby = is_true(state.get("granted")), is_true(state.get("standby"))

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Sequence
 from hasim.cib.element import Element
 from hasim.cib.score import INFINITY, parse_score
 from hasim.cib.values import parse_boolean
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.constraints import Colocation
 from hasim.pacemaker.scheduler.lookup import find_resource, is_collective_name, resolve, resource_sets, set_members
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Group, Primitive, Resource
@@ -21,7 +21,7 @@ GROUP_MEMBERS = "#group-members"
 """The id of the colocations between the members of a group."""
 
 
-def unpack_colocation(cluster: Cluster, element: Element) -> None:
+def unpack_colocation(cluster: WorkingSet, element: Element) -> None:
     """Read one ``rsc_colocation``."""
     score = parse_score(element.get("score"))
     sets = list(resource_sets(cluster, element))
@@ -48,7 +48,7 @@ def _role(text: str | None) -> Role:
     return Role.UNKNOWN if role is Role.STARTED else role
 
 
-def _unpack_collective(cluster: Cluster, element: Element, score: int, names: tuple[str, str]) -> None:
+def _unpack_collective(cluster: WorkingSet, element: Element, score: int, names: tuple[str, str]) -> None:
     """Read a colocation with a template or tag on one side: it applies to each resource of that."""
     roles = _role(element.get("rsc-role")), _role(element.get("with-rsc-role"))
     for dependent in resolve(cluster, names[0]):
@@ -56,7 +56,7 @@ def _unpack_collective(cluster: Cluster, element: Element, score: int, names: tu
             _configure(cluster, element, score, dependent, primary, roles)
 
 
-def _unpack_sets(cluster: Cluster, element: Element, score: int, sets: Sequence[Element]) -> None:
+def _unpack_sets(cluster: WorkingSet, element: Element, score: int, sets: Sequence[Element]) -> None:
     previous: Element | None = None
     for each in sets:
         _within_set(cluster, element, score, each)
@@ -69,7 +69,7 @@ def _is_sequential(resource_set: Element) -> bool:
     return parse_boolean(resource_set.get("sequential")) is not False
 
 
-def _within_set(cluster: Cluster, element: Element, score: int, resource_set: Element) -> None:
+def _within_set(cluster: WorkingSet, element: Element, score: int, resource_set: Element) -> None:
     own_score = resource_set.get("score")
     score = score if own_score is None else parse_score(own_score)
     if score == 0 or not _is_sequential(resource_set):
@@ -87,7 +87,7 @@ def _within_set(cluster: Cluster, element: Element, score: int, resource_set: El
             _configure(cluster, element, score, *pair, (role, role), id=resource_set.id, influenced_by=later)
 
 
-def _between_sets(cluster: Cluster, element: Element, score: int, first: Element, second: Element) -> None:
+def _between_sets(cluster: WorkingSet, element: Element, score: int, first: Element, second: Element) -> None:
     dependents, primaries = set_members(cluster, first), set_members(cluster, second)
     if _is_sequential(first):
         dependents = dependents[:1]
@@ -100,7 +100,7 @@ def _between_sets(cluster: Cluster, element: Element, score: int, first: Element
 
 
 def _configure(
-    cluster: Cluster,
+    cluster: WorkingSet,
     element: Element,
     score: int,
     dependent: Resource,
@@ -118,7 +118,7 @@ def _configure(
         cluster.constraint_log.append(colocation)
 
 
-def add_colocation(cluster: Cluster, colocation: Colocation) -> bool:
+def add_colocation(cluster: WorkingSet, colocation: Colocation) -> bool:
     """Add a colocation to the cluster and to its two resources; returns False if it has no effect (score 0)."""
     if colocation.score == 0:
         return False
@@ -128,7 +128,7 @@ def add_colocation(cluster: Cluster, colocation: Colocation) -> bool:
     return True
 
 
-def add_group_colocations(cluster: Cluster, group: Group) -> None:
+def add_group_colocations(cluster: WorkingSet, group: Group) -> None:
     """The members of a group must each be with the one before it."""
     if not group.colocated:
         return

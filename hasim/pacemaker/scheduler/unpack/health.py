@@ -6,7 +6,7 @@ Corresponds to `pcmk__apply_node_health` and `pe__sum_node_health_scores` in Pac
 from __future__ import annotations
 
 from hasim.cib.score import add, parse_score
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.constraints import Location, NodeScore
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.scores import CauseKind
@@ -15,18 +15,18 @@ from hasim.pacemaker.scheduler.unpack.location import add_location
 _PREFIX = "#health"
 
 
-def measure_health(cluster: Cluster) -> None:
+def measure_health(cluster: WorkingSet) -> None:
     """Set the health of each node: the sum of its health attributes; None without a strategy."""
     if cluster.options.health_strategy != "none":
         for node in cluster.nodes:
             node.health = _sum(cluster, node, cluster.options.health_base if _counts_base(cluster) else 0)
 
 
-def _counts_base(cluster: Cluster) -> bool:
+def _counts_base(cluster: WorkingSet) -> bool:
     return cluster.options.health_strategy == "progressive"
 
 
-def _sum(cluster: Cluster, node: Node, base: int) -> int:
+def _sum(cluster: WorkingSet, node: Node, base: int) -> int:
     options = cluster.options
     colours = {"red": options.health_red, "yellow": options.health_yellow, "green": options.health_green}
     total = base
@@ -37,7 +37,7 @@ def _sum(cluster: Cluster, node: Node, base: int) -> int:
     return total
 
 
-def constrain_by_health(cluster: Cluster) -> None:
+def constrain_by_health(cluster: WorkingSet) -> None:
     """Give each top-level resource a location constraint for each node whose health is not 0."""
     for node in cluster.nodes:
         health = node.health

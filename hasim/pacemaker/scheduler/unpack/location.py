@@ -8,19 +8,19 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
-from hasim.cib.cache import by_identity
+from hasim.cib.cache import cache_by_identity
 from hasim.cib.element import Element
-from hasim.cib.rule import RuleContext, expand_groups, passes
+from hasim.cib.rule import RuleContext, evaluate_rule, expand_groups
 from hasim.cib.score import INFINITY, add, parse_score
 from hasim.linux.posix_regex import PatternError, compile_pattern
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.constraints import Location, NodeScore
 from hasim.pacemaker.scheduler.lookup import resolve, resource_sets, set_members
 from hasim.pacemaker.scheduler.parameters import parameters
 from hasim.pacemaker.scheduler.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.scores import Discovery, ScoreTable
-from hasim.pacemaker.scheduler.unpack.upgrade import newest_locations
+from hasim.pacemaker.scheduler.unpack.upgrade import upgrade_location
 
 _DISCOVERY = {"always": Discovery.ALWAYS, "never": Discovery.NEVER, "exclusive": Discovery.EXCLUSIVE}
 
@@ -35,16 +35,16 @@ class _Target:
     groups: tuple[str, ...] = ()
 
 
-def unpack_location(cluster: Cluster, element: Element) -> None:
+def unpack_location(cluster: WorkingSet, element: Element) -> None:
     """Read one ``rsc_location``."""
-    for single in newest_locations(element):
+    for single in upgrade_location(element):
         for target in _targets(cluster, single):
             location = _read(cluster, single, target)
             if location is not None:
                 add_location(cluster, location)
 
 
-def add_location(cluster: Cluster, location: Location) -> None:
+def add_location(cluster: WorkingSet, location: Location) -> None:
     """Add a location constraint, in front of the resource's older ones."""
     if location.discovery is Discovery.EXCLUSIVE:
         location.resource.exclusive_discovery = True
@@ -52,7 +52,7 @@ def add_location(cluster: Cluster, location: Location) -> None:
     cluster.locations.append(location)
 
 
-def _targets(cluster: Cluster, element: Element) -> Iterator[_Target]:
+def _targets(cluster: WorkingSet, element: Element) -> Iterator[_Target]:
     name, pattern = element.get("rsc"), element.get("rsc-pattern")
     if name is not None:
         for resource in resolve(cluster, name):
@@ -65,7 +65,7 @@ def _targets(cluster: Cluster, element: Element) -> Iterator[_Target]:
                 yield _Target(resource, each.get("role"), each.get("score"))
 
 
-def _matching(cluster: Cluster, pattern: str) -> Iterator[_Target]:
+def _matching(cluster: WorkingSet, pattern: str) -> Iterator[_Target]:
     """The top-level resources whose ids match; with a leading "!", those whose ids do not."""
     inverted = pattern.startswith("!")
     try:
@@ -80,7 +80,7 @@ def _matching(cluster: Cluster, pattern: str) -> Iterator[_Target]:
             yield _Target(resource, groups=match.groups())
 
 
-def _read(cluster: Cluster, element: Element, target: _Target) -> Location | None:
+def _read(cluster: WorkingSet, element: Element, target: _Target) -> Location | None:
     role = target.role or element.get("role")
     node_name, score = element.get("node"), target.score or element.get("score")
     if node_name is not None and score is not None:
@@ -105,7 +105,7 @@ def _filter(text: str | None) -> Role:
     return role if role in (Role.STOPPED, Role.PROMOTED) else Role.UNKNOWN
 
 
-def _scored_nodes(cluster: Cluster, rule: Element, target: _Target) -> Iterator[NodeScore]:
+def _scored_nodes(cluster: WorkingSet, rule: Element, target: _Target) -> Iterator[NodeScore]:
     attribute = rule.get("score-attribute") if rule.get("score") is None else None
     if attribute is not None:
         attribute = expand_groups(attribute, target.groups)
@@ -113,10 +113,10 @@ def _scored_nodes(cluster: Cluster, rule: Element, target: _Target) -> Iterator[
     context = replace(cluster.rules, groups=target.groups, meta=target.resource.meta)
     uses_parameters = _uses_parameters(rule)
     for node in cluster.nodes:
-        on_node = context.on(node.attributes)
+        on_node = context.for_node(node.attributes)
         if uses_parameters:
             on_node = _with_parameters(on_node, target.resource, node.name)
-        if not passes(rule, on_node):
+        if not evaluate_rule(rule, on_node):
             continue
         if attribute is not None:
             text = node.attributes.get(attribute)
@@ -127,7 +127,7 @@ def _scored_nodes(cluster: Cluster, rule: Element, target: _Target) -> Iterator[
             yield NodeScore(node, score, rule.id)
 
 
-@by_identity(500)
+@cache_by_identity(500)
 def _uses_parameters(rule: Element) -> bool:
     return any(each.get("value-source") == "param" for each in rule.walk())
 
@@ -152,7 +152,7 @@ def _attribute_score(text: str | None, *, always: bool) -> int | None:
 # applying
 
 
-def apply_locations(cluster: Cluster) -> None:
+def apply_locations(cluster: WorkingSet) -> None:
     """Put the scores of all location constraints into the tables, the newest first."""
     for location in reversed(cluster.locations):
         apply_location(location.resource, location)

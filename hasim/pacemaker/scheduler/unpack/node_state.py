@@ -8,15 +8,15 @@ from __future__ import annotations
 from hasim.cib.element import Element
 from hasim.cib.score import INFINITY
 from hasim.cib.values import is_true, parse_boolean, parse_integer
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
-from hasim.pacemaker.scheduler.scores import CauseKind, Fact
-from hasim.pacemaker.scheduler.unclean_nodes import mark
+from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind
+from hasim.pacemaker.scheduler.unclean_nodes import request_fencing
 from hasim.pacemaker.scheduler.unpack.nodes import read_attributes
 
 
-def unpack_node_state(cluster: Cluster, node: Node, state: Element) -> None:
+def unpack_node_state(cluster: WorkingSet, node: Node, state: Element) -> None:
     """Read the transient attributes of `node`, and find out whether it is online and clean."""
     transient = state.first("transient_attributes") or Element("transient_attributes")
     read_attributes(cluster, node, transient, "instance_attributes", transient=True)
@@ -28,20 +28,20 @@ def unpack_node_state(cluster: Cluster, node: Node, state: Element) -> None:
     _Membership(cluster, node, state).decide()
     _score_master(cluster, node)
     if node.online and not cluster.quorate and cluster.options.no_quorum_policy == "fence":
-        mark(cluster, node, Reason(ReasonKind.NO_MEMBERSHIP_QUORUM))
+        request_fencing(cluster, node, Reason(ReasonKind.NO_MEMBERSHIP_QUORUM))
 
 
-def _score_master(cluster: Cluster, node: Node) -> None:
+def _score_master(cluster: WorkingSet, node: Node) -> None:
     """If the node is offline or shutting down, ban it in all entries of score tables that are created later."""
     if not node.online or node.shutting_down:
-        detail = Fact.of("shutting-down" if node.online else "offline")
+        detail = CauseDetail.of("shutting-down" if node.online else "offline")
         node.master.ban(cluster.cause(CauseKind.NODE, -INFINITY, detail=detail))
 
 
 class _Membership:
     """What the membership and the controllers say about a node."""
 
-    def __init__(self, cluster: Cluster, node: Node, state: Element) -> None:
+    def __init__(self, cluster: WorkingSet, node: Node, state: Element) -> None:
         self.cluster = cluster
         self.node = node
         self.member = _when(state.get("in_ccm"), cluster.now)
@@ -103,7 +103,7 @@ class _Membership:
         return self.cluster.now >= self.member + timeout
 
     def _fence(self, kind: ReasonKind, *, priority_delay: bool = False) -> None:
-        mark(self.cluster, self.node, Reason(kind), priority_delay=priority_delay)
+        request_fencing(self.cluster, self.node, Reason(kind), priority_delay=priority_delay)
 
 
 def _when(text: str | None, now: int) -> int:

@@ -8,15 +8,15 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.cib.element import Element
-from hasim.cib.nvset import name_values
+from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.score import parse_score
 from hasim.cib.values import parse_integer
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.node import Node, NodeKind
 from hasim.pacemaker.scheduler.scores import CauseKind
 
 
-def unpack_nodes(cluster: Cluster) -> None:
+def unpack_nodes(cluster: WorkingSet) -> None:
     """Make the nodes of the cluster, in the natural order of their names, with their permanent attributes."""
     for element in cluster.cib.nodes.all("node"):
         name = element.get("uname") or element.id
@@ -34,7 +34,7 @@ def unpack_nodes(cluster: Cluster) -> None:
     cluster.sort_nodes()
 
 
-def read_attributes(cluster: Cluster, node: Node, parent: Element, tag: str, *, transient: bool = False) -> None:
+def read_attributes(cluster: WorkingSet, node: Node, parent: Element, tag: str, *, transient: bool = False) -> None:
     """Read the attribute sets of `parent` into the node's attributes; transient ones overwrite permanent ones.
 
     Rules in these sets are evaluated with the node attributes that were read before.
@@ -42,7 +42,7 @@ def read_attributes(cluster: Cluster, node: Node, parent: Element, tag: str, *, 
     node.is_dc = bool(cluster.dc_uuid) and node.id == cluster.dc_uuid
     node.attributes["#kind"] = node.kind.value
     node.attributes |= {"#uname": node.name, "#id": node.id, "#is_dc": "true" if node.is_dc else "false"}
-    values = name_values(parent, tag, cluster.rules.on(node.attributes))
+    values = unpack_nvpairs(parent, tag, cluster.rules.for_node(node.attributes))
     if transient:
         node.transient = values
         node.attributes.update(values)
@@ -62,7 +62,7 @@ def _name_site(options: Mapping[str, str], node: Node) -> None:
         node.attributes["#site-name"] = site
 
 
-def _read_capacity(cluster: Cluster, node: Node, element: Element) -> None:
-    context = cluster.rules.on(node.attributes)
-    for name, value in name_values(element, "utilization", context).items():
+def _read_capacity(cluster: WorkingSet, node: Node, element: Element) -> None:
+    context = cluster.rules.for_node(node.attributes)
+    for name, value in unpack_nvpairs(element, "utilization", context).items():
         node.capacity[name] = parse_integer(value) or 0

@@ -10,11 +10,11 @@ from functools import lru_cache
 
 from hasim.cib.document import Cib
 from hasim.cib.duration import parse_duration, to_seconds
-from hasim.cib.nvset import BOOTSTRAP, name_values
+from hasim.cib.nvset import BOOTSTRAP, unpack_nvpairs
 from hasim.cib.rule import RuleContext
 from hasim.cib.score import INFINITY, parse_score
 from hasim.cib.values import parse_boolean, parse_integer
-from hasim.pacemaker.scheduler.cluster import Options
+from hasim.pacemaker.scheduler.cluster import ClusterOptions
 
 _LEGACY = {"fencing-enabled": "stonith-enabled", "stop-removed-resources": "stop-orphan-resources"}
 _QUORUM_POLICIES = {name: name for name in ("stop", "freeze", "ignore", "demote", "fence")} | {"suicide": "fence"}
@@ -22,15 +22,15 @@ _PLACEMENTS = ("default", "utilization", "balanced", "minimal")
 _HEALTH_STRATEGIES = ("none", "migrate-on-red", "only-green", "progressive", "custom")
 
 
-def read_options(cib: Cib, context: RuleContext) -> Options:
+def read_options(cib: Cib, context: RuleContext) -> ClusterOptions:
     """The options of a CIB. What is absent or not a valid value has its default."""
-    values = name_values(cib.crm_config, "cluster_property_set", context, first=BOOTSTRAP)
+    values = unpack_nvpairs(cib.crm_config, "cluster_property_set", context, first=BOOTSTRAP)
     had_quorum = parse_boolean(cib.root.get("have-quorum")) or parse_integer(cib.root.get("no-quorum-panic"))
     return _options(tuple(values.items()), bool(had_quorum))
 
 
 @lru_cache(maxsize=64)
-def _options(pairs: tuple[tuple[str, str], ...], had_quorum: bool) -> Options:
+def _options(pairs: tuple[tuple[str, str], ...], had_quorum: bool) -> ClusterOptions:
     """Remembered, since nearly all decisions are about a cluster whose options are as they were."""
     values = dict(pairs)
 
@@ -47,7 +47,7 @@ def _options(pairs: tuple[tuple[str, str], ...], had_quorum: bool) -> Options:
 
     fencing = flag("fencing-enabled", True)
     colours = _health_colours(values)
-    return Options(
+    return ClusterOptions(
         values=values,
         symmetric=flag("symmetric-cluster", True),
         fencing_enabled=fencing,

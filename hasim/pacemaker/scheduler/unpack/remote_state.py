@@ -7,13 +7,13 @@ from __future__ import annotations
 
 from hasim.cib.element import Element
 from hasim.cib.values import is_true, parse_integer
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.node import Node
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.unpack.nodes import read_attributes
 
 
-def is_readable(cluster: Cluster, node: Node) -> bool:
+def is_readable(cluster: WorkingSet, node: Node) -> bool:
     """Whether the history of a remote or guest node can be relied on, because the node is known to be active."""
     connection = node.connection
     if connection is None:
@@ -24,7 +24,7 @@ def is_readable(cluster: Cluster, node: Node) -> bool:
     return cluster.options.shutdown_lock or connection.role is Role.STARTED
 
 
-def settle_online(node: Node) -> None:
+def determine_online(node: Node) -> None:
     """Find out whether a remote or guest node is online, from the roles found so far."""
     connection = node.connection
     if connection is None:
@@ -46,9 +46,9 @@ def settle_online(node: Node) -> None:
         node.online, node.needs_reset = False, True
 
 
-def read_remote_state(cluster: Cluster, node: Node, state: Element) -> None:
+def read_remote_state(cluster: WorkingSet, node: Node, state: Element) -> None:
     """Read what the status section says of a remote or guest node, apart from histories."""
-    settle_online(node)
+    determine_online(node)
     node.remote_maintenance = bool(parse_integer(state.get("node_in_maintenance")))
     if not node.needs_reset:
         node.unclean = node.unseen = False
@@ -67,7 +67,7 @@ def read_remote_state(cluster: Cluster, node: Node, state: Element) -> None:
         node.probes_allowed = False
 
 
-def settle_remaining(cluster: Cluster, read: set[Node]) -> None:
+def finalize_remote_nodes(cluster: WorkingSet, read: set[Node]) -> None:
     """Plan to stop the connections of remote nodes that shut down, and settle the state of nodes without a history."""
     for node in cluster.nodes:
         if not node.is_remote:
@@ -75,4 +75,4 @@ def settle_remaining(cluster: Cluster, read: set[Node]) -> None:
         if node.shutting_down and node.connection is not None:
             node.connection.next_role = Role.STOPPED
         if node not in read:
-            settle_online(node)
+            determine_online(node)

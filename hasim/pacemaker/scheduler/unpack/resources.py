@@ -7,14 +7,14 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from hasim.cib.cache import by_identity
+from hasim.cib.cache import cache_by_identity
 from hasim.cib.duration import parse_duration, to_seconds
 from hasim.cib.element import Element
 from hasim.cib.errors import CibError
-from hasim.cib.nvset import name_values
+from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.score import INFINITY, parse_score
 from hasim.cib.values import is_true, parse_boolean, parse_integer
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.parameters import meta_attributes, parameters, rule_context
 from hasim.pacemaker.scheduler.remote import add_remote_nodes, is_connection, link_connection
 from hasim.pacemaker.scheduler.resource import Clone, Group, Primitive, Resource
@@ -22,7 +22,7 @@ from hasim.pacemaker.scheduler.roles import MultipleActive, Requires, Role
 from hasim.pacemaker.scheduler.scores import Discovery
 from hasim.pacemaker.scheduler.unpack.bundle import make_bundle
 from hasim.pacemaker.scheduler.unpack.templates import with_template
-from hasim.pacemaker.scheduler.unpack.upgrade import newest_resource
+from hasim.pacemaker.scheduler.unpack.upgrade import upgrade_resource
 
 RESOURCE_TAGS = ("primitive", "group", "clone", "master", "bundle")
 MOST_INSTANCES = 10_000
@@ -33,7 +33,7 @@ _MULTIPLE_ACTIVE = {each.value: each for each in MultipleActive}
 _REQUIRES = {each.value: each for each in Requires}
 
 
-def unpack_resources(cluster: Cluster) -> ResourceBuilder:
+def unpack_resources(cluster: WorkingSet) -> ResourceBuilder:
     """Create all configured resources; the greatest priority first, otherwise in document order.
 
     Returns the builder, to create the resources that are found only in the status section.
@@ -57,7 +57,7 @@ def unpack_resources(cluster: Cluster) -> ResourceBuilder:
     return builder
 
 
-@by_identity(16)
+@cache_by_identity(16)
 def _uses_unfencing(section: Element) -> bool:
     return any(
         pair.get("name") in ("requires", "provides") and pair.get("value") == "unfencing"
@@ -67,7 +67,7 @@ def _uses_unfencing(section: Element) -> bool:
     )
 
 
-def link_launcher(cluster: Cluster, resource: Resource) -> None:
+def link_launcher(cluster: WorkingSet, resource: Resource) -> None:
     """Link a resource and the one that launches it (meta-attribute ``container``) to each other."""
     launcher = cluster.by_id.get(resource.meta.get("container", ""))
     if isinstance(launcher, Primitive) and launcher is not resource:
@@ -79,7 +79,7 @@ def link_launcher(cluster: Cluster, resource: Resource) -> None:
 class ResourceBuilder:
     """Creates resources from their XML elements."""
 
-    cluster: Cluster
+    cluster: WorkingSet
     templates: dict[str, Element] = field(default_factory=dict)
 
     def make(
@@ -101,7 +101,7 @@ class ResourceBuilder:
         return None
 
     def _newest(self, element: Element) -> Element | None:
-        return newest_resource(element, keep_removed=self.cluster.policy.keeps_removed_kinds)
+        return upgrade_resource(element, keep_removed=self.cluster.policy.keeps_removed_kinds)
 
     def _primitive(
         self, element: Element, parent: Resource | None, instance: int | None, removed: bool
@@ -120,7 +120,7 @@ class ResourceBuilder:
         if primitive.is_remote_connection:
             self._read_connection_options(primitive)
         if expanded.first("utilization") is not None:
-            utilization = name_values(expanded, "utilization", rule_context(primitive))
+            utilization = unpack_nvpairs(expanded, "utilization", rule_context(primitive))
             primitive.utilization = {name: parse_integer(value) or 0 for name, value in utilization.items()}
         if primitive.is_fence_device:
             self.cluster.has_fence_device = True

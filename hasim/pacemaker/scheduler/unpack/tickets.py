@@ -7,17 +7,17 @@ from __future__ import annotations
 
 from hasim.cib.element import Element
 from hasim.pacemaker.scheduler.banning import ban_everywhere
-from hasim.pacemaker.scheduler.cluster import Cluster
+from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.constraints import Ticket, TicketConstraint
 from hasim.pacemaker.scheduler.lookup import resolve, resource_sets, set_members
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 from hasim.pacemaker.scheduler.resource import Primitive, Resource
 from hasim.pacemaker.scheduler.roles import Role
-from hasim.pacemaker.scheduler.scores import CauseKind, Fact
-from hasim.pacemaker.scheduler.unclean_nodes import mark
+from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind
+from hasim.pacemaker.scheduler.unclean_nodes import request_fencing
 
 
-def unpack_ticket(cluster: Cluster, element: Element) -> None:
+def unpack_ticket(cluster: WorkingSet, element: Element) -> None:
     """Read one ``rsc_ticket``, and apply its loss-policy to resources without the ticket."""
     name = element.get("ticket")
     if not name:
@@ -33,7 +33,7 @@ def unpack_ticket(cluster: Cluster, element: Element) -> None:
             _constrain(cluster, element, resource, role)
 
 
-def _constrain(cluster: Cluster, element: Element, resource: Resource, role_text: str | None) -> None:
+def _constrain(cluster: WorkingSet, element: Element, resource: Resource, role_text: str | None) -> None:
     role = Role.parse(role_text)
     if role is Role.STARTED:
         role = Role.UNKNOWN
@@ -47,7 +47,7 @@ def _constrain(cluster: Cluster, element: Element, resource: Resource, role_text
             _without_ticket(cluster, leaf, constraint, ticket)
 
 
-def _loss_policy(cluster: Cluster, text: str | None, role: Role) -> str:
+def _loss_policy(cluster: WorkingSet, text: str | None, role: Role) -> str:
     policy = text or ""
     if policy == "fence" and not cluster.options.fencing_enabled:
         return "stop"
@@ -56,7 +56,7 @@ def _loss_policy(cluster: Cluster, text: str | None, role: Role) -> str:
     return "demote" if role is Role.PROMOTED else "stop"
 
 
-def _without_ticket(cluster: Cluster, leaf: Primitive, constraint: TicketConstraint, ticket: Ticket) -> None:
+def _without_ticket(cluster: WorkingSet, leaf: Primitive, constraint: TicketConstraint, ticket: Ticket) -> None:
     policy, role = constraint.loss_policy, constraint.role
     if ticket.granted or not leaf.active_on:
         if role is not Role.PROMOTED or policy == "stop":
@@ -71,7 +71,7 @@ def _without_ticket(cluster: Cluster, leaf: Primitive, constraint: TicketConstra
         case "fence" if concerned:
             _ban(leaf, constraint)
             for node in leaf.active_on:
-                request = mark(cluster, node, Reason(ReasonKind.TICKET))
+                request = request_fencing(cluster, node, Reason(ReasonKind.TICKET))
                 if request is not None:
                     cluster.constraint_log.append(cluster.early.pop())
         case "freeze" if concerned:
@@ -80,4 +80,4 @@ def _without_ticket(cluster: Cluster, leaf: Primitive, constraint: TicketConstra
 
 
 def _ban(leaf: Primitive, constraint: TicketConstraint) -> None:
-    ban_everywhere(leaf, CauseKind.TICKET, id=constraint.id, detail=Fact.of("ticket", ticket=constraint.ticket))
+    ban_everywhere(leaf, CauseKind.TICKET, id=constraint.id, detail=CauseDetail.of("ticket", ticket=constraint.ticket))

@@ -13,7 +13,7 @@ from hasim.cib.element import Element
 _DROPPED_CLASSES = frozenset({"nagios", "upstart"})
 
 
-def newest_resource(element: Element, *, keep_removed: bool = False) -> Element | None:
+def upgrade_resource(element: Element, *, keep_removed: bool = False) -> Element | None:
     """A resource as the newest schema has it; None for one of a kind that no longer exists, unless `keep_removed`.
 
     A ``master`` becomes a promotable ``clone``.
@@ -28,7 +28,7 @@ def newest_resource(element: Element, *, keep_removed: bool = False) -> Element 
     return replace(element, tag="clone", children=(block, *element.children))
 
 
-def newest_locations(element: Element) -> Iterator[Element]:
+def upgrade_location(element: Element) -> Iterator[Element]:
     """The location constraints that one ``rsc_location`` amounts to: one for each of its rules, if there are several.
 
     The rules of a ``lifetime`` further restrict each of them.

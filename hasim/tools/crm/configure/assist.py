@@ -3,18 +3,18 @@
 from __future__ import annotations
 
 from hasim.cib import Element
-from hasim.tools.crm.command_tree import CommandError, Level
-from hasim.tools.crm.shell import Shell
-from hasim.tools.crmsh.agents import agent_name
+from hasim.tools.crm.command_tree import CommandError, CommandLevel
+from hasim.tools.crm.shell import CrmShell
+from hasim.tools.crmsh.agents import get_agent_name
 from hasim.tools.crmsh.create import create
-from hasim.tools.crmsh.draft_cib import Draft
-from hasim.tools.crmsh.formatter.clauses import agent as agent_spec
-from hasim.tools.crmsh.object_index import Item
+from hasim.tools.crmsh.draft_cib import DraftCib
+from hasim.tools.crmsh.formatter.clauses import format_agent as agent_spec
+from hasim.tools.crmsh.object_index import CibObject
 
-LEVEL = Level("assist", "several edits of the configuration in one command", needs_cib=True)
+LEVEL = CommandLevel("assist", "several edits of the configuration in one command", needs_cib=True)
 
 
-def _unused(draft: Draft, prefix: str) -> str:
+def _make_unused_id(draft: DraftCib, prefix: str) -> str:
     number = 1
     while draft.inventory.find(f"{prefix}{number}") is not None:
         number += 1
@@ -22,14 +22,14 @@ def _unused(draft: Draft, prefix: str) -> str:
 
 
 @LEVEL.command("template", "[primitives ...]")
-def template(shell: Shell, arguments: list[str]) -> bool:
+def create_template(shell: CrmShell, arguments: list[str]) -> bool:
     """make a template that primitives of one agent share: template PRIMITIVE..."""
     if not arguments:
         raise CommandError("Expected at least one primitive argument")
-    draft = shell.editable()
-    items: list[Item] = []
+    draft = shell.require_draft()
+    items: list[CibObject] = []
     for name in arguments:
-        item = draft.inventory.resource(name)
+        item = draft.inventory.find_resource(name)
         if item is None:
             raise CommandError(f"Primitive {name} not found")
         items.append(item)
@@ -37,44 +37,44 @@ def template(shell: Shell, arguments: list[str]) -> bool:
         raise CommandError("Cannot create a template for the given resources")
     if all(item.element.get("template") for item in items):
         return True
-    if len({agent_name(item.element) for item in items}) != 1:
+    if len({get_agent_name(item.element) for item in items}) != 1:
         raise CommandError("Cannot template the given primitives")
     first = items[0].element
-    name = _unused(draft, f"template-{(first.get('type') or '').lower()}-")
+    name = _make_unused_id(draft, f"template-{(first.get('type') or '').lower()}-")
     whole = create(draft, ["rsc_template", name, agent_spec(first)])
-    shell.tell(draft.messages)
+    shell.flush_messages(draft.messages)
     if not whole:
         raise CommandError("Error creating template")
     for id_ in [item.id for item in items]:
-        item = draft.inventory.resource(id_)
+        item = draft.inventory.find_resource(id_)
         assert item is not None
-        draft.replace(item, _templated(item.element, name))
+        draft.replace(item, _apply_template(item.element, name))
     shell.console.info(f"{shell.qualified_name}: Template created: {name}")
     return True
 
 
-def _templated(primitive: Element, name: str) -> Element:
+def _apply_template(primitive: Element, name: str) -> Element:
     gone: dict[str, str | None] = {"class": None, "provider": None, "type": None}
     return primitive.with_attributes({**gone, "template": name})
 
 
 @LEVEL.command("weak-bond", "[nodes ...]", aliases=("weak_bond",))
-def weak_bond(shell: Shell, arguments: list[str]) -> None:
+def create_weak_bond(shell: CrmShell, arguments: list[str]) -> None:
     """keep primitives on one node without an order of importance among them: weak-bond PRIMITIVE PRIMITIVE..."""
     if len(arguments) < 2:
         raise CommandError("Need at least two arguments")
-    draft = shell.editable()
+    draft = shell.require_draft()
     for name in arguments:
-        item = draft.inventory.resource(name)
+        item = draft.inventory.find_resource(name)
         if item is None:
             raise CommandError(f"Object not found: {name}")
         if item.kind.keyword != "primitive":
             raise CommandError(f"Object not primitive: {name}")
-    constraint, dummy = _unused(draft, "place-constraint-"), _unused(draft, "place-dummy-")
+    constraint, dummy = _make_unused_id(draft, "place-constraint-"), _make_unused_id(draft, "place-dummy-")
     shell.console.out("Create weak bond / independent colocation")
     shell.console.out("The following elements will be created:")
     shell.console.out(f"   * Colocation constraint, ID: {constraint}")
     shell.console.out(f"   * Dummy resource, ID: {dummy}")
     create(draft, ["primitive", dummy, "ocf:heartbeat:Dummy"])
     create(draft, ["colocation", constraint, "inf:", "(", *arguments, ")", dummy])
-    shell.tell(draft.messages)
+    shell.flush_messages(draft.messages)

@@ -5,17 +5,17 @@ from __future__ import annotations
 from hasim.cib import Unsupported
 from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.configure.level import LEVEL
-from hasim.tools.crm.shell import Shell
-from hasim.tools.crm.simulation_options import simulation_options
-from hasim.tools.crmsh.formatter.dot_graph import TemplateMissing, dot
-from hasim.tools.crmsh.schema import SCHEMAS, Schema
-from hasim.tools.crmsh.validation import reduced
+from hasim.tools.crm.shell import CrmShell
+from hasim.tools.crm.simulation_options import parse_simulation_options
+from hasim.tools.crmsh.formatter.dot_graph import MissingTemplateError, render_dot
+from hasim.tools.crmsh.schema import SCHEMAS, CibSchema
+from hasim.tools.crmsh.validation import expand_template
 
 
 @LEVEL.command("schema", "[schema_st]")
-def schema(shell: Shell, arguments: list[str]) -> bool:
+def show_or_set_schema(shell: CrmShell, arguments: list[str]) -> bool:
     """tell or change the schema"""
-    draft = shell.editable()
+    draft = shell.require_draft()
     name = draft.cib.root.get("validate-with") or ""
     if not arguments:
         shell.console.out(name)
@@ -25,10 +25,10 @@ def schema(shell: Shell, arguments: list[str]) -> bool:
         shell.console.info(f"already using schema {name}")
         return True
     if wanted not in SCHEMAS:
-        shell.tell_missing_schema(wanted)
+        shell.report_missing_schema(wanted)
         shell.console.error(f"schema {wanted} does not exist")
         return False
-    strange = [item for item in draft.inventory.items if not Schema(wanted).knows(item.kind.tag)]
+    strange = [item for item in draft.inventory.items if not CibSchema(wanted).has_tag(item.kind.tag)]
     for item in strange:
         shell.console.error(f"Element '{item.element.tag}' is not supported by the RNG schema {wanted}")
     if strange:
@@ -39,26 +39,26 @@ def schema(shell: Shell, arguments: list[str]) -> bool:
 
 
 @LEVEL.command("upgrade", "[force]")
-def upgrade(shell: Shell, arguments: list[str]) -> bool:
+def upgrade(shell: CrmShell, arguments: list[str]) -> bool:
     """bring an old configuration to the newest schema"""
     if arguments and arguments[0] != "force":
         raise CommandError("Expected 'force' or no argument")
     if not arguments and not shell.preferences.force:
         return True
-    return shell.program("cibadmin", "--upgrade", "--force") == 0
+    return shell.run_program("cibadmin", "--upgrade", "--force") == 0
 
 
 @LEVEL.command("ptest", "[args ...]", aliases=("simulate",))
-def simulate(shell: Shell, arguments: list[str]) -> bool:
+def simulate(shell: CrmShell, arguments: list[str]) -> bool:
     """show what the cluster would do after a commit: simulate [scores] [utilization] [actions] [nograph]"""
-    draft = shell.editable()
-    chosen = simulation_options(shell, arguments)
+    draft = shell.require_draft()
+    chosen = parse_simulation_options(shell, arguments)
     if chosen is None:
         return False
     path = "/tmp/crm-simulate.xml"
     options = ["-x", path, "-S", *chosen]
     shell.context.files.write(path, draft.cib.text())
-    status, text, error = shell.quietly("crm_simulate", *options)
+    status, text, error = shell.capture("crm_simulate", *options)
     shell.context.files.remove(path)
     if status:
         shell.console.warning(f"Simulation was unsuccessful (RC={status}).")
@@ -68,7 +68,7 @@ def simulate(shell: Shell, arguments: list[str]) -> bool:
 
 
 @LEVEL.command("graph", "[args ...]")
-def graph(shell: Shell, arguments: list[str]) -> bool:
+def write_graph(shell: CrmShell, arguments: list[str]) -> bool:
     """draw the configuration for Graphviz: graph dot FILE"""
     kind, *file = arguments or ["dot"]
     if kind == "exportsettings":
@@ -82,36 +82,36 @@ def graph(shell: Shell, arguments: list[str]) -> bool:
     if len(file) > 1 and file[1] != "dot":
         shell.console.error("dot not found")
         return False
-    draft = shell.editable()
+    draft = shell.require_draft()
     if draft.inventory.items:
         try:
-            text = dot(draft.inventory)
-        except TemplateMissing:
+            text = render_dot(draft.inventory)
+        except MissingTemplateError:
             raise CommandError("Referenced template not found") from None
-        shell.context.files.write(shell.context.path(file[0]), text)
+        shell.context.files.write(shell.context.resolve_path(file[0]), text)
     return True
 
 
 @LEVEL.command("validate-all", "rsc", aliases=("validate_all",))
-def validate_all(shell: Shell, arguments: list[str]) -> bool:
+def validate_all(shell: CrmShell, arguments: list[str]) -> bool:
     """let a primitive's agent look at its parameters"""
     name = arguments[0]
-    draft = shell.editable()
+    draft = shell.require_draft()
     item = draft.inventory.find(name)
     if item is None:
         raise CommandError(f"Not found: {name}")
     if item.kind.keyword != "primitive":
         raise CommandError(f"Not a primitive: {name}")
-    whole = reduced(draft, item.element)
+    whole = expand_template(draft, item.element)
     if whole is None:
         raise CommandError(f"No resource template {item.element.get('template')} for {name}")
     raise Unsupported("crm configure validate-all", "primitive", name)
 
 
 @LEVEL.command("rsctest", "[args ...]")
-def test_resources(shell: Shell, arguments: list[str]) -> bool:
+def test_resources(shell: CrmShell, arguments: list[str]) -> bool:
     """start and stop resources on nodes by hand, to see whether they work"""
-    inventory = shell.editable().inventory
+    inventory = shell.require_draft().inventory
     missing = [each for each in arguments if inventory.find(each) is None]
     for each in missing:
         shell.console.error(f"element {each} does not exist")

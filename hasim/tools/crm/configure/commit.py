@@ -6,14 +6,14 @@ import re
 from collections.abc import Collection
 
 from hasim.cib import Cib, Element
-from hasim.cib.edits.patchset import PatchError, difference, patched
-from hasim.cib.schema.integrity import problems
-from hasim.tools.crm.configure.selection import document
-from hasim.tools.crm.shell import Shell
-from hasim.tools.crmsh.draft_cib import Draft, Key
-from hasim.tools.crmsh.message import Messages
-from hasim.tools.crmsh.validation import check
-from hasim.tools.low_level.schema_errors import faults
+from hasim.cib.edits.patchset import PatchError, apply_patchset, create_patchset
+from hasim.cib.schema.integrity import find_schema_violations
+from hasim.tools.crm.configure.selection import build_partial_cib
+from hasim.tools.crm.shell import CrmShell
+from hasim.tools.crmsh.draft_cib import DraftCib, Key
+from hasim.tools.crmsh.message import DiagnosticList
+from hasim.tools.crmsh.validation import check_objects
+from hasim.tools.low_level.schema_errors import format_schema_errors
 from hasim.tools.low_level.verify_config import verify_configuration
 
 _FAULT = re.compile(r"Entity: line (?:\d)*(\d): element (\w+): Relax-NG validity error : (.+)")
@@ -22,13 +22,13 @@ _OLD_DEFAULT_TIMEOUT = "20s"
 """The timeout of an operation without one; crmsh of the 1.1 generation compares it with what the agent advises."""
 
 
-def commit(shell: Shell, draft: Draft, *, force: bool = False) -> bool:
+def commit(shell: CrmShell, draft: DraftCib, *, force: bool = False) -> bool:
     """Verify the changed objects and store the configuration. False if it was not stored; `force` ignores errors."""
     if not draft.has_changed:
         shell.console.info("apparently there is nothing to commit")
         shell.console.info("try changing something first")
         return True
-    sound = not draft.inventory.of("primitive") or verify(shell, draft, list(draft.changed))
+    sound = not draft.inventory.select("primitive") or verify(shell, draft, list(draft.changed))
     if not sound:
         if not force and not shell.preferences.force:
             return False
@@ -36,47 +36,49 @@ def commit(shell: Shell, draft: Draft, *, force: bool = False) -> bool:
     return store(shell, draft)
 
 
-def commit_begun(shell: Shell) -> bool:
+def commit_pending(shell: CrmShell) -> bool:
     """Commit the changes, if there are any, and drop the draft. False if a change could not be stored."""
-    draft = shell.begun
+    draft = shell.open_draft
     whole = commit(shell, draft) if draft is not None and draft.has_changed else True
-    shell.forget()
+    shell.discard_draft()
     return whole
 
 
-def _prettier(line: str, indent: int) -> str:
+def _format_verify_line(line: str, indent: int) -> str:
     """A line of crm_verify as crm prints it: of a schema error the element, the last digit of the line, the message."""
     match = _FAULT.match(line)
     return f"{' ' * indent}{match[2]} ({match[1]}): {match[3]}" if match else line
 
 
-def verify(shell: Shell, draft: Draft, chosen: Collection[Key]) -> bool:
+def verify(shell: CrmShell, draft: DraftCib, chosen: Collection[Key]) -> bool:
     """Print the result of crm_verify, and of crm's own checks of the objects `chosen`. False if there are errors."""
-    lines, status = verify_configuration(Cib(document(draft, draft.inventory.items, ())), shell.context.dialect)
+    lines, status = verify_configuration(
+        Cib(build_partial_cib(draft, draft.inventory.items, ())), shell.context.dialect
+    )
     shown = [line for line in lines if line and not (shell.context.dialect.has_crmsh_2 and "warning:" in line)]
     for number, line in enumerate(shown):
         if number and shell.context.dialect.has_crmsh_2:
             shell.context.err(line + "\n")
         elif number == 0 and "warning:" in line:
-            shell.console.warning(_prettier(line, 0))
+            shell.console.warning(_format_verify_line(line, 0))
         else:
-            shell.console.error(_prettier(line, 7 if number else 0))
-    messages = Messages()
-    worst = check(draft, messages, chosen, _OLD_DEFAULT_TIMEOUT if shell.context.dialect.has_crmsh_2 else None)
-    shell.console.say_all(messages)
+            shell.console.error(_format_verify_line(line, 7 if number else 0))
+    messages = DiagnosticList()
+    worst = check_objects(draft, messages, chosen, _OLD_DEFAULT_TIMEOUT if shell.context.dialect.has_crmsh_2 else None)
+    shell.console.write_messages(messages)
     return status in (0, 1) and worst <= 1
 
 
-def store(shell: Shell, draft: Draft) -> bool:
+def store(shell: CrmShell, draft: DraftCib) -> bool:
     """Store the changes of the draft in the CIB, and read the draft anew from the result. False if that failed.
 
     Like the real crm it applies only the difference, so changes that others have made since the edit began are kept.
     """
-    current = shell.cib()
+    current = shell.query_cib()
     if current is None:
         return False
     try:
-        changed = current.with_section(_merged(shell, draft, current))
+        changed = current.with_section(_merge_draft(shell, draft, current))
     except PatchError:
         shell.console.error(f"could not patch cib (rc={_NO_SUCH})")
         return False
@@ -87,20 +89,20 @@ def store(shell: Shell, draft: Draft) -> bool:
         shell.context.err("Call failed: Update does not conform to the configured schema\n")
         return False
     shell.context.cluster.replace(changed, client="cibadmin")
-    stored = shell.cib()
+    stored = shell.query_cib()
     if stored is None:
         return False
     shell.load(stored)
     return True
 
 
-def _merged(shell: Shell, draft: Draft, current: Cib) -> Element:
+def _merge_draft(shell: CrmShell, draft: DraftCib, current: Cib) -> Element:
     """The current configuration with the changes of the draft. Raises PatchError if they cannot be applied to it."""
     if shell.read is None or shell.read.configuration == current.configuration:
         return draft.cib.configuration
-    changes = difference(shell.read.configuration, draft.cib.configuration)
-    return patched(current.configuration, changes) if changes is not None else current.configuration
+    changes = create_patchset(shell.read.configuration, draft.cib.configuration)
+    return apply_patchset(current.configuration, changes) if changes is not None else current.configuration
 
 
 def _is_valid(cib: Cib) -> bool:
-    return not (faults(cib) or problems(cib))
+    return not (format_schema_errors(cib) or find_schema_violations(cib))

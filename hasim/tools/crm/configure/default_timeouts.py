@@ -3,30 +3,30 @@
 from __future__ import annotations
 
 from hasim.cib import Element
-from hasim.tools.crmsh.agents import Agent, agent, agent_name
-from hasim.tools.crmsh.create import with_operation
-from hasim.tools.crmsh.draft_cib import Draft
-from hasim.tools.crmsh.ids import new_id
-from hasim.tools.crmsh.message import Messages
+from hasim.tools.crmsh.agents import AgentMetadata, get_agent, get_agent_name
+from hasim.tools.crmsh.create import append_operation
+from hasim.tools.crmsh.draft_cib import DraftCib
+from hasim.tools.crmsh.ids import make_id
+from hasim.tools.crmsh.message import DiagnosticList
 from hasim.tools.crmsh.object_kinds import is_promotable
-from hasim.tools.crmsh.validation import reduced
+from hasim.tools.crmsh.validation import expand_template
 
 
-def set_default_timeouts(draft: Draft, id_: str, messages: Messages) -> bool:
+def set_default_timeouts(draft: DraftCib, id_: str, messages: DiagnosticList) -> bool:
     """Set the advised timeouts of a primitive; missing operations such as start and stop are added."""
-    item = draft.inventory.resource(id_)
+    item = draft.inventory.find_resource(id_)
     if item is None:
         messages.error(f"object {id_} does not exist")
         return False
     if item.kind.keyword != "primitive":
         messages.warning(f"element {id_} is not a primitive")
         return False
-    whole = reduced(draft, item.element)
+    whole = expand_template(draft, item.element)
     if whole is None:
         messages.warning(f"template for {id_} not defined")
         return False
-    name = agent_name(whole)
-    known = agent(name)
+    name = get_agent_name(whole)
+    known = get_agent(name)
     if known is None:
         messages.error(f"{name}: got no meta-data, does this RA exist?")
         messages.error(f"{name}: no resource agent found for {id_}")
@@ -36,23 +36,23 @@ def set_default_timeouts(draft: Draft, id_: str, messages: Messages) -> bool:
     migrates = any(each.get("value") == "true" for each in pairs)
     implied = ["start", "stop"]
     implied += [*(("migrate_to", "migrate_from") if migrates else ()), *(("promote", "demote") if promotable else ())]
-    changed = _with_timeouts(item.element, known, [*implied, "monitor"])
+    changed = _apply_timeouts(item.element, known, [*implied, "monitor"])
     present = [op.get("name") for each in changed.all("operations") for op in each.all("op")]
-    used = draft.inventory.ids()
+    used = draft.inventory.copy_ids()
     for action in (each for each in implied if each not in present):
-        advised = known.advised(action, "timeout")
+        advised = known.get_advised(action, "timeout")
         if advised:
             operation = Element("op", {"name": action, "timeout": advised, "interval": "0"})
-            changed = with_operation(changed, operation.with_attributes({"id": new_id(operation, id_, used)}))
+            changed = append_operation(changed, operation.with_attributes({"id": make_id(operation, id_, used)}))
     if changed != item.element:
         draft.replace(item, changed)
     return True
 
 
-def _with_timeouts(primitive: Element, known: Agent, actions: list[str]) -> Element:
+def _apply_timeouts(primitive: Element, known: AgentMetadata, actions: list[str]) -> Element:
     def timed(operation: Element) -> Element:
         name = operation.get("name") or ""
-        advised = known.advised(name, "timeout", operation.get("role"), operation.get("depth"))
+        advised = known.get_advised(name, "timeout", operation.get("role"), operation.get("depth"))
         return operation.with_attributes({"timeout": advised}) if name in actions and advised else operation
 
     children = [

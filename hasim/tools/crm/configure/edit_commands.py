@@ -8,44 +8,44 @@ from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.configure import selection
 from hasim.tools.crm.configure.default_timeouts import set_default_timeouts
 from hasim.tools.crm.configure.level import LEVEL
-from hasim.tools.crm.shell import Shell
-from hasim.tools.crmsh.draft_cib import Draft
-from hasim.tools.crmsh.load import change
-from hasim.tools.crmsh.message import Messages
-from hasim.tools.crmsh.object_index import Item
-from hasim.tools.crmsh.parser.tokenizer import split_words
+from hasim.tools.crm.shell import CrmShell
+from hasim.tools.crmsh.draft_cib import DraftCib
+from hasim.tools.crmsh.load import replace_objects
+from hasim.tools.crmsh.message import DiagnosticList
+from hasim.tools.crmsh.object_index import CibObject
+from hasim.tools.crmsh.parser.tokenizer import tokenize
 
 
 @LEVEL.command("modgroup", "group_id subcmd prim_id [args ...]")
-def modify_group(shell: Shell, arguments: list[str]) -> bool:
+def modify_group(shell: CrmShell, arguments: list[str]) -> bool:
     """change a group's members: modgroup GROUP {add ID [before|after ID] | remove ID}"""
     group_id, action, resource, *place = arguments
     if action not in ("add", "remove"):
         shell.console.error(f"modgroup subcommand {action} unknown")
         return False
-    draft = shell.editable()
-    group, before, neighbour = _group_and_place(draft, group_id, action, resource, place)
-    presenter = shell.presenter(draft)
+    draft = shell.require_draft()
+    group, before, neighbour = _find_group_position(draft, group_id, action, resource, place)
+    presenter = shell.make_formatter(draft)
     item = presenter.inventory.find(group_id)
     assert item is not None
-    words = [word.text for word in split_words(presenter.statement(item, broken=False))]
+    words = [word.text for word in tokenize(presenter.format_object(item, broken=False))]
     if action == "remove":
         words.remove(resource)
     else:
         index = words.index(neighbour, 2)
         words.insert(index if before else index + 1, resource)
-    whole = change(draft, [group], " ".join(_typed(word) for word in words))
-    shell.tell(draft.messages)
+    whole = replace_objects(draft, [group], " ".join(_format_arguments(word) for word in words))
+    shell.flush_messages(draft.messages)
     return whole
 
 
-def _typed(word: str) -> str:
+def _format_arguments(word: str) -> str:
     return "'" + word.replace("'", "'\\''") + "'" if not word or any(each in word for each in " \"'\\") else word
 
 
-def _group_and_place(
-    draft: Draft, group_id: str, action: str, resource: str, place: list[str]
-) -> tuple[Item, bool, str]:
+def _find_group_position(
+    draft: DraftCib, group_id: str, action: str, resource: str, place: list[str]
+) -> tuple[CibObject, bool, str]:
     if place and action != "add":
         raise CommandError(f"Expected add (found {action})")
     if place and place[0] not in ("after", "before"):
@@ -57,7 +57,7 @@ def _group_and_place(
         raise CommandError(f"group {group_id} does not exist")
     if group.element.tag != "group":
         raise CommandError(f"element {group_id} is not a group")
-    members = draft.members(group)
+    members = draft.list_members(group)
     neighbour = place[1] if place else members[-1]
     if neighbour not in members:
         raise CommandError(f"{neighbour} is not member of {group_id}")
@@ -67,24 +67,24 @@ def _group_and_place(
 
 
 @LEVEL.command("set", "path value")
-def set_value(shell: Shell, arguments: list[str]) -> bool:
+def set_value(shell: CrmShell, arguments: list[str]) -> bool:
     """set one value: set ID.[OPERATION.][INTERVAL.]NAME VALUE"""
     path, value = arguments
     parts = path.split(".")
     if not 2 <= len(parts) <= 4:
         raise CommandError(f'Invalid path: "{path}"; Valid path: "id.[op_type.][interval.]name"')
-    draft = shell.editable()
+    draft = shell.require_draft()
     item = draft.inventory.find(parts[0])
     if item is None:
         raise CommandError(f"Object {parts[0]} not found")
-    found, name = _holder(item, parts, path)
+    found, name = _find_value_owner(item, parts, path)
     changes = {"value": value} if len(parts) == 2 else {name: value}
     draft.cib = draft.cib.edit(found, found.with_attributes(changes))
     draft.touch(item)
     return True
 
 
-def _holder(item: Item, parts: list[str], path: str) -> tuple[Element, str]:
+def _find_value_owner(item: CibObject, parts: list[str], path: str) -> tuple[Element, str]:
     inner = [each for each in item.element.walk() if each is not item.element]
     name = parts[-1]
     if len(parts) == 2:
@@ -109,34 +109,34 @@ def _holder(item: Item, parts: list[str], path: str) -> tuple[Element, str]:
 
 
 @LEVEL.command("default-timeouts", "[args ...]", aliases=("default_timeouts",))
-def default_timeouts(shell: Shell, arguments: list[str]) -> bool:
+def apply_default_timeouts(shell: CrmShell, arguments: list[str]) -> bool:
     """give the operations of primitives the timeouts that their agents advise"""
-    draft = shell.editable()
-    messages = Messages()
+    draft = shell.require_draft()
+    messages = DiagnosticList()
     results = [set_default_timeouts(draft, each, messages) for each in arguments]
-    shell.console.say_all(messages)
+    shell.console.write_messages(messages)
     return all(results)
 
 
 @LEVEL.command("filter", "filterprog [args ...]")
-def filter_text(shell: Shell, arguments: list[str]) -> bool:
+def filter_text(shell: CrmShell, arguments: list[str]) -> bool:
     """pass statements through a program and take what comes out: filter PROGRAM [ID...]"""
     program, *chosen = arguments
-    draft = shell.editable()
-    text, whole = selection.text(shell, draft, chosen, ())
+    draft = shell.require_draft()
+    text, whole = selection.format_selection(shell, draft, chosen, ())
     if not whole:
         return False
-    words = [word.text for word in split_words(program)]
+    words = [word.text for word in tokenize(program)]
     found = lookup(words[0]) if words else None
     if found is None or (chosen and chosen[0] == "xml"):
         raise Unsupported(f"crm configure filter {program}")
-    items = selection.choose(draft.inventory, chosen, draft)
-    context, out, err = shell.context.quiet()
+    items = selection.select_objects(draft.inventory, chosen, draft)
+    context, out, err = shell.context.capture_output()
     context.stdin = text + "\n"
     code = found(context, words[1:])
     shell.context.err("".join(err))
     if code != 0:
         return False
-    whole = change(draft, items, "".join(out))
-    shell.tell(draft.messages)
+    whole = replace_objects(draft, items, "".join(out))
+    shell.flush_messages(draft.messages)
     return whole

@@ -2,22 +2,22 @@
 
 from __future__ import annotations
 
-from hasim.tools.crm.columns import in_columns
-from hasim.tools.crm.command_tree import CommandError, Function, Level
+from hasim.tools.crm.columns import format_columns
+from hasim.tools.crm.command_tree import CommandError, CommandLevel, Function
 from hasim.tools.crm.configure import selection
 from hasim.tools.crm.configure.commit import commit as commit_draft
-from hasim.tools.crm.configure.commit import commit_begun, store
+from hasim.tools.crm.configure.commit import commit_pending, store
 from hasim.tools.crm.configure.commit import verify as verify_draft
 from hasim.tools.crm.configure.meta_attributes import set_resource_meta
-from hasim.tools.crm.shell import Shell
+from hasim.tools.crm.shell import CrmShell
 from hasim.tools.crmsh.create import create
 from hasim.tools.crmsh.delete import delete, erase, erase_nodes, rename
-from hasim.tools.crmsh.draft_cib import Draft
+from hasim.tools.crmsh.draft_cib import DraftCib
 from hasim.tools.crmsh.load import METHODS, load
 from hasim.tools.crmsh.object_kinds import BY_KEYWORD
 from hasim.tools.crmsh.properties import PROPERTIES
 
-LEVEL = Level("configure", "the configuration of the cluster", needs_cib=True, when_left=commit_begun)
+LEVEL = CommandLevel("configure", "the configuration of the cluster", needs_cib=True, on_leave=commit_pending)
 
 _PAIRS = "NAME=VALUE..."
 _OBJECTS: dict[str, str] = {
@@ -62,32 +62,32 @@ _HIDDEN = ("passw*",)
 """Patterns for the names of parameters whose values `show` hides."""
 
 
-def _statement(keyword: str) -> Function:
-    def run(shell: Shell, arguments: list[str]) -> bool:
+def _register_statement(keyword: str) -> Function:
+    def run(shell: CrmShell, arguments: list[str]) -> bool:
         return _create(shell, keyword, arguments)
 
     return run
 
 
-def _create(shell: Shell, keyword: str, arguments: list[str]) -> bool:
-    draft = shell.editable()
+def _create(shell: CrmShell, keyword: str, arguments: list[str]) -> bool:
+    draft = shell.require_draft()
     kind = BY_KEYWORD.get(keyword)
-    if kind is not None and not draft.schema.knows(kind.tag):
+    if kind is not None and not draft.schema.has_tag(kind.tag):
         shell.console.error(f"{keyword} not supported by the RNG schema")
         return False
     if arguments and arguments[0].startswith("id="):
         arguments = [arguments[0][3:], *arguments[1:]]
     whole = create(draft, [keyword, *arguments])
-    shell.tell(draft.messages)
+    shell.flush_messages(draft.messages)
     return whole
 
 
 for _keyword, _help in _OBJECTS.items():
-    LEVEL.command(_keyword, "[args ...]", aliases=_ALIASES.get(_keyword, ()), help=_help)(_statement(_keyword))
+    LEVEL.command(_keyword, "[args ...]", aliases=_ALIASES.get(_keyword, ()), help=_help)(_register_statement(_keyword))
 
 
 @LEVEL.command("ms", "[args ...]", aliases=("master",))
-def promotable(shell: Shell, arguments: list[str]) -> bool:
+def create_promotable(shell: CrmShell, arguments: list[str]) -> bool:
     """a promotable clone in the older form: ms ID RESOURCE [meta NAME=VALUE...]"""
     if not shell.context.dialect.has_crmsh_2:
         meta = " " if "meta" in arguments else " meta "
@@ -96,33 +96,33 @@ def promotable(shell: Shell, arguments: list[str]) -> bool:
 
 
 @LEVEL.command("show", "[args ...]")
-def show(shell: Shell, arguments: list[str]) -> bool:
+def show(shell: CrmShell, arguments: list[str]) -> bool:
     """show the configuration, or objects: ids, type:KIND, tag:TAG, related:ID, changed; `xml` first for XML"""
     hidden = tuple(each[len("obscure:") :] for each in arguments if each.startswith("obscure:")) or _HIDDEN
     words = [each for each in arguments if not each.startswith("obscure:")]
-    text, whole = selection.text(shell, shell.editable(), words, hidden)
+    text, whole = selection.format_selection(shell, shell.require_draft(), words, hidden)
     if text:
         shell.console.out(text)
     return whole
 
 
 @LEVEL.command("save", "[args ...]")
-def save(shell: Shell, arguments: list[str]) -> bool:
+def save(shell: CrmShell, arguments: list[str]) -> bool:
     """save the configuration, or objects, to a file: save [xml] [ID...] FILE"""
     if not arguments:
         raise CommandError("Expected 1 argument (0 given)")
-    text, whole = selection.text(shell, shell.editable(), arguments[:-1], ())
+    text, whole = selection.format_selection(shell, shell.require_draft(), arguments[:-1], ())
     if not whole:
         return False
     if arguments[-1] == "-":
         shell.console.out(text)
     elif text:
-        shell.context.files.write(shell.context.path(arguments[-1]), text + "\n")
+        shell.context.files.write(shell.context.resolve_path(arguments[-1]), text + "\n")
     return True
 
 
 @LEVEL.command("load", "[args ...]")
-def load_file(shell: Shell, arguments: list[str]) -> bool:
+def load_file(shell: CrmShell, arguments: list[str]) -> bool:
     """load statements from a file: load [xml] {update|replace|push} FILE"""
     xml = bool(arguments) and arguments[0] == "xml"
     if len(arguments) < 2:
@@ -134,36 +134,36 @@ def load_file(shell: Shell, arguments: list[str]) -> bool:
     method, name = arguments[-2:]
     if method not in METHODS:
         raise CommandError(f"Unknown method {method}")
-    draft = shell.editable()
+    draft = shell.require_draft()
     try:
-        text = shell.context.stdin if name == "-" else shell.context.files.read(shell.context.path(name))
+        text = shell.context.stdin if name == "-" else shell.context.files.read(shell.context.resolve_path(name))
     except OSError:
         if method == "replace":  # the real one erases before it opens the file
             erase(draft)
-            shell.tell(draft.messages)
+            shell.flush_messages(draft.messages)
         shell.console.error(f"could not open {name}: [Errno 2] No such file or directory: '{name}'")
         return False
     whole = load(draft, text, method, xml=xml)
-    shell.tell(draft.messages)
+    shell.flush_messages(draft.messages)
     return whole
 
 
 @LEVEL.command("delete", "[args ...]", aliases=("rm",))
-def delete_objects(shell: Shell, arguments: list[str]) -> bool:
+def delete_objects(shell: CrmShell, arguments: list[str]) -> bool:
     """delete objects: delete [-f|--force] ID..."""
-    draft = shell.editable()
+    draft = shell.require_draft()
     ids = [each for each in arguments if each not in ("-f", "--force")]
     if len(ids) != len(arguments) or shell.preferences.force:
         running = [each for each in ids if shell.is_running(each)]
         if running:
             _stop(shell, draft, running)
-            draft = shell.editable()
+            draft = shell.require_draft()
     whole = delete(draft, ids, force=shell.preferences.force)
-    shell.tell(draft.messages)
+    shell.flush_messages(draft.messages)
     return whole
 
 
-def _stop(shell: Shell, draft: Draft, ids: list[str]) -> None:
+def _stop(shell: CrmShell, draft: DraftCib, ids: list[str]) -> None:
     stopped = all(set_resource_meta(shell, draft, each, "target-role", "Stopped") for each in ids)
     if not stopped or not store(shell, draft):
         raise CommandError(f"Failed to stop one or more running resources: {', '.join(ids)}")
@@ -171,18 +171,18 @@ def _stop(shell: Shell, draft: Draft, ids: list[str]) -> None:
 
 
 @LEVEL.command("rename", "old_id new_id")
-def rename_object(shell: Shell, arguments: list[str]) -> bool:
+def rename_object(shell: CrmShell, arguments: list[str]) -> bool:
     """rename an object"""
-    draft = shell.editable()
+    draft = shell.require_draft()
     whole = rename(draft, arguments[0], arguments[1], live=shell.context.cluster.live)
-    shell.tell(draft.messages)
+    shell.flush_messages(draft.messages)
     return whole
 
 
 @LEVEL.command("erase", "[nodes]")
-def erase_all(shell: Shell, arguments: list[str]) -> bool:
+def erase_all(shell: CrmShell, arguments: list[str]) -> bool:
     """delete everything but the nodes, or the nodes"""
-    draft = shell.editable()
+    draft = shell.require_draft()
     if not arguments:
         whole = erase(draft, force=shell.preferences.force)
     elif arguments[0] != "nodes":
@@ -190,18 +190,18 @@ def erase_all(shell: Shell, arguments: list[str]) -> bool:
     else:
         erase_nodes(draft)
         whole = True
-    shell.tell(draft.messages)
+    shell.flush_messages(draft.messages)
     return whole
 
 
 @LEVEL.command("get_property", "[args ...]", aliases=("get-property",))
-def get_property(shell: Shell, arguments: list[str]) -> bool:
+def get_property(shell: CrmShell, arguments: list[str]) -> bool:
     """tell the value of properties, as it is or as -t|--true"""
     truth = any(each in ("-t", "--true") for each in arguments)
     names = [each for each in arguments if each not in ("-t", "--true")]
-    inventory = shell.editable().inventory
+    inventory = shell.require_draft().inventory
     for name in names:
-        value = inventory.property(name)
+        value = inventory.get_property(name)
         if value is None:
             value = PROPERTIES.get(name)
         if value is None and not truth:
@@ -210,38 +210,38 @@ def get_property(shell: Shell, arguments: list[str]) -> bool:
             value = "true" if (value or "").lower() in ("yes", "true", "on", "1") else "false"
         shell.console.out(value or "")
     if not names:
-        for line in in_columns(list(PROPERTIES)):
+        for line in format_columns(list(PROPERTIES)):
             shell.console.out(line)
     return True
 
 
 @LEVEL.command("verify")
-def verify(shell: Shell, arguments: list[str]) -> bool:
+def verify(shell: CrmShell, arguments: list[str]) -> bool:
     """check the configuration"""
-    draft = shell.editable()
+    draft = shell.require_draft()
     everything = [(item.is_node, item.id) for item in draft.inventory.items]
     return verify_draft(shell, draft, everything)
 
 
 @LEVEL.command("commit", "[arg0] [arg1]", waits=True)
-def commit(shell: Shell, arguments: list[str]) -> bool:
+def commit(shell: CrmShell, arguments: list[str]) -> bool:
     """store what was changed: commit [force] [replace]"""
     for each in arguments:
         if each not in ("force", "replace"):
             shell.console.error(f"syntax parsing 'configure.commit {each}'")
             return False
-    return commit_draft(shell, shell.editable(), force="force" in arguments)
+    return commit_draft(shell, shell.require_draft(), force="force" in arguments)
 
 
 @LEVEL.command("refresh")
-def refresh(shell: Shell, arguments: list[str]) -> bool:
+def refresh(shell: CrmShell, arguments: list[str]) -> bool:
     """drop all changes and read the configuration again"""
-    shell.forget()
-    return shell.draft() is not None
+    shell.discard_draft()
+    return shell.get_draft() is not None
 
 
 @LEVEL.command("edit", "[args ...]")
-def edit(shell: Shell, arguments: list[str]) -> bool:
+def edit(shell: CrmShell, arguments: list[str]) -> bool:
     """edit the configuration in an editor, which needs a terminal"""
     shell.console.info("edit not allowed in batch mode")
     return False

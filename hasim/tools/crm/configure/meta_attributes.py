@@ -6,52 +6,52 @@ from collections.abc import Callable, Iterable
 
 from hasim.cib import Element
 from hasim.tools.crm.configure.commit import store
-from hasim.tools.crm.shell import Shell
-from hasim.tools.crmsh.draft_cib import Draft
-from hasim.tools.crmsh.ids import new_id
-from hasim.tools.crmsh.object_index import Item
+from hasim.tools.crm.shell import CrmShell
+from hasim.tools.crmsh.draft_cib import DraftCib
+from hasim.tools.crmsh.ids import make_id
+from hasim.tools.crmsh.object_index import CibObject
 from hasim.tools.crmsh.object_kinds import CHILD_TAGS, RESOURCE_TAGS, SET_TAGS
 
 
-def set_meta(shell: Shell, resources: Iterable[str], name: str, value: str) -> bool:
+def set_meta(shell: CrmShell, resources: Iterable[str], name: str, value: str) -> bool:
     """Set a meta-attribute of resources; it is stored at once unless there are other uncommitted changes."""
-    draft = shell.draft()
+    draft = shell.get_draft()
     if draft is None:
         return False
     editing = draft.has_changed
     if editing:
         shell.console.info(f"{shell.qualified_name}: Currently editing the CIB, changes will not be committed")
     if not all(set_resource_meta(shell, draft, each, name, value) for each in resources):
-        shell.forget()
+        shell.discard_draft()
         return False
     if editing:
         return True
     stored = store(shell, draft)
-    shell.forget()
+    shell.discard_draft()
     return stored
 
 
-def set_resource_meta(shell: Shell, draft: Draft, pattern: str, name: str, value: str) -> bool:
+def set_resource_meta(shell: CrmShell, draft: DraftCib, pattern: str, name: str, value: str) -> bool:
     """Set a meta-attribute, in the draft, of the resources that a pattern or a tag names. False if there are none.
 
     For a primitive in a group it is set on the primitive, for every other resource on its outermost container.
     """
-    items = _resources(draft, pattern)
+    items = _select_resources(draft, pattern)
     if not items:
         shell.console.error(f"Resource not found: {pattern}")
         return False
     for id_ in [item.id for item in items]:
-        item = draft.inventory.resource(id_)
+        item = draft.inventory.find_resource(id_)
         if item is None:
             continue
         in_group = item.element.tag == "primitive" and item.parent is not None and item.parent.element.tag == "group"
         target = item if in_group else item.top
-        element = _with_overridden(shell, target.element, name)
-        draft.replace(target, _with_meta(draft, element, name, value))
+        element = _clear_member_overrides(shell, target.element, name)
+        draft.replace(target, _set_meta_attribute(draft, element, name, value))
     return True
 
 
-def _with_overridden(shell: Shell, target: Element, name: str) -> Element:
+def _clear_member_overrides(shell: CrmShell, target: Element, name: str) -> Element:
     """A group (also in a clone) without this meta-attribute in its members, for those members where crm may remove it.
 
     The value of a member overrides the group's. crm asks for each member; without a terminal the answer is no, unless
@@ -59,26 +59,26 @@ def _with_overridden(shell: Shell, target: Element, name: str) -> Element:
     """
     if target.tag == "clone":
         children = [
-            _with_overridden(shell, child, name) if child.tag == "group" else child for child in target.children
+            _clear_member_overrides(shell, child, name) if child.tag == "group" else child for child in target.children
         ]
         return target.with_children(children)
     if target.tag != "group":
         return target
-    return target.with_children([_overridden(shell, child, name) for child in target.children])
+    return target.with_children([_clear_override(shell, child, name) for child in target.children])
 
 
-def _overridden(shell: Shell, member: Element, name: str) -> Element:
+def _clear_override(shell: CrmShell, member: Element, name: str) -> Element:
     pairs = (pair for each in member.all("meta_attributes") for pair in each.all("nvpair"))
     if member.tag not in CHILD_TAGS or all(pair.get("name") != name for pair in pairs):
         return member
     agreed = shell.confirm(f"Do you want to override '{name}' for child resource {member.id}?")
-    return _without_meta(member, name) if agreed else member
+    return _remove_meta_attribute(member, name) if agreed else member
 
 
-def _resources(draft: Draft, pattern: str) -> list[Item]:
-    items = draft.inventory.matching(pattern)
+def _select_resources(draft: DraftCib, pattern: str) -> list[CibObject]:
+    items = draft.inventory.find_matching(pattern)
     while any(item.kind.keyword == "tag" for item in items):
-        flat: list[Item] = []
+        flat: list[CibObject] = []
         for item in items:
             if item.kind.keyword == "tag":
                 found = (draft.inventory.find(each.id) for each in item.element.all("obj_ref"))
@@ -89,28 +89,30 @@ def _resources(draft: Draft, pattern: str) -> list[Item]:
     return [item for item in items if item.element.tag in RESOURCE_TAGS]
 
 
-def _with_meta(draft: Draft, target: Element, name: str, value: str) -> Element:
+def _set_meta_attribute(draft: DraftCib, target: Element, name: str, value: str) -> Element:
     if target.tag == "clone":
-        children = [_without_meta(child, name) if child.tag in CHILD_TAGS else child for child in target.children]
+        children = [
+            _remove_meta_attribute(child, name) if child.tag in CHILD_TAGS else child for child in target.children
+        ]
         target = target.with_children(children)
-    target = _without_empty_sets(target)
+    target = _remove_empty_sets(target)
     sets = target.all("meta_attributes")
     if any(pair.get("name") == name for each in sets for pair in each.all("nvpair")):
-        return _with_sets(target, lambda each: _with_value(each, name, value))
-    used = draft.inventory.ids()
+        return _update_sets(target, lambda each: _set_value(each, name, value))
+    used = draft.inventory.copy_ids()
     if not sets:
-        fresh = Element("meta_attributes", {"id": new_id(Element("meta_attributes"), target.id, used)})
+        fresh = Element("meta_attributes", {"id": make_id(Element("meta_attributes"), target.id, used)})
         target = target.with_child(fresh)
-    return _with_sets(target, lambda each: _with_pair(each, name, value, used))
+    return _update_sets(target, lambda each: _set_pair(each, name, value, used))
 
 
-def _with_sets(target: Element, change: Callable[[Element], Element]) -> Element:
+def _update_sets(target: Element, change: Callable[[Element], Element]) -> Element:
     return target.with_children(
         [change(child) if child.tag == "meta_attributes" else child for child in target.children]
     )
 
 
-def _with_value(attributes: Element, name: str, value: str) -> Element:
+def _set_value(attributes: Element, name: str, value: str) -> Element:
     return attributes.with_children(
         [
             pair.with_attributes({"value": value}) if pair.tag == "nvpair" and pair.get("name") == name else pair
@@ -119,23 +121,23 @@ def _with_value(attributes: Element, name: str, value: str) -> Element:
     )
 
 
-def _with_pair(attributes: Element, name: str, value: str, used: set[str]) -> Element:
+def _set_pair(attributes: Element, name: str, value: str, used: set[str]) -> Element:
     pair = Element("nvpair", {"name": name, "value": value})
     return attributes.with_child(
-        Element("nvpair", {"id": new_id(pair, attributes.id, used), "name": name, "value": value})
+        Element("nvpair", {"id": make_id(pair, attributes.id, used), "name": name, "value": value})
     )
 
 
-def _without_meta(resource: Element, name: str) -> Element:
+def _remove_meta_attribute(resource: Element, name: str) -> Element:
     def kept(attributes: Element) -> Element:
         return attributes.with_children([pair for pair in attributes.children if pair.get("name") != name])
 
-    return _with_sets(resource, kept)
+    return _update_sets(resource, kept)
 
 
-def _without_empty_sets(element: Element) -> Element:
+def _remove_empty_sets(element: Element) -> Element:
     children = [
-        _without_empty_sets(child)
+        _remove_empty_sets(child)
         for child in element.children
         if child.children or child.tag not in SET_TAGS or child.get("id-ref")
     ]

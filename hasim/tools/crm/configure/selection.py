@@ -3,44 +3,44 @@
 from __future__ import annotations
 
 from hasim.cib import Element
-from hasim.tools.crm.shell import Shell
+from hasim.tools.crm.shell import CrmShell
 from hasim.tools.crmsh import references
-from hasim.tools.crmsh.draft_cib import Draft
-from hasim.tools.crmsh.formatter.clauses import Setting
-from hasim.tools.crmsh.normalize import document_text
-from hasim.tools.crmsh.object_index import Inventory, Item
+from hasim.tools.crmsh.draft_cib import DraftCib
+from hasim.tools.crmsh.formatter.clauses import FormatContext
+from hasim.tools.crmsh.normalize import serialize_document
+from hasim.tools.crmsh.object_index import CibObject, ObjectIndex
 from hasim.tools.crmsh.object_kinds import CONTAINER_TAGS, RESOURCE_TAGS
 
 _REQUIRED_SECTIONS = ("crm_config", "nodes", "resources", "constraints")
 
 
-class Unknown(Exception):
+class UnknownObjectError(Exception):
     """No object has this id."""
 
 
-def text(shell: Shell, draft: Draft, words: list[str], hidden: tuple[str, ...]) -> tuple[str, bool]:
+def format_selection(shell: CrmShell, draft: DraftCib, words: list[str], hidden: tuple[str, ...]) -> tuple[str, bool]:
     """The selected objects as statements, or as XML if the first word is ``xml``; and False if an object is unknown."""
     xml = bool(words) and words[0] == "xml"
-    presenter = shell.presenter(draft)
+    presenter = shell.make_formatter(draft)
     whole = True
     try:
-        chosen = choose(presenter.inventory, words[1:] if xml else words, draft)
-    except Unknown as unknown:
+        chosen = select_objects(presenter.inventory, words[1:] if xml else words, draft)
+    except UnknownObjectError as unknown:
         shell.console.error(f"object {unknown} does not exist")
         chosen, whole = [], False
     if xml:
-        root = document(draft, chosen, hidden)
-        return '<?xml version="1.0" ?>\n' + document_text(root), whole
+        root = build_partial_cib(draft, chosen, hidden)
+        return '<?xml version="1.0" ?>\n' + serialize_document(root), whole
     presenter.hidden = hidden
-    return presenter.text(chosen), whole
+    return presenter.format_objects(chosen), whole
 
 
-def choose(inventory: Inventory, words: list[str], draft: Draft) -> list[Item]:
+def select_objects(inventory: ObjectIndex, words: list[str], draft: DraftCib) -> list[CibObject]:
     """The objects that the words select, all if there are no words. Raises Unknown for an unknown name."""
     if not words:
         return list(inventory.items)
-    chosen: list[Item] = []
-    earlier: list[Item] | None = None
+    chosen: list[CibObject] = []
+    earlier: list[CibObject] | None = None
     pending = False
     for word in words:
         if word == "or":
@@ -48,35 +48,35 @@ def choose(inventory: Inventory, words: list[str], draft: Draft) -> list[Item]:
         if word == "and":
             earlier, chosen, pending = chosen, [], True
             continue
-        chosen += [item for item in _matching(inventory, word, draft) if item not in chosen]
+        chosen += [item for item in _find_matching(inventory, word, draft) if item not in chosen]
         if pending and earlier is not None:
             chosen, pending = [item for item in chosen if item in earlier], False
     return earlier if pending and earlier is not None else chosen
 
 
-def _matching(inventory: Inventory, word: str, draft: Draft) -> list[Item]:
+def _find_matching(inventory: ObjectIndex, word: str, draft: DraftCib) -> list[CibObject]:
     _, _, name = word.partition(":")
     if word == "changed":
         return [item for item in inventory.items if (item.is_node, item.id) in draft.changed]
     if word.startswith("type:"):
-        return inventory.of(name)
+        return inventory.select(name)
     if word.startswith("tag:"):
-        tags = [item for item in inventory.of("tag") if item.id == name]
-        found = (inventory.resource(each.id) for tag in tags for each in tag.element.all("obj_ref"))
+        tags = [item for item in inventory.select("tag") if item.id == name]
+        found = (inventory.find_resource(each.id) for tag in tags for each in tag.element.all("obj_ref"))
         return [item for item in found if item is not None]
     if word.startswith("related:"):
-        return _related(inventory, name)
-    found_items = inventory.matching(word)
+        return _find_related(inventory, name)
+    found_items = inventory.find_matching(word)
     if not found_items:
-        raise Unknown(word)
+        raise UnknownObjectError(word)
     return found_items
 
 
-def _related(inventory: Inventory, name: str) -> list[Item]:
-    found = inventory.matching(name)
+def _find_related(inventory: ObjectIndex, name: str) -> list[CibObject]:
+    found = inventory.find_matching(name)
     item = inventory.find(name)
     if item is not None and item.element.tag in RESOURCE_TAGS:
-        found += [each for each in inventory.items if each not in found and _concerns(each, name)]
+        found += [each for each in inventory.items if each not in found and _is_related(each, name)]
     parts = name.split(":")
     names = ("class", "provider", "type")[-len(parts) :] if len(parts) != 2 else ("class", "type")
     if name and len(parts) <= 3:
@@ -89,20 +89,20 @@ def _related(inventory: Inventory, name: str) -> list[Item]:
     return found
 
 
-def _concerns(item: Item, resource: str) -> bool:
+def _is_related(item: CibObject, resource: str) -> bool:
     element = item.element
     if element.tag == "tag":
         return any(each.id == resource for each in element.all("obj_ref"))
     if element.tag in CONTAINER_TAGS:
         inner = ("primitive", "group", "clone", "master")
         return any(each.tag in inner and each.id == resource for each in element.walk() if each is not element)
-    return references.mentions(element, resource)
+    return references.refers_to(element, resource)
 
 
-def document(draft: Draft, chosen: list[Item], hidden: tuple[str, ...]) -> Element:
+def build_partial_cib(draft: DraftCib, chosen: list[CibObject], hidden: tuple[str, ...]) -> Element:
     """A CIB with only the chosen objects and no status; for a member of a container, the whole container is taken."""
     sections = {name: Element(name) for name in _REQUIRED_SECTIONS}
-    for item in dict.fromkeys(item.top for item in draft.in_order(chosen)):
+    for item in dict.fromkeys(item.top for item in draft.list_objects(chosen)):
         name = item.kind.section
         if name == "configuration":
             sections[item.element.tag] = item.element
@@ -110,10 +110,10 @@ def document(draft: Draft, chosen: list[Item], hidden: tuple[str, ...]) -> Eleme
             sections[name] = sections.get(name, Element(name)).with_child(item.element)
     configuration = Element("configuration", {}, tuple(sections.values()))
     root = Element("cib", draft.cib.root.attributes, (configuration,))
-    return _obscured(root, Setting(hidden=hidden)) if hidden else root
+    return _obscure_values(root, FormatContext(hidden=hidden)) if hidden else root
 
 
-def _obscured(element: Element, setting: Setting) -> Element:
+def _obscure_values(element: Element, setting: FormatContext) -> Element:
     if element.tag == "nvpair" and element.get("value") is not None:
-        return element.with_attributes({"value": setting.visible(element.get("name"), element.get("value"))})
-    return element.with_children([_obscured(child, setting) for child in element.children])
+        return element.with_attributes({"value": setting.mask(element.get("name"), element.get("value"))})
+    return element.with_children([_obscure_values(child, setting) for child in element.children])

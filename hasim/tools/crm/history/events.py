@@ -14,7 +14,7 @@ from functools import cached_property
 
 from hasim.cib import Cib, Dialect
 
-__all__ = ["Events", "Line", "Transition", "find_events"]
+__all__ = ["EventIndex", "LogLine", "LoggedTransition", "find_events"]
 
 _OLD = {"controller": "crmd", "scheduler": "pengine", "executor": "lrmd", "fencer": "stonith-ng"}
 _NEW = {
@@ -61,17 +61,17 @@ _KINDS: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class LogLine:
     """A line of a node's log: its time (epoch seconds), its offset in the file in bytes, and its text."""
 
     time: float
     node: str
-    place: int
+    offset: int
     text: str
 
 
 @dataclass(slots=True)
-class Transition:
+class LoggedTransition:
     """A transition as the logs describe it; `start` and `end` are epoch seconds, `end` is None if it has not ended."""
 
     number: int
@@ -90,34 +90,34 @@ class Transition:
 
 
 @dataclass(frozen=True)
-class Events:
+class EventIndex:
     """The lines, events and transitions that were found in the logs of the nodes."""
 
-    lines: Mapping[str, Sequence[Line]]
+    lines: Mapping[str, Sequence[LogLine]]
     cib: Cib
     """The current CIB, which has the names of the resources and nodes."""
     dialect: Dialect
     detail: int
-    transitions: tuple[Transition, ...] = ()
-    by_kind: Mapping[str, Sequence[Line]] = field(default_factory=dict)
+    transitions: tuple[LoggedTransition, ...] = ()
+    by_kind: Mapping[str, Sequence[LogLine]] = field(default_factory=dict)
 
-    def of(self, kind: str, names: Iterable[str] = ()) -> list[Line]:
+    def select(self, kind: str, names: Iterable[str] = ()) -> list[LogLine]:
         """The events of a kind, sorted by time; if `names` are given, only those of these resources or nodes."""
-        patterns = self.patterns(kind, list(names)) if names else None
+        patterns = self.compile_patterns(kind, list(names)) if names else None
         found = self.by_kind.get(kind, ())
         return [line for line in found if patterns is None or any(each.search(line.text) for each in patterns)]
 
     @property
-    def all(self) -> list[Line]:
+    def all(self) -> list[LogLine]:
         """The events of all kinds, sorted by kind, then by time."""
         return [line for kind in sorted(self.by_kind) for line in self.by_kind[kind]]
 
     @property
-    def log(self) -> list[Line]:
+    def log(self) -> list[LogLine]:
         """All lines of all nodes, sorted by time."""
         return sorted((line for lines in self.lines.values() for line in lines), key=lambda line: line.time)
 
-    def patterns(self, kind: str, names: Sequence[str]) -> list[re.Pattern[str]]:
+    def compile_patterns(self, kind: str, names: Sequence[str]) -> list[re.Pattern[str]]:
         """The compiled patterns of a kind of event, with `names` filled in."""
         words = _DAEMONS[self.dialect]
         group = f"({'|'.join(names)})" if names else ""
@@ -136,84 +136,84 @@ class Events:
         """The names of all nodes."""
         return [each.get("uname") or each.id for each in self.cib.nodes.all("node")]
 
-    def members(self, *tags: str) -> dict[str, list[str]]:
+    def list_members(self, *tags: str) -> dict[str, list[str]]:
         """The top-level resources with one of these tags, each with the ids of its primitives."""
         found = {each.id: each for each in self.cib.resources.all(*tags)}
         return {name: [c.id for c in each.walk() if c.tag == "primitive"] for name, each in found.items()}
 
-    def expanded(self, names: Iterable[str]) -> list[str]:
+    def expand_names(self, names: Iterable[str]) -> list[str]:
         """The names, with groups and clones replaced by their primitives."""
-        known = self.members("group", "clone", "master")
+        known = self.list_members("group", "clone", "master")
         return [each for name in names for each in known.get(name, [name])]
 
 
 def find_events(
-    lines: Mapping[str, Sequence[Line]],
+    lines: Mapping[str, Sequence[LogLine]],
     inputs: Mapping[str, Sequence[Cib]],
     cib: Cib,
     dialect: Dialect,
     detail: int,
-) -> Events:
+) -> EventIndex:
     """Find events and transitions in the nodes' logs; `inputs` are the saved scheduler inputs of each node."""
-    return _Reader(Events(lines, cib, dialect, detail), inputs).run()
+    return _LogScanner(EventIndex(lines, cib, dialect, detail), inputs).run()
 
 
-class _Reader:
-    def __init__(self, events: Events, inputs: Mapping[str, Sequence[Cib]]) -> None:
+class _LogScanner:
+    def __init__(self, events: EventIndex, inputs: Mapping[str, Sequence[Cib]]) -> None:
         self.events = events
         self.inputs = inputs
         names = {"resource": events.primitives, "node": events.nodes, "quorum": [], "events": []}
-        self.patterns = {kind: events.patterns(kind, names[kind]) for kind in names}
+        self.patterns = {kind: events.compile_patterns(kind, names[kind]) for kind in names}
         words = _DAEMONS[events.dialect]
         self.start = re.compile(rf"{words['scheduler']}.*[Tt]ransition [0-9]+.*/pe-[^-]+-([0-9]+)[.]bz2")
         source = "Source=.*/pe-[^-]+-([0-9]+)[.]bz2.:.*(?:Stopped|Complete|Terminated)"
         self.end = re.compile(f"{words['controller']}.*Transition [0-9]+.*{source}")
-        self.transitions: dict[tuple[str, int], Transition] = {}
-        self.found: dict[str, list[Line]] = {}
+        self.transitions: dict[tuple[str, int], LoggedTransition] = {}
+        self.found: dict[str, list[LogLine]] = {}
 
-    def run(self) -> Events:
+    def run(self) -> EventIndex:
         for lines in self.events.lines.values():
-            self._node(lines)
+            self._read_node(lines)
         ordered = sorted(self.transitions.values(), key=lambda each: each.start)
         pairs = zip([None, *ordered], ordered, strict=False)
         ordered = [each for before, each in pairs if before is None or not self._is_empty(before, each)]
-        by_kind = {kind: sorted(found, key=_when_and_where) for kind, found in self.found.items()}
+        by_kind = {kind: sorted(found, key=_get_sort_key) for kind, found in self.found.items()}
         return replace(self.events, transitions=tuple(ordered), by_kind=by_kind)
 
-    def _is_empty(self, before: Transition, each: Transition) -> bool:
+    def _is_empty(self, before: LoggedTransition, each: LoggedTransition) -> bool:
         """Whether a transition ended without any action and was not caused by a change of the configuration."""
         if each.end is None or each.counts:
             return False
-        epochs = [self._epoch(one) for one in (before, each)]
+        epochs = [self._read_epoch(one) for one in (before, each)]
         return None in epochs or epochs[0] == epochs[1]
 
-    def _epoch(self, each: Transition) -> tuple[str, str] | None:
+    def _read_epoch(self, each: LoggedTransition) -> tuple[str, str] | None:
         known = self.inputs.get(each.dc, ())
         if each.number >= len(known):
             return None
         root = known[each.number].root
         return root.get("admin_epoch") or "0", root.get("epoch") or "0"
 
-    def _node(self, lines: Sequence[Line]) -> None:
-        current: Transition | None = None
+    def _read_node(self, lines: Sequence[LogLine]) -> None:
+        current: LoggedTransition | None = None
         for line in lines:
             begun = self.start.search(line.text)
             if begun:
                 key = line.node, int(begun[1])
-                current = self.transitions.setdefault(key, Transition(key[1], line.node, line.time))
+                current = self.transitions.setdefault(key, LoggedTransition(key[1], line.node, line.time))
                 continue
             ended = self.end.search(line.text) if current is not None else None
             if ended:
                 whole = self.transitions.get((line.node, int(ended[1])))
                 if whole is not None:
-                    whole.end, whole.counts = line.time, dict(_counts(line.text))
-            for tag in self._kinds(line):
+                    whole.end, whole.counts = line.time, dict(_parse_counts(line.text))
+            for tag in self._classify(line):
                 if current is not None:
                     current.tags.add(tag.lower())
             if ended:
                 current = None
 
-    def _kinds(self, line: Line) -> Iterator[str]:
+    def _classify(self, line: LogLine) -> Iterator[str]:
         """Add a line to the events of each kind that it matches; yields the texts captured by the patterns."""
         for kind, patterns in self.patterns.items():
             for match in filter(None, (each.search(line.text) for each in patterns)):
@@ -221,11 +221,11 @@ class _Reader:
                 yield from (each for each in match.groups() if each)
 
 
-def _when_and_where(line: Line) -> tuple[int, int]:
-    return int(line.time), line.place
+def _get_sort_key(line: LogLine) -> tuple[int, int]:
+    return int(line.time), line.offset
 
 
-def _counts(text: str) -> Iterator[tuple[str, int]]:
+def _parse_counts(text: str) -> Iterator[tuple[str, int]]:
     for name, number in re.findall("([A-Z][a-z]+)=([0-9]+)", text):
         if int(number):
             yield name, int(number)

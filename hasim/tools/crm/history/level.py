@@ -5,35 +5,35 @@ from __future__ import annotations
 import re
 
 from hasim.cib import Unsupported
-from hasim.linux.programs.system.timespec import moment
-from hasim.tools.crm.command_tree import CommandError, Level
-from hasim.tools.crm.history.events import Line
-from hasim.tools.crm.history.report import Report, collected, date_of, period_end, report_of
-from hasim.tools.crm.shell import Shell
+from hasim.linux.programs.system.timespec import parse_timespec
+from hasim.tools.crm.command_tree import CommandError, CommandLevel
+from hasim.tools.crm.history.events import LogLine
+from hasim.tools.crm.history.report import HistoryReport, collect_events, find_period_end, format_datetime, get_report
+from hasim.tools.crm.shell import CrmShell
 
 
-def _forget_the_span(shell: Shell) -> bool:
+def _reset_time_span(shell: CrmShell) -> bool:
     """Reset the time span to the last hour; called when the level is left."""
-    if isinstance(shell.report, Report):
-        shell.report.look_at_the_last_hour(shell.context.now)
+    if isinstance(shell.report, HistoryReport):
+        shell.report.reset_time_span(shell.context.now)
     return True
 
 
-LEVEL = Level("history", "what happened: events, logs, transitions", when_left=_forget_the_span)
+LEVEL = CommandLevel("history", "what happened: events, logs, transitions", on_leave=_reset_time_span)
 _LAST = 20
-"""The number of transitions that ``info`` lists."""
+"""The number of transitions that ``show_info`` lists."""
 
 
-def _print(shell: Shell, lines: list[Line]) -> None:
-    _, report = report_of(shell)
-    shell.console.page(report.printed(each for each in lines if report.shows(each)))
+def _print(shell: CrmShell, lines: list[LogLine]) -> None:
+    _, report = get_report(shell)
+    shell.console.page(report.format_lines(each for each in lines if report.is_in_span(each)))
 
 
 # -- what to look at -----------------------------------------------------------------------------------------------
 
 
 @LEVEL.command("source", "[src]")
-def source(shell: Shell, arguments: list[str]) -> None:
+def show_source(shell: CrmShell, arguments: list[str]) -> None:
     """tell where the report comes from, which is the running cluster: source [live]"""
     if not arguments:
         shell.console.out("Current source: live")
@@ -42,12 +42,12 @@ def source(shell: Shell, arguments: list[str]) -> None:
 
 
 @LEVEL.command("limit", "[from_time] [to_time]", aliases=("timeframe",))
-def limit(shell: Shell, arguments: list[str]) -> bool:
+def set_limit(shell: CrmShell, arguments: list[str]) -> bool:
     """look at a span of time only, without arguments the last hour: limit [FROM [TO]]"""
-    context, report = report_of(shell)
+    context, report = get_report(shell)
     times = []
     for text in arguments:
-        found = moment(text, context.now, context.stage.timezone) if text else None
+        found = parse_timespec(text, context.now, context.stage.timezone) if text else None
         if text and found is None:
             raise Unsupported(f"crm history limit with the time '{text}'")
         times.append(found)
@@ -57,38 +57,38 @@ def limit(shell: Shell, arguments: list[str]) -> bool:
         return False
     if since is not None and until is not None and until < since:
         since, until = until, since
-    report.look_at_the_last_hour(context.now)
+    report.reset_time_span(context.now)
     if any(arguments):
         report.since, report.until = since or 0.0, until
     return True
 
 
 @LEVEL.command("refresh", "[force]")
-def refresh(shell: Shell, arguments: list[str]) -> None:
+def refresh(shell: CrmShell, arguments: list[str]) -> None:
     """collect the logs again"""
     if arguments and arguments[0] not in ("", "force", "--force"):
         raise CommandError(f"Expected 'force' or '--force' (was '{arguments[0]}')")
-    collected(shell, again=True)
+    collect_events(shell, again=True)
 
 
 @LEVEL.command("detail", "detail_lvl")
-def detail(shell: Shell, arguments: list[str]) -> None:
+def set_detail(shell: CrmShell, arguments: list[str]) -> None:
     """take more lines for events: detail {0|1}"""
     if arguments[0] not in ("0", "1"):
         raise CommandError(f"Expected '0' or '1' (was '{arguments[0]}')")
-    report_of(shell)[1].detail = int(arguments[0])
+    get_report(shell)[1].detail = int(arguments[0])
 
 
 @LEVEL.command("setnodes", "[args ...]")
-def set_nodes(shell: Shell, arguments: list[str]) -> None:
+def set_nodes(shell: CrmShell, arguments: list[str]) -> None:
     """look at the logs of some nodes only: setnodes NODE..."""
-    report_of(shell)[1].nodes = tuple(arguments)
+    get_report(shell)[1].nodes = tuple(arguments)
 
 
 @LEVEL.command("exclude", "[arg]")
-def exclude(shell: Shell, arguments: list[str]) -> bool:
+def exclude(shell: CrmShell, arguments: list[str]) -> bool:
     """leave out lines that match; without an argument list the patterns: exclude [PATTERN|clear]"""
-    report, _ = collected(shell)
+    report, _ = collect_events(shell)
     if not arguments or not arguments[0]:
         shell.console.out("\n".join(report.excluded))
     elif arguments[0] == "clear":
@@ -107,22 +107,22 @@ def exclude(shell: Shell, arguments: list[str]) -> bool:
 
 
 @LEVEL.command("info")
-def info(shell: Shell, arguments: list[str]) -> None:
+def show_info(shell: CrmShell, arguments: list[str]) -> None:
     """tell what the report is about"""
-    report, events = collected(shell)
-    context, _ = report_of(shell)
-    shown = report.transitions(events)
+    report, events = collect_events(shell)
+    context, _ = get_report(shell)
+    shown = report.list_transitions(events)
     names = [f"{each.number}{'*' if each.tags else ''}" for each in shown[-_LAST:]]
-    until = report.until if report.until is not None else period_end(events)
-    created = context.calendar_time(context.now).split()
+    until = report.until if report.until is not None else find_period_end(events)
+    created = context.format_ctime(context.now).split()
     rows = {
         "Source": "live",
         "Created on": " ".join([*created[:-1], "CST", created[-1]]),  # crmsh 4.4.1 writes CST in every time zone
-        "By": "report -Z -Q -f " + context.calendar_time(report.since),
-        "Period": f"{date_of(shell, report.since)} - {date_of(shell, until)}",
+        "By": "report -Z -Q -f " + context.format_ctime(report.since),
+        "Period": f"{format_datetime(shell, report.since)} - {format_datetime(shell, until)}",
         "Nodes": " ".join(events.lines),
-        "Groups": " ".join(events.members("group")),
-        "Clones": " ".join(events.members("clone", "master")),
+        "Groups": " ".join(events.list_members("group")),
+        "Clones": " ".join(events.list_members("clone", "master")),
         "Resources": " ".join(events.primitives),
         "Transitions": ("... " if len(shown) > _LAST else "") + " ".join(names),
     }
@@ -130,31 +130,31 @@ def info(shell: Shell, arguments: list[str]) -> None:
 
 
 @LEVEL.command("events")
-def show_events(shell: Shell, arguments: list[str]) -> None:
+def show_events(shell: CrmShell, arguments: list[str]) -> None:
     """show events of all kinds"""
-    _print(shell, collected(shell)[1].all)
+    _print(shell, collect_events(shell)[1].all)
 
 
 @LEVEL.command("resource", "[args ...]")
-def resource(shell: Shell, arguments: list[str]) -> None:
+def show_resource_events(shell: CrmShell, arguments: list[str]) -> None:
     """show what was done with resources: resource [RESOURCE...]"""
-    events = collected(shell)[1]
-    _print(shell, events.of("resource", events.expanded(arguments)))
+    events = collect_events(shell)[1]
+    _print(shell, events.select("resource", events.expand_names(arguments)))
 
 
 @LEVEL.command("node", "[args ...]")
-def node(shell: Shell, arguments: list[str]) -> None:
+def show_node_events(shell: CrmShell, arguments: list[str]) -> None:
     """show what happened to nodes: node [NODE...]"""
-    _print(shell, collected(shell)[1].of("node", arguments))
+    _print(shell, collect_events(shell)[1].select("node", arguments))
 
 
 @LEVEL.command("log", "[args ...]")
-def log(shell: Shell, arguments: list[str]) -> None:
+def show_log(shell: CrmShell, arguments: list[str]) -> None:
     """show the logs of all nodes, also where some are named, as crmsh 4.4.1 does: log"""
-    _print(shell, collected(shell)[1].log)
+    _print(shell, collect_events(shell)[1].log)
 
 
-def _refused(shell: Shell, arguments: list[str]) -> None:
+def _do_nothing(shell: CrmShell, arguments: list[str]) -> None:
     """Stands in for commands that are not modelled; never called."""
 
 
@@ -163,4 +163,4 @@ for _name, _usage, _help in (
     ("wdiff", "t1 t2 [args ...]", "compare two transitions word by word"),
     ("session", "[subcmd] [name]", "keep what is being looked at"),
 ):
-    LEVEL.command(_name, _usage, help=_help, modelled=False)(_refused)
+    LEVEL.command(_name, _usage, help=_help, modelled=False)(_do_nothing)

@@ -9,13 +9,23 @@ from datetime import datetime
 
 from hasim.cib import Cib, Unsupported
 from hasim.linux.log import MESSAGES
-from hasim.linux.programs.system.timespec import of_log_line
-from hasim.linux.time_formats import local
-from hasim.tools.crm.history.events import Events, Line, Transition, find_events
-from hasim.tools.crm.shell import Shell
+from hasim.linux.programs.system.timespec import parse_log_time
+from hasim.linux.time_formats import to_local_time
+from hasim.tools.crm.history.events import EventIndex, LoggedTransition, LogLine, find_events
+from hasim.tools.crm.shell import CrmShell
 from hasim.tools.live_access import NodeContext
 
-__all__ = ["FOLDER", "Report", "clock", "collected", "date_of", "day", "period_end", "report_of", "saved_input"]
+__all__ = [
+    "FOLDER",
+    "HistoryReport",
+    "collect_events",
+    "find_period_end",
+    "format_date",
+    "format_datetime",
+    "format_time",
+    "get_report",
+    "read_scheduler_input",
+]
 
 FOLDER = "/var/cache/crm/history-root/live"
 _HOUR = 3600
@@ -24,7 +34,7 @@ _TAIL = 2048
 
 
 @dataclass
-class Report:
+class HistoryReport:
     """The settings of ``crm history`` and the collected events; `since` and `until` are epoch seconds."""
 
     since: float
@@ -32,17 +42,17 @@ class Report:
     detail: int = 0
     nodes: tuple[str, ...] = ()
     excluded: list[str] = field(default_factory=list)
-    events: Events | None = None
+    events: EventIndex | None = None
 
-    def look_at_the_last_hour(self, now: float) -> None:
+    def reset_time_span(self, now: float) -> None:
         """Set the time span to the default."""
         self.since, self.until = now - _HOUR, None
 
-    def shows(self, line: Line) -> bool:
+    def is_in_span(self, line: LogLine) -> bool:
         """Whether a line is within the time span."""
         return self.since <= line.time and (self.until is None or line.time <= self.until)
 
-    def transitions(self, events: Events) -> list[Transition]:
+    def list_transitions(self, events: EventIndex) -> list[LoggedTransition]:
         """The transitions that overlap the time span."""
         return [
             each
@@ -51,46 +61,46 @@ class Report:
             and not (self.until is not None and each.start > self.until)
         ]
 
-    def printed(self, lines: Iterable[Line]) -> str:
+    def format_lines(self, lines: Iterable[LogLine]) -> str:
         """The text of the lines, without those that match an excluded pattern."""
         patterns = [re.compile(each) for each in self.excluded]
         return "\n".join(line.text for line in lines if not any(each.search(line.text) for each in patterns))
 
 
-def report_of(shell: Shell) -> tuple[NodeContext, Report]:
+def get_report(shell: CrmShell) -> tuple[NodeContext, HistoryReport]:
     """The node's context and the report of this run of crm, whose events may not have been collected yet."""
-    context = shell.live_context()
+    context = shell.get_live_context()
     if not isinstance(context, NodeContext):
         raise Unsupported("crm history of a file: it is about the logs of running nodes")
-    if not isinstance(shell.report, Report):
-        shell.report = Report(context.now - _HOUR)
+    if not isinstance(shell.report, HistoryReport):
+        shell.report = HistoryReport(context.now - _HOUR)
     return context, shell.report
 
 
-def collected(shell: Shell, *, again: bool = False) -> tuple[Report, Events]:
+def collect_events(shell: CrmShell, *, again: bool = False) -> tuple[HistoryReport, EventIndex]:
     """The report and its events, collected from all reachable nodes on first use, or `again`."""
-    context, report = report_of(shell)
+    context, report = get_report(shell)
     if report.events is None or again:
         shell.console.info("Retrieving information from cluster nodes, please wait...")
-        lines = {name: list(_lines(context, name)) for name in _sources(context, report)}
-        cib = shell.cib() or Cib.parse("<cib><configuration/></cib>")
+        lines = {name: list(_read_log(context, name)) for name in _list_readable_nodes(context, report)}
+        cib = shell.query_cib() or Cib.parse("<cib><configuration/></cib>")
         inputs = {name: context.stage.stacks[name].inputs for name in lines}
         report.events = find_events(lines, inputs, cib, context.dialect, report.detail)
     return report, report.events
 
 
-def _sources(context: NodeContext, report: Report) -> list[str]:
+def _list_readable_nodes(context: NodeContext, report: HistoryReport) -> list[str]:
     """The names of the nodes whose logs can be read: those that are on and reachable."""
     network = context.stage.network
     machines = context.stage.machines
     return [
         name
         for name in sorted(report.nodes or context.stage.nodes)
-        if name in machines and machines[name].on and (name == context.node or network.joined(context.node, name))
+        if name in machines and machines[name].on and (name == context.node or network.is_connected(context.node, name))
     ]
 
 
-def _lines(context: NodeContext, name: str) -> Iterator[Line]:
+def _read_log(context: NodeContext, name: str) -> Iterator[LogLine]:
     """The lines of a node's log: of the syslog for Pacemaker 1.1, else of the journal with ISO 8601 dates."""
     machine, zone = context.stage.machines[name], context.stage.timezone
     old = context.dialect.has_rsyslog
@@ -99,47 +109,47 @@ def _lines(context: NodeContext, name: str) -> Iterator[Line]:
     text = machine.files.read(MESSAGES) if old else str(machine.journal)
     place = 0
     for line in text.splitlines():
-        when = of_log_line(line, context.now, zone)
+        when = parse_log_time(line, context.now, zone)
         if not old:
-            moment = local(when, zone)
+            moment = to_local_time(when, zone)
             line = f"{moment:%Y-%m-%dT%H:%M:%S%z}{line[15:]}"
-            when += _offset(moment)
-        yield Line(when, name, place, line)
+            when += _get_utc_offset_error(moment)
+        yield LogLine(when, name, place, line)
         place += len(line.encode()) + 1
 
 
-def _offset(moment: datetime) -> float:
+def _get_utc_offset_error(moment: datetime) -> float:
     """The error of crmsh 4.4.1 in reading times with a UTC offset: they become later by that offset (seconds)."""
     distance = moment.utcoffset()
     return distance.total_seconds() if distance is not None else 0.0
 
 
-def period_end(events: Events) -> float | None:
+def find_period_end(events: EventIndex) -> float | None:
     """The time of the last line of all logs; None if one of the logs is too short for crm to find its last line."""
     ends = []
     for lines in events.lines.values():
-        if not lines or lines[-1].place + len(lines[-1].text.encode()) + 1 < _TAIL:
+        if not lines or lines[-1].offset + len(lines[-1].text.encode()) + 1 < _TAIL:
             return None
         ends.append(lines[-1].time)
     return max(ends, default=None)
 
 
-def saved_input(shell: Shell, transition: Transition) -> Cib:
+def read_scheduler_input(shell: CrmShell, transition: LoggedTransition) -> Cib:
     """The CIB that was the scheduler's input for a transition."""
-    context, _ = report_of(shell)
+    context, _ = get_report(shell)
     return context.stage.stacks[transition.dc].inputs[transition.number]
 
 
-def date_of(shell: Shell, time: float | None) -> str:
+def format_datetime(shell: CrmShell, time: float | None) -> str:
     """A date and a time of day, for None dashes."""
-    return "--/--/-- --:--:--" if time is None else f"{day(shell, time)} {clock(shell, time)}"
+    return "--/--/-- --:--:--" if time is None else f"{format_date(shell, time)} {format_time(shell, time)}"
 
 
-def day(shell: Shell, time: float) -> str:
+def format_date(shell: CrmShell, time: float) -> str:
     """The date of a time."""
     return f"{datetime.fromtimestamp(time, shell.context.timezone):%Y-%m-%d}"
 
 
-def clock(shell: Shell, time: float | None) -> str:
+def format_time(shell: CrmShell, time: float | None) -> str:
     """The time of day, for None dashes."""
     return "--:--:--" if time is None else f"{datetime.fromtimestamp(time, shell.context.timezone):%H:%M:%S}"

@@ -7,38 +7,46 @@ import re
 from dataclasses import replace
 
 from hasim.cib import Cib, Unsupported
-from hasim.cib.connection import NotConnected
+from hasim.cib.connection import NotConnectedError
 from hasim.linux.programs.registry import run_program
 from hasim.tools.cib_file import CibFile
-from hasim.tools.crm.history.events import Transition
+from hasim.tools.crm.history.events import LoggedTransition
 from hasim.tools.crm.history.level import LEVEL
-from hasim.tools.crm.history.report import FOLDER, Report, clock, collected, date_of, day, saved_input
-from hasim.tools.crm.shell import Shell
-from hasim.tools.crm.simulation_options import simulation_options
-from hasim.tools.crmsh.formatter.configuration import Presenter, shown_order
-from hasim.tools.crmsh.schema import Schema
-from hasim.tools.shadow_cib import shadow_file
+from hasim.tools.crm.history.report import (
+    FOLDER,
+    HistoryReport,
+    collect_events,
+    format_date,
+    format_datetime,
+    format_time,
+    read_scheduler_input,
+)
+from hasim.tools.crm.shell import CrmShell
+from hasim.tools.crm.simulation_options import parse_simulation_options
+from hasim.tools.crmsh.formatter.configuration import ConfigFormatter, sort_for_display
+from hasim.tools.crmsh.schema import CibSchema
+from hasim.tools.shadow_cib import get_shadow_path
 
 _HEADER = "Date       Start    End       Filename      Client     User       Origin      Tags"
 _RULE = "====       =====    ===       ========      ======     ====       ======      ===="
 
 
 @LEVEL.command("latest")
-def latest(shell: Shell, arguments: list[str]) -> bool:
+def show_latest(shell: CrmShell, arguments: list[str]) -> bool:
     """wait until the cluster is idle and show the events of the last transition"""
     if not shell.wait_for_idle():
         return False
-    found = _by_index(shell, -1)
+    found = _find_by_index(shell, -1)
     return found is not None and _show_log(shell, found)
 
 
-def _path(each: Transition) -> str:
+def _get_input_path(each: LoggedTransition) -> str:
     return f"{FOLDER}/{each.dc}/pengine/{each.name}.bz2"
 
 
-def _by_index(shell: Shell, index: int) -> Transition | None:
-    report, events = collected(shell)
-    known = report.transitions(events)
+def _find_by_index(shell: CrmShell, index: int) -> LoggedTransition | None:
+    report, events = collect_events(shell)
+    known = report.list_transitions(events)
     if len(known) >= abs(index):
         return known[index]
     shell.console.error(
@@ -47,17 +55,17 @@ def _by_index(shell: Shell, index: int) -> Transition | None:
     return None
 
 
-def _chosen(shell: Shell, word: str) -> Transition | None:
+def _select_transition(shell: CrmShell, word: str) -> LoggedTransition | None:
     """The transition that a word names: a number, an index back from the last (0, -1, ...), or part of a file name."""
-    report, events = collected(shell)
-    known = report.transitions(events)
+    report, events = collect_events(shell)
+    known = report.list_transitions(events)
     if "pe-" in word:
-        found = [each for each in known if word in _path(each)]
+        found = [each for each in known if word in _get_input_path(each)]
         missing, many = f"{word}: path not found", f"{word}: path ambiguous"
     elif re.fullmatch(r"[-+]?\d+", word) is None:
-        return _by_index(shell, -1)
+        return _find_by_index(shell, -1)
     elif int(word) <= 0:
-        return _by_index(shell, int(word) - 1)
+        return _find_by_index(shell, int(word) - 1)
     else:
         found = [each for each in known if each.number == int(word)]
         missing, many = f"PE file {int(word)} not found", f"PE file {int(word)} ambiguous"
@@ -68,61 +76,61 @@ def _chosen(shell: Shell, word: str) -> Transition | None:
 
 
 @LEVEL.command("transitions")
-def transitions(shell: Shell, arguments: list[str]) -> None:
+def list_transitions(shell: CrmShell, arguments: list[str]) -> None:
     """list transitions"""
-    report, events = collected(shell)
+    report, events = collect_events(shell)
     lines = [f"{'Time':<30}  {'Name':<15} {'Node':<15} Tags"]
-    for each in report.transitions(events):
-        span = f"{date_of(shell, each.start)} - {clock(shell, each.end)}"
+    for each in report.list_transitions(events):
+        span = f"{format_datetime(shell, each.start)} - {format_time(shell, each.end)}"
         lines.append(f"{span}: {each.name:<15} {each.dc:<15} {' '.join(sorted(each.tags))}")
     shell.console.page("\n".join(lines))
 
 
 @LEVEL.command("peinputs", "[args ...]")
-def inputs(shell: Shell, arguments: list[str]) -> bool:
+def list_inputs(shell: CrmShell, arguments: list[str]) -> bool:
     """list the scheduler's inputs, with v who changed the configuration: peinputs [NUMBER|FROM:TO]... [v]"""
-    report, events = collected(shell)
-    known = report.transitions(events)
+    report, events = collect_events(shell)
+    known = report.list_transitions(events)
     words = list(arguments)
     while words and words[-1] == "v":
         words.pop()
     verbose = len(words) < len(arguments)
     lines: list[str] = []
     for span in words or [""]:
-        bounds = _bounds(span)
+        bounds = _parse_range(span)
         if bounds is not None and len(bounds) == 2 and bounds[0] > bounds[1]:
             shell.console.error(f"{bounds}: invalid peinputs range")
             return False
         chosen = [each for each in known if bounds is None or bounds[0] <= each.number <= bounds[-1]]
         lines += [_HEADER, _RULE] if verbose else []
-        lines += [_in_detail(shell, each) if verbose else _path(each) for each in chosen]
+        lines += [_format_details(shell, each) if verbose else _get_input_path(each) for each in chosen]
     shell.console.page("\n".join(lines))
     return bool(lines)
 
 
-def _bounds(span: str) -> list[int] | None:
+def _parse_range(span: str) -> list[int] | None:
     try:
         return [int(each) for each in span.split(":")]
     except ValueError:
         return None
 
 
-def _in_detail(shell: Shell, each: Transition) -> str:
-    cib = saved_input(shell, each)
+def _format_details(shell: CrmShell, each: LoggedTransition) -> str:
+    cib = read_scheduler_input(shell, each)
     who = [cib.root.get(f"update-{name}") or f"no-{name}" for name in ("client", "user", "origin")]
-    when = f"{day(shell, each.start)} {clock(shell, each.start)} {clock(shell, each.end)}"
+    when = f"{format_date(shell, each.start)} {format_time(shell, each.start)} {format_time(shell, each.end)}"
     return f"{when}  {each.name:<13} {who[0]:<10} {who[1]:<10} {who[2]}   {' '.join(sorted(each.tags))}"
 
 
 @LEVEL.command("transition", "[args ...]")
-def transition(shell: Shell, arguments: list[str]) -> bool:
+def show_transition(shell: CrmShell, arguments: list[str]) -> bool:
     """decide again on an input and show its events: transition [log|tags|save] [NUMBER|INDEX|FILE] [scores]"""
     words = list(arguments)
     verb = words.pop(0) if words and words[0] in ("showdot", "log", "save", "tags") else "show"
     options: list[str] = []
     while verb == "show" and words and re.fullmatch("v+|nograph|scores|actions|utilization", words[-1]):
         options.append(words.pop())
-    found = _chosen(shell, words.pop(0)) if words else _by_index(shell, -1)
+    found = _select_transition(shell, words.pop(0)) if words else _find_by_index(shell, -1)
     if len(words) > (verb == "save"):
         shell.console.error(f"syntax in transition parsing '{' '.join(arguments)}'")
         return False
@@ -137,77 +145,79 @@ def transition(shell: Shell, arguments: list[str]) -> bool:
         return _save(shell, found, words[0] if words else found.name)
     if verb == "log":
         return _show_log(shell, found, whole=True)
-    shell.console.info(f"running ptest with {_path(found)}")
-    _simulate(shell, saved_input(shell, found), options)
+    shell.console.info(f"running ptest with {_get_input_path(found)}")
+    _simulate(shell, read_scheduler_input(shell, found), options)
     return _show_log(shell, found)
 
 
-def _save(shell: Shell, found: Transition, name: str) -> bool:
-    shell.console.info(f"transition {_path(found)} saved to shadow {name}")
-    shell.context.files.write(shadow_file(shell.context, name), saved_input(shell, found).text())
+def _save(shell: CrmShell, found: LoggedTransition, name: str) -> bool:
+    shell.console.info(f"transition {_get_input_path(found)} saved to shadow {name}")
+    shell.context.files.write(get_shadow_path(shell.context, name), read_scheduler_input(shell, found).text())
     return True
 
 
-def _simulate(shell: Shell, cib: Cib, options: list[str]) -> None:
-    chosen = simulation_options(shell, options)
+def _simulate(shell: CrmShell, cib: Cib, options: list[str]) -> None:
+    chosen = parse_simulation_options(shell, options)
     assert chosen is not None
-    context, out, err = shell.context.quiet()
+    context, out, err = shell.context.capture_output()
     status = run_program(replace(context, stdin=cib.text()), "crm_simulate", ["-p", "-S", *chosen])
     if status:
         shell.console.warning(f"Simulation was unsuccessful (RC={status}).")
     shell.console.page(("".join(err) + "".join(out)).strip())
 
 
-def _show_log(shell: Shell, found: Transition, *, whole: bool = False) -> bool:
+def _show_log(shell: CrmShell, found: LoggedTransition, *, whole: bool = False) -> bool:
     """Print the events of a transition with a summary, or with `whole` all log lines in its time span."""
-    report, events = collected(shell)
-    span = Report(found.start, found.end, excluded=report.excluded)
+    report, events = collect_events(shell)
+    span = HistoryReport(found.start, found.end, excluded=report.excluded)
     if not whole:
-        head = f"Transition {found.dc}:{found.name} ({clock(shell, found.start)} -"
+        head = f"Transition {found.dc}:{found.name} ({format_time(shell, found.start)} -"
         if found.end is None:
             shell.console.out(f"{head} [unfinished])")
         else:
             counts = ", ".join(f"{number} {name}" for name, number in found.counts.items())
-            shell.console.out(f"{head} {clock(shell, found.end)}):")
+            shell.console.out(f"{head} {format_time(shell, found.end)}):")
             shell.console.out(f"\ttotal {sum(found.counts.values())} actions: {counts}")
     lines = events.log if whole else events.all
-    shell.console.page(span.printed(line for line in lines if span.shows(line)))
+    shell.console.page(span.format_lines(line for line in lines if span.is_in_span(line)))
     return True
 
 
 # -- the configuration and the status then -------------------------------------------------------------------------
 
 
-def _cib_at(shell: Shell, word: str) -> Cib | None:
+def _read_cib_at(shell: CrmShell, word: str) -> Cib | None:
     """The CIB of a transition, or for ``live`` the current one; prints an error and returns None if there is none."""
     if word != "live":
-        found = _chosen(shell, word)
-        return saved_input(shell, found) if found is not None else None
+        found = _select_transition(shell, word)
+        return read_scheduler_input(shell, found) if found is not None else None
     try:
         if shell.context.cluster.designated_controller():
-            return shell.cib()
-    except NotConnected:
+            return shell.query_cib()
+    except NotConnectedError:
         pass
     shell.console.error("cluster not running")
     return None
 
 
-def _rendered(shell: Shell, word: str, status: bool, *, broken: bool) -> str | None:
-    cib = _cib_at(shell, word)
+def _render(shell: CrmShell, word: str, status: bool, *, broken: bool) -> str | None:
+    cib = _read_cib_at(shell, word)
     if cib is None:
         return None
-    context, out, _ = shell.context.quiet()
+    context, out, _ = shell.context.capture_output()
     inner = replace(context, cluster=CibFile(cib.text()))
     if status:
         run_program(inner, "crm_mon", ["-1", "-j"])
         return "".join(out).strip("\n")
-    presenter = Presenter(cib.configuration, Schema(cib.root.get("validate-with") or ""))
-    return "\n".join(presenter.statement(item, broken=broken) for item in shown_order(presenter.inventory.items))
+    presenter = ConfigFormatter(cib.configuration, CibSchema(cib.root.get("validate-with") or ""))
+    return "\n".join(
+        presenter.format_object(item, broken=broken) for item in sort_for_display(presenter.inventory.items)
+    )
 
 
-def _options(shell: Shell, arguments: list[str]) -> bool | None:
+def _wants_status(shell: CrmShell, arguments: list[str]) -> bool | None:
     """Whether the arguments ask for the status; prints an error and returns None if nothing can be shown."""
-    if len(shell.stack) > 2 and shell.begun is not None and shell.begun.has_changed:
+    if len(shell.stack) > 2 and shell.open_draft is not None and shell.open_draft.has_changed:
         shell.console.error("please try again after committing CIB changes")
         return None
     if "html" in arguments:
@@ -222,30 +232,30 @@ def _options(shell: Shell, arguments: list[str]) -> bool | None:
 
 
 @LEVEL.command("show", "t [args ...]")
-def show(shell: Shell, arguments: list[str]) -> bool:
+def show(shell: CrmShell, arguments: list[str]) -> bool:
     """show the configuration or the status that a transition began with: show {NUMBER|INDEX|FILE|live} [status]"""
-    status = _options(shell, arguments[1:])
-    text = None if status is None else _rendered(shell, arguments[0], status, broken=True)
+    status = _wants_status(shell, arguments[1:])
+    text = None if status is None else _render(shell, arguments[0], status, broken=True)
     shell.console.page(text or "")
     return bool(text)
 
 
 @LEVEL.command("diff", "t1 t2 [args ...]")
-def diff(shell: Shell, arguments: list[str]) -> bool:
+def diff(shell: CrmShell, arguments: list[str]) -> bool:
     """compare what two transitions began with: diff {NUMBER|INDEX|FILE|live} {NUMBER|INDEX|FILE|live} [status]"""
-    status = _options(shell, arguments[2:])
+    status = _wants_status(shell, arguments[2:])
     if status is None:
         return False
-    texts = [_rendered(shell, word, status, broken=False) for word in arguments[:2]]
+    texts = [_render(shell, word, status, broken=False) for word in arguments[:2]]
     if texts[0] is None or texts[1] is None:
         return False
     if status:
-        texts = [_below_the_summary(text) for text in texts if text is not None]
+        texts = [_strip_summary(text) for text in texts if text is not None]
     old, new = ((text or "").split("\n") for text in texts)
     changes = difflib.unified_diff(old, new, arguments[0], arguments[1], n=0, lineterm="")
     shell.console.page("\n".join(changes))
     return True
 
 
-def _below_the_summary(text: str) -> str:
+def _strip_summary(text: str) -> str:
     return text.partition("\n\n")[2].lstrip("\n")

@@ -6,16 +6,16 @@ import posixpath
 import re
 
 from hasim.cib import Cib, CibError, Unsupported
-from hasim.cib.connection import NotConnected
+from hasim.cib.connection import NotConnectedError
 from hasim.linux.programs.registry import lookup
-from hasim.pacemaker.daemons.cibstore import fresh
-from hasim.tools.crm.columns import in_columns
-from hasim.tools.crm.command_tree import CommandError, Level
+from hasim.pacemaker.daemons.cibstore import create_empty_cib
+from hasim.tools.crm.columns import format_columns
+from hasim.tools.crm.command_tree import CommandError, CommandLevel
 from hasim.tools.crm.levels import cibstatus
-from hasim.tools.crm.shell import Shell
-from hasim.tools.shadow_cib import shadow_file, shadow_names
+from hasim.tools.crm.shell import CrmShell
+from hasim.tools.shadow_cib import get_shadow_path, list_shadow_names
 
-LEVEL = Level("cib", "shadow configurations: try out first, commit later")
+LEVEL = CommandLevel("cib", "shadow configurations: try out first, commit later")
 
 _BAD = re.compile(r"['`/#*?$\[\];]")
 _RESERVED = ("@tmp@", "live")
@@ -23,7 +23,7 @@ _OPTIONS = ("force", "--force", "withstatus", "empty")
 _FORCE = "  To prevent accidental destruction of the cluster, the --force flag is required in order to proceed.\n"
 
 
-def _checked(shell: Shell, name: str) -> str:
+def _validate_name(shell: CrmShell, name: str) -> str:
     """The name, if it is possible as a file name. Raises CommandError otherwise."""
     if _BAD.search(name):
         shell.console.error(f"{name}: bad filename")
@@ -32,119 +32,119 @@ def _checked(shell: Shell, name: str) -> str:
 
 
 @LEVEL.command("new", "[args ...]")
-def new(shell: Shell, arguments: list[str]) -> None:
+def create_shadow(shell: CrmShell, arguments: list[str]) -> None:
     """copy the configuration to a shadow, and use it: new [SHADOW] [withstatus] [force] [empty]"""
     options = [each for each in arguments if each in _OPTIONS]
     names = [each for each in arguments if each not in _OPTIONS]
     if len(names) > 1:
         raise CommandError("Unexpected argument(s): " + " ".join(names))
-    name = _checked(shell, names[0]) if names else _free_name(shell)
+    name = _validate_name(shell, names[0]) if names else _make_unused_name(shell)
     if name in _RESERVED:
         raise CommandError(f"Shadow name '{name}' is not allowed")
     forced = not names or shell.preferences.force or "force" in options or "--force" in options
-    if not forced and not _may_create(shell, name, empty="empty" in options):
+    if not forced and not _can_create(shell, name, empty="empty" in options):
         return
-    cib = fresh(shell.context.dialect) if "empty" in options else shell.cib()
+    cib = create_empty_cib(shell.context.dialect) if "empty" in options else shell.query_cib()
     if cib is None:
         return
-    shell.context.files.write(shadow_file(shell.context, name), cib.text())
+    shell.context.files.write(get_shadow_path(shell.context, name), cib.text())
     shell.console.info(f"{shell.qualified_name}: {name} shadow CIB created")
     use(shell, [name, *(["withstatus"] if "withstatus" in options else [])])
     shell.shadow_is_temporary = not names
 
 
-def _free_name(shell: Shell) -> str:
+def _make_unused_name(shell: CrmShell) -> str:
     """An unused name for an unnamed shadow configuration. The real crm takes random letters, this one counts."""
     number = 1
-    while f"crmsh_{number:08}" in shadow_names(shell.context):
+    while f"crmsh_{number:08}" in list_shadow_names(shell.context):
         number += 1
     return f"crmsh_{number:08}"
 
 
-def _may_create(shell: Shell, name: str, *, empty: bool) -> bool:
+def _can_create(shell: CrmShell, name: str, *, empty: bool) -> bool:
     """Whether a shadow may be created without --force: not if it exists; not empty while another one is in use."""
     problem = ""
     if empty and shell.shadow and shell.shadow != name:
         problem = f"The supplied shadow instance ({name}) is not the same as the active one ({shell.shadow}).\n{_FORCE}"
-    elif name in shadow_names(shell.context):
+    elif name in list_shadow_names(shell.context):
         problem = f"A shadow instance '{name}' already exists.\n{_FORCE}"
     shell.context.err(problem)
     return not problem
 
 
 @LEVEL.command("import", "infile [name]")
-def import_file(shell: Shell, arguments: list[str]) -> bool:
+def import_file(shell: CrmShell, arguments: list[str]) -> bool:
     """take a file with a CIB as a shadow, and use it with its status: import FILE [SHADOW]"""
     file, name = arguments[0], arguments[1] if len(arguments) > 1 else ""
     if name:
-        _checked(shell, name)
-    path = shell.context.path(file)
+        _validate_name(shell, name)
+    path = shell.context.resolve_path(file)
     if not shell.context.files.exists(path):
         raise CommandError(f"{file}: no such file" if "/" in file else f"no {file} pe input file")
     name = name or posixpath.basename(file).replace(".bz2", "")
-    shell.context.files.write(shadow_file(shell.context, name), shell.context.files.read(path))
+    shell.context.files.write(get_shadow_path(shell.context, name), shell.context.files.read(path))
     return use(shell, [name, "withstatus"]) is not False
 
 
 @LEVEL.command("delete", "name")
-def delete(shell: Shell, arguments: list[str]) -> None:
+def delete(shell: CrmShell, arguments: list[str]) -> None:
     """delete a shadow"""
-    name = _checked(shell, arguments[0])
+    name = _validate_name(shell, arguments[0])
     if shell.shadow == name:
         raise CommandError(f"{name} shadow CIB is in use")
     _remove(shell, name)
     shell.console.info(f"{shell.qualified_name}: {name} shadow CIB deleted")
 
 
-def _remove(shell: Shell, name: str) -> None:
-    if name in shadow_names(shell.context):
-        shell.context.files.remove(shadow_file(shell.context, name))
+def _remove(shell: CrmShell, name: str) -> None:
+    if name in list_shadow_names(shell.context):
+        shell.context.files.remove(get_shadow_path(shell.context, name))
 
 
-def _missing(shell: Shell, name: str) -> bool:
-    if name in shadow_names(shell.context):
+def _report_missing(shell: CrmShell, name: str) -> bool:
+    if name in list_shadow_names(shell.context):
         return False
     shell.context.err(f"Could not access shadow instance '{name}': No such file or directory\n")
     return True
 
 
 @LEVEL.command("reset", "name")
-def reset(shell: Shell, arguments: list[str]) -> None:
+def reset(shell: CrmShell, arguments: list[str]) -> None:
     """copy the cluster's configuration to a shadow once more"""
-    name = _checked(shell, arguments[0])
-    if _missing(shell, name) or not _copy_live(shell, name):
+    name = _validate_name(shell, arguments[0])
+    if _report_missing(shell, name) or not _copy_live(shell, name):
         raise CommandError(f"failed to copy live CIB to {name}")
     shell.console.info(f"{shell.qualified_name}: copied live CIB to {name}")
 
 
-def _copy_live(shell: Shell, name: str) -> bool:
+def _copy_live(shell: CrmShell, name: str) -> bool:
     try:
         cib = shell.live.query()
-    except NotConnected:
+    except NotConnectedError:
         return False
-    shell.context.files.write(shadow_file(shell.context, name), cib.text())
+    shell.context.files.write(get_shadow_path(shell.context, name), cib.text())
     shell.reopen_shadow()
     return True
 
 
 @LEVEL.command("commit", "[name]", waits=True)
-def commit(shell: Shell, arguments: list[str]) -> None:
+def commit(shell: CrmShell, arguments: list[str]) -> None:
     """make a shadow the cluster's configuration"""
-    name = _checked(shell, arguments[0]) if arguments else shell.shadow
+    name = _validate_name(shell, arguments[0]) if arguments else shell.shadow
     if not name:
         raise CommandError("There is nothing to commit")
-    if _missing(shell, name) or not _commit(shell, name):
+    if _report_missing(shell, name) or not _commit(shell, name):
         raise CommandError(f"failed to commit the {name} shadow CIB")
     shell.console.info(f"{shell.qualified_name}: committed '{name}' shadow CIB to the cluster")
     if shell.shadow_is_temporary:
         leave(shell)
 
 
-def _commit(shell: Shell, name: str) -> bool:
+def _commit(shell: CrmShell, name: str) -> bool:
     try:
-        shadow = Cib.parse(shell.context.files.read(shadow_file(shell.context, name)))
+        shadow = Cib.parse(shell.context.files.read(get_shadow_path(shell.context, name)))
         live = shell.live.query()
-    except (CibError, NotConnected):
+    except (CibError, NotConnectedError):
         return False
     changed = live.with_section(shadow.configuration)
     changed = changed.with_root_attributes({"validate-with": shadow.root.get("validate-with")})
@@ -153,14 +153,14 @@ def _commit(shell: Shell, name: str) -> bool:
 
 
 @LEVEL.command("diff")
-def diff(shell: Shell, arguments: list[str]) -> None:
+def diff(shell: CrmShell, arguments: list[str]) -> None:
     """show how the shadow in use differs from the cluster's configuration"""
     if not shell.shadow:
         shell.context.err("No active shadow configuration defined\n")
         return
     if lookup("crm_shadow") is None:
         raise Unsupported("crm cib diff")
-    context, out, err = shell.live_context().quiet()
+    context, out, err = shell.get_live_context().capture_output()
     context.environment = {**context.environment, "CIB_shadow": shell.shadow}
     lookup_shadow = lookup("crm_shadow")
     assert lookup_shadow is not None
@@ -172,17 +172,17 @@ def diff(shell: Shell, arguments: list[str]) -> None:
 
 
 @LEVEL.command("list")
-def list_shadows(shell: Shell, arguments: list[str]) -> None:
+def list_shadows(shell: CrmShell, arguments: list[str]) -> None:
     """list the shadows"""
-    for line in in_columns(shadow_names(shell.context)):
+    for line in format_columns(list_shadow_names(shell.context)):
         shell.console.out(line)
 
 
 @LEVEL.command("use", "[name] [withstatus]")
-def use(shell: Shell, arguments: list[str]) -> bool | None:
+def use(shell: CrmShell, arguments: list[str]) -> bool | None:
     """work on a shadow from now on, or on the cluster again: use [SHADOW|live] [withstatus]"""
-    name = _checked(shell, arguments[0]) if arguments and arguments[0] else ""
-    if name and name != "live" and name not in shadow_names(shell.context):
+    name = _validate_name(shell, arguments[0]) if arguments and arguments[0] else ""
+    if name and name != "live" and name not in list_shadow_names(shell.context):
         raise CommandError(f"{name}: no such shadow CIB")
     if len(arguments) > 1 and arguments[1] != "withstatus":
         raise CommandError(f"Expected 'withstatus', got '{arguments[1]}'")
@@ -195,7 +195,7 @@ def use(shell: Shell, arguments: list[str]) -> bool | None:
     return True
 
 
-def leave(shell: Shell) -> None:
+def leave(shell: CrmShell) -> None:
     """Stop using the shadow configuration; a temporary one (made by ``cib new`` without a name) is deleted."""
     name = shell.shadow
     shell.use_shadow("")

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, CibError, write_xml
-from hasim.cib.connection import NotConnected
-from hasim.tools.crm.command_tree import CommandError, Function, Level
-from hasim.tools.crm.shell import Shell
-from hasim.tools.crm.simulation_options import simulation_options
-from hasim.tools.crm.what_if import WhatIf
-from hasim.tools.shadow_cib import shadow_file
+from hasim.cib.connection import NotConnectedError
+from hasim.tools.crm.command_tree import CommandError, CommandLevel, Function
+from hasim.tools.crm.shell import CrmShell, ScratchStatus
+from hasim.tools.crm.simulation_options import parse_simulation_options
+from hasim.tools.shadow_cib import get_shadow_path
 
-LEVEL = Level("cibstatus", "what-if: a copy of the cluster's status to change and to simulate")
+LEVEL = CommandLevel("cibstatus", "what-if: a copy of the cluster's status to change and to simulate")
 
 _EXIT_CODES = {
     "success": "0",
@@ -31,7 +30,7 @@ _FILE = "/tmp/crm-cibstatus.xml"
 _TRUE, _FALSE = ("yes", "true", "on", "1"), ("no", "false", "off", "0")
 
 
-def _state(shell: Shell) -> WhatIf:
+def _get_scratch_status(shell: CrmShell) -> ScratchStatus:
     """The copy of the CIB, read on first use; a copy of the live CIB is read again as long as it is unchanged."""
     state = shell.what_if
     if not state.origin:
@@ -41,36 +40,36 @@ def _state(shell: Shell) -> WhatIf:
     return state
 
 
-def _path(shell: Shell, source: str) -> str:
+def _resolve_path(shell: CrmShell, source: str) -> str:
     if source.startswith("shadow:"):
-        return shadow_file(shell.context, source.removeprefix("shadow:"))
-    return shell.context.path(source)
+        return get_shadow_path(shell.context, source.removeprefix("shadow:"))
+    return shell.context.resolve_path(source)
 
 
-def _read(shell: Shell, source: str) -> Cib | None:
+def _read(shell: CrmShell, source: str) -> Cib | None:
     try:
         if source == "live":
             return shell.context.cluster.query()
-        return Cib.parse(shell.context.files.read(_path(shell, source)))
-    except (NotConnected, OSError, CibError):
+        return Cib.parse(shell.context.files.read(_resolve_path(shell, source)))
+    except (NotConnectedError, OSError, CibError):
         return None
 
 
 @LEVEL.command("load", "org")
-def load(shell: Shell, arguments: list[str]) -> bool:
+def load(shell: CrmShell, arguments: list[str]) -> bool:
     """take the status from elsewhere: load {FILE|shadow:SHADOW|live}"""
     cib = _read(shell, arguments[0])
     if cib is None or cib.root.first("status") is None:
         shell.console.error("the cib contains no status")
         return False
-    shell.what_if = WhatIf(arguments[0], cib)
+    shell.what_if = ScratchStatus(arguments[0], cib)
     return True
 
 
 @LEVEL.command("save", "[dest]")
-def save(shell: Shell, arguments: list[str]) -> bool:
+def save(shell: CrmShell, arguments: list[str]) -> bool:
     """write the changed status to a file: save [FILE|shadow:SHADOW]"""
-    state = _state(shell)
+    state = _get_scratch_status(shell)
     if not state.changes:
         shell.console.info("apparently you didn't modify status")
         return False
@@ -78,7 +77,7 @@ def save(shell: Shell, arguments: list[str]) -> bool:
     if target == "live" or state.cib is None:
         shell.console.warning("cannot save status to the cluster")
         return False
-    path = _path(shell, target)
+    path = _resolve_path(shell, target)
     present = _read(shell, target) if shell.context.files.exists(path) else state.cib
     if present is None:
         shell.console.error(f"{target} exists, but no cib inside")
@@ -88,14 +87,14 @@ def save(shell: Shell, arguments: list[str]) -> bool:
 
 
 @LEVEL.command("origin")
-def origin(shell: Shell, arguments: list[str]) -> None:
+def show_origin(shell: CrmShell, arguments: list[str]) -> None:
     """tell where the status came from"""
     state = shell.what_if
     shell.console.out(state.origin + (" (modified)" if state.changes else ""))
 
 
 @LEVEL.command("show", "[changed]")
-def show(shell: Shell, arguments: list[str]) -> bool:
+def show(shell: CrmShell, arguments: list[str]) -> bool:
     """show the status section, or what was changed in it"""
     if arguments and arguments[0] != "changed":
         raise CommandError(f"Expected 'changed', got '{arguments[0]}'")
@@ -103,19 +102,19 @@ def show(shell: Shell, arguments: list[str]) -> bool:
         for name, what in shell.what_if.changes.items():
             shell.console.out(f"{name} {what}")
         return True
-    cib = _state(shell).cib
+    cib = _get_scratch_status(shell).cib
     if cib is None:
         return False
     shell.console.page(write_xml(cib.status) + "\n")
     return True
 
 
-def _inject(shell: Shell, name: str, what: str, *options: str) -> bool:
-    state = _state(shell)
+def _inject(shell: CrmShell, name: str, what: str, *options: str) -> bool:
+    state = _get_scratch_status(shell)
     if state.cib is None:
         return False
     shell.context.files.write(_FILE, state.cib.text())
-    code, _, _ = shell.quietly("crm_simulate", "-x", _FILE, "-I", _FILE, *options)
+    code, _, _ = shell.capture("crm_simulate", "-x", _FILE, "-I", _FILE, *options)
     state.cib = Cib.parse(shell.context.files.read(_FILE))
     shell.context.files.remove(_FILE)
     if code == 0:
@@ -124,7 +123,7 @@ def _inject(shell: Shell, name: str, what: str, *options: str) -> bool:
 
 
 @LEVEL.command("quorum", "opt")
-def quorum(shell: Shell, arguments: list[str]) -> bool:
+def set_quorum(shell: CrmShell, arguments: list[str]) -> bool:
     """give or take quorum: quorum {yes|no}"""
     word = arguments[0].lower()
     if word not in (*_TRUE, *_FALSE):
@@ -134,10 +133,10 @@ def quorum(shell: Shell, arguments: list[str]) -> bool:
 
 
 @LEVEL.command("node", "node state")
-def node(shell: Shell, arguments: list[str]) -> bool:
+def set_node_state(shell: CrmShell, arguments: list[str]) -> bool:
     """change the state of a node, which is named by its id: node ID {online|offline|unclean}"""
     name, wanted = arguments
-    cib = _state(shell).cib
+    cib = _get_scratch_status(shell).cib
     if wanted not in _NODE_STATES:
         shell.console.error(f"unknown state {wanted}")
         return False
@@ -149,7 +148,7 @@ def node(shell: Shell, arguments: list[str]) -> bool:
 
 
 @LEVEL.command("ticket", "ticket subcmd")
-def ticket(shell: Shell, arguments: list[str]) -> bool:
+def set_ticket(shell: CrmShell, arguments: list[str]) -> bool:
     """change a ticket: ticket TICKET {grant|revoke|activate|standby}"""
     name, action = arguments
     if action not in _TICKET_ACTIONS:
@@ -159,7 +158,7 @@ def ticket(shell: Shell, arguments: list[str]) -> bool:
 
 
 @LEVEL.command("op", "op rsc rc [op_status] [node]")
-def operation(shell: Shell, arguments: list[str]) -> bool:
+def set_operation_result(shell: CrmShell, arguments: list[str]) -> bool:
     """change an operation's result: op OPERATION RESOURCE EXIT_CODE [STATUS] [NODE]"""
     name, resource, code, *more = arguments
     number = _EXIT_CODES.get(code, code)
@@ -183,14 +182,14 @@ def operation(shell: Shell, arguments: list[str]) -> bool:
     return _inject(shell, f"{node_name}:{resource}:{name}", done, how, spec)
 
 
-def _simulation(flag: str) -> Function:
-    def run(shell: Shell, arguments: list[str]) -> bool:
-        options = simulation_options(shell, arguments)
-        state = _state(shell)
+def _run_simulation(flag: str) -> Function:
+    def run(shell: CrmShell, arguments: list[str]) -> bool:
+        options = parse_simulation_options(shell, arguments)
+        state = _get_scratch_status(shell)
         if options is None or state.cib is None:
             return False
         shell.context.files.write(_FILE, state.cib.text())
-        code = shell.program("crm_simulate", flag, "-x", _FILE, *options)
+        code = shell.run_program("crm_simulate", flag, "-x", _FILE, *options)
         shell.context.files.remove(_FILE)
         return code == 0
 
@@ -198,8 +197,8 @@ def _simulation(flag: str) -> Function:
 
 
 LEVEL.command("run", "[args ...]", help="show what the cluster would do: run [nograph] [scores] [utilization]")(
-    _simulation("-R")
+    _run_simulation("-R")
 )
 LEVEL.command(
     "simulate", "[args ...]", help="show what the cluster would do, and what would come of it: simulate [scores]"
-)(_simulation("-S"))
+)(_run_simulation("-S"))

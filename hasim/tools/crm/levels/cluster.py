@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from hasim.cib import Unsupported
-from hasim.cib.connection import NotConnected
-from hasim.tools.crm.command_tree import CommandError, Function, Level
+from hasim.cib.connection import NotConnectedError
+from hasim.tools.crm.command_tree import CommandError, CommandLevel, Function
 from hasim.tools.crm.levels.init_sbd import init
-from hasim.tools.crm.shell import Shell
+from hasim.tools.crm.shell import CrmShell
 
-LEVEL = Level("cluster", "the cluster's services on the nodes")
+LEVEL = CommandLevel("cluster", "the cluster's services on the nodes")
 
 _DONE = {"start": "started", "stop": "stopped", "enable": "enabled", "disable": "disabled", "restart": "restarted"}
 _WAYS = {
@@ -26,46 +26,46 @@ _USAGES = {"copy": "local_file [nodes ...]", "diff": "filename [nodes ...]", "ru
 
 
 @LEVEL.command("status")
-def status(shell: Shell, arguments: list[str]) -> None:
+def show_status(shell: CrmShell, arguments: list[str]) -> None:
     """show the services and the links"""
-    found = shell.cib()
+    found = shell.query_cib()
     names = [each for each in found.crm_config.walk() if each.get("name") == "cluster-name"] if found else []
     shell.console.out(f"Name: {names[0].get('value') if names else ''}\n\nServices:")
     for service in ("corosync", "pacemaker"):
-        _, active, _ = shell.quietly("systemctl", "is-active", service)
-        _, enabled, _ = shell.quietly("systemctl", "is-enabled", service)
+        _, active, _ = shell.capture("systemctl", "is-active", service)
+        _, enabled, _ = shell.capture("systemctl", "is-enabled", service)
         shell.console.out(f"{service:<16} {active.strip()}/{enabled.strip()}")
-    code, text, _ = shell.quietly("corosync-cfgtool", "-s")
+    code, text, _ = shell.capture("corosync-cfgtool", "-s")
     shell.console.out(f"\n{text.rstrip()}" if code == 0 else "Failed to get corosync status")
 
 
-def _only_here(shell: Shell, action: str, arguments: list[str]) -> None:
+def _require_local_node(shell: CrmShell, action: str, arguments: list[str]) -> None:
     if [each for each in arguments if each != shell.context.node]:
         raise Unsupported(f"crm cluster {action} on other nodes")
 
 
-def _is_active(shell: Shell, unit: str) -> bool:
-    return shell.quietly("systemctl", "is-active", unit)[0] == 0
+def _is_active(shell: CrmShell, unit: str) -> bool:
+    return shell.capture("systemctl", "is-active", unit)[0] == 0
 
 
-def _start(shell: Shell) -> bool:
-    return shell.program("systemctl", "start", "pacemaker") == 0
+def _start(shell: CrmShell) -> bool:
+    return shell.run_program("systemctl", "start", "pacemaker") == 0
 
 
-def _stop(shell: Shell) -> bool:
+def _stop(shell: CrmShell) -> bool:
     try:
         controller = shell.context.cluster.designated_controller()
-    except NotConnected:
+    except NotConnectedError:
         controller = ""
     if not controller and _is_active(shell, "pacemaker"):
         shell.console.error("No DC found currently, please wait if the cluster is still starting")
         return False
-    return all(shell.program("systemctl", "stop", unit) == 0 for unit in ("pacemaker", "corosync"))
+    return all(shell.run_program("systemctl", "stop", unit) == 0 for unit in ("pacemaker", "corosync"))
 
 
-def _service(action: str) -> Function:
-    def run(shell: Shell, arguments: list[str]) -> bool:
-        _only_here(shell, action, arguments)
+def _register_service_command(action: str) -> Function:
+    def run(shell: CrmShell, arguments: list[str]) -> bool:
+        _require_local_node(shell, action, arguments)
         node, done = shell.context.node, _DONE[action]
         running = {"start": _is_active(shell, "pacemaker"), "stop": not _is_active(shell, "corosync")}
         if running.get(action):
@@ -76,7 +76,7 @@ def _service(action: str) -> Function:
         elif action in ("start", "stop"):
             whole = _start(shell) if action == "start" else _stop(shell)
         else:
-            whole = shell.program("systemctl", action, "pacemaker") == 0
+            whole = shell.run_program("systemctl", action, "pacemaker") == 0
         if whole:
             shell.console.info(f"Cluster services {done} on {node}")
         return whole
@@ -85,11 +85,13 @@ def _service(action: str) -> Function:
 
 
 for _action in _DONE:
-    LEVEL.command(_action, "[args ...]", help=f"{_action} the cluster's services on this node")(_service(_action))
+    LEVEL.command(_action, "[args ...]", help=f"{_action} the cluster's services on this node")(
+        _register_service_command(_action)
+    )
 
 
 @LEVEL.command("wait_for_startup", "[timeout]")
-def wait_for_startup(shell: Shell, arguments: list[str]) -> None:
+def wait_for_startup(shell: CrmShell, arguments: list[str]) -> None:
     """wait until the cluster answers, 10 seconds or as many as are said"""
     text = arguments[0] if arguments else "10"
     if not text.isdecimal():
@@ -98,7 +100,7 @@ def wait_for_startup(shell: Shell, arguments: list[str]) -> None:
         try:
             if shell.context.cluster.designated_controller():
                 return
-        except NotConnected:
+        except NotConnectedError:
             pass
         shell.context.wait(1)
     raise CommandError("Timed out waiting for cluster (rc = 1)")
@@ -107,15 +109,15 @@ def wait_for_startup(shell: Shell, arguments: list[str]) -> None:
 LEVEL.command("init", "[args ...]")(init)
 
 
-def _nothing(shell: Shell, arguments: list[str]) -> None:
+def _do_nothing(shell: CrmShell, arguments: list[str]) -> None:
     """Stands in for commands that are not modelled; never called."""
 
 
 for _action, _help in _WAYS.items():
     _usage = "new_name" if _action == "rename" else _USAGES.get(_action, "[args ...]")
     _aliases = (_action.replace("_", "-"),) if _action.startswith("geo") else ()
-    LEVEL.command(_action, _usage, aliases=_aliases, help=_help, modelled=False)(_nothing)
+    LEVEL.command(_action, _usage, aliases=_aliases, help=_help, modelled=False)(_do_nothing)
 LEVEL.command("remove", "[args ...]", aliases=("delete",), help="take nodes out of the cluster", modelled=False)(
-    _nothing
+    _do_nothing
 )
-LEVEL.command("health", "[args ...]", help="check the nodes' memory, disks and settings", modelled=False)(_nothing)
+LEVEL.command("health", "[args ...]", help="check the nodes' memory, disks and settings", modelled=False)(_do_nothing)

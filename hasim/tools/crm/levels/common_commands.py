@@ -2,24 +2,24 @@
 
 from __future__ import annotations
 
-from hasim.tools.crm.command_tree import Command, CommandError, Level
-from hasim.tools.crm.shell import Quit, Shell
+from hasim.tools.crm.command_tree import CommandError, CommandLevel, CrmCommand
+from hasim.tools.crm.shell import CrmShell, QuitShell
 
 _WIDTH = 16
 _COLUMNS = 3
 
 
-def add_common_commands(level: Level, *, is_root: bool) -> None:
+def add_common_commands(level: CommandLevel, *, is_root: bool) -> None:
     """Add the common commands to a level."""
     level.command("help", "[subject] [subtopic]", aliases=("?", "-h", "--help"))(show_help)
     level.command("ls")(list_names)
-    level.command("quit", aliases=("bye", "exit"))(leave)
-    level.command("cd", "[optarg]")(change)
+    level.command("quit", aliases=("bye", "exit"))(quit_shell)
+    level.command("cd", "[optarg]")(change_level)
     if not is_root:
-        level.command("up", aliases=("end", "back"))(climb)
+        level.command("up", aliases=("end", "back"))(go_up)
 
 
-def show_help(shell: Shell, arguments: list[str]) -> None:
+def show_help(shell: CrmShell, arguments: list[str]) -> None:
     """tell what commands do: help [LEVEL|COMMAND] [COMMAND]"""
     level = shell.level
     for place, word in enumerate(arguments):
@@ -29,14 +29,14 @@ def show_help(shell: Shell, arguments: list[str]) -> None:
             raise CommandError(f"Undocumented topic '{word}'{inside}")
         if found is None:
             raise CommandError(f"No help found for '{word}'! 'overview' lists all help entries")
-        if isinstance(found, Command):
-            shell.console.page(command_help(level, found))
+        if isinstance(found, CrmCommand):
+            shell.console.page(format_command_help(level, found))
             return
         level = found
-    shell.console.page(level_help(level))
+    shell.console.page(format_level_help(level))
 
 
-def command_help(level: Level, command: Command) -> str:
+def format_command_help(level: CommandLevel, command: CrmCommand) -> str:
     """The help text of a command: its purpose, its usage and its aliases."""
     what, _, usage = command.help.partition(": ")
     lines = [what[:1].upper() + what[1:], "", "Usage:", f"    {usage or f'{command.name} {command.usage}'.rstrip()}"]
@@ -50,7 +50,7 @@ def command_help(level: Level, command: Command) -> str:
     return "\n".join(lines) + "\n"
 
 
-def level_help(level: Level) -> str:
+def format_level_help(level: CommandLevel) -> str:
     """The help text of a level: the levels below it and its commands."""
     title = level.help or level.name
     lines = [title[:1].upper() + title[1:], ""]
@@ -63,7 +63,7 @@ def level_help(level: Level) -> str:
     return "\n".join(lines) + "\n"
 
 
-def list_names(shell: Shell, arguments: list[str]) -> None:
+def list_names(shell: CrmShell, arguments: list[str]) -> None:
     """list the levels and commands here"""
     here = [".."] if len(shell.stack) > 1 else []
     names = sorted([*here, *shell.level.levels, *shell.level.commands])
@@ -73,25 +73,25 @@ def list_names(shell: Shell, arguments: list[str]) -> None:
         shell.console.out("".join(f"{each:<{width}} " for each in names[row::rows]))
 
 
-def leave(shell: Shell, arguments: list[str]) -> None:
+def quit_shell(shell: CrmShell, arguments: list[str]) -> None:
     """leave crm; what was changed is committed"""
-    raise Quit(shell.leave())
+    raise QuitShell(shell.leave())
 
 
-def climb(shell: Shell, arguments: list[str]) -> bool:
+def go_up(shell: CrmShell, arguments: list[str]) -> bool:
     """go to the level above"""
-    return shell.climb()
+    return shell.go_up()
 
 
-def change(shell: Shell, arguments: list[str]) -> bool:
+def change_level(shell: CrmShell, arguments: list[str]) -> bool:
     """go to another level: cd .. | cd LEVEL | cd ../LEVEL"""
     for step in (arguments[0] if arguments else "..").split("/"):
         if step == "..":
-            if not shell.climb():
+            if not shell.go_up():
                 return False
         elif step not in ("", "."):
             found = shell.level.find(step, old=shell.context.dialect.has_crmsh_2)
-            if not isinstance(found, Level):
+            if not isinstance(found, CommandLevel):
                 raise CommandError(f"{step} not found in {shell.level.name}")
             shell.enter(found)
             shell.stay()

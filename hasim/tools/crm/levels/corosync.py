@@ -3,50 +3,50 @@
 from __future__ import annotations
 
 from hasim.cib import Unsupported
-from hasim.cib.connection import NotConnected
-from hasim.tools.crm.command_tree import CommandError, Level
-from hasim.tools.crm.levels.corosync_conf import ConfigurationError, CorosyncConf, Piece
-from hasim.tools.crm.shell import Shell
+from hasim.cib.connection import NotConnectedError
+from hasim.tools.crm.command_tree import CommandError, CommandLevel
+from hasim.tools.crm.levels.corosync_conf import ConfToken, CorosyncConf, CorosyncConfError
+from hasim.tools.crm.shell import CrmShell
 
-LEVEL = Level("corosync", "the messaging layer and its configuration")
+LEVEL = CommandLevel("corosync", "the messaging layer and its configuration")
 
 PATH = "/etc/corosync/corosync.conf"
 
 
-def _path(shell: Shell) -> str:
+def _get_conf_path(shell: CrmShell) -> str:
     return shell.context.environment.get("COROSYNC_MAIN_CONFIG_FILE") or PATH
 
 
-def _text(shell: Shell) -> str:
+def _read_text(shell: CrmShell) -> str:
     try:
-        return shell.context.files.read(_path(shell))
+        return shell.context.files.read(_get_conf_path(shell))
     except OSError:
-        raise CommandError(f"[Errno 2] No such file or directory: '{_path(shell)}'") from None
+        raise CommandError(f"[Errno 2] No such file or directory: '{_get_conf_path(shell)}'") from None
 
 
-def _conf(shell: Shell) -> CorosyncConf:
+def _read_conf(shell: CrmShell) -> CorosyncConf:
     try:
-        return CorosyncConf(_text(shell))
-    except ConfigurationError as error:
+        return CorosyncConf(_read_text(shell))
+    except CorosyncConfError as error:
         raise CommandError(str(error)) from None
 
 
-def _write(shell: Shell, conf: CorosyncConf) -> None:
-    shell.context.files.write(_path(shell), conf.text())
+def _write(shell: CrmShell, conf: CorosyncConf) -> None:
+    shell.context.files.write(_get_conf_path(shell), conf.to_text())
 
 
 @LEVEL.command("show")
-def show(shell: Shell, arguments: list[str]) -> None:
+def show(shell: CrmShell, arguments: list[str]) -> None:
     """show Corosync's configuration"""
-    if not shell.context.files.exists(_path(shell)):
+    if not shell.context.files.exists(_get_conf_path(shell)):
         raise CommandError("No corosync configuration found on this node.")
-    shell.console.page(_text(shell))
+    shell.console.page(_read_text(shell))
 
 
 @LEVEL.command("status", "[status_type]")
-def status(shell: Shell, arguments: list[str]) -> bool:
+def show_status(shell: CrmShell, arguments: list[str]) -> bool:
     """show the state of the links (ring), of the quorum (quorum), or of the quorum device (qdevice, qnetd)"""
-    if shell.quietly("systemctl", "is-active", "corosync.service")[0] != 0:
+    if shell.capture("systemctl", "is-active", "corosync.service")[0] != 0:
         shell.console.error("corosync.service is not running!")
         return False
     kind = arguments[0] if arguments else "ring"
@@ -54,11 +54,11 @@ def status(shell: Shell, arguments: list[str]) -> bool:
         shell.console.error(f'Wrong type "{kind}" to query status')
         return False
     if kind in ("qdevice", "qnetd"):
-        return _device_status(shell, kind)
+        return _show_device_status(shell, kind)
     if kind == "quorum":
         _print_nodes(shell)
     program = ("corosync-cfgtool", "-s") if kind == "ring" else ("corosync-quorumtool", "-s")
-    code, text, error = shell.quietly(*program)
+    code, text, error = shell.capture(*program)
     if code != 0 and error:
         shell.console.error(error)
         return False
@@ -67,98 +67,98 @@ def status(shell: Shell, arguments: list[str]) -> bool:
     return True
 
 
-def _device_status(shell: Shell, kind: str) -> bool:
-    if "device" not in {each.path.split(".")[-1] for each in _conf(shell).pieces}:
+def _show_device_status(shell: CrmShell, kind: str) -> bool:
+    if "device" not in {each.path.split(".")[-1] for each in _read_conf(shell).pieces}:
         shell.console.error("QDevice/QNetd not configured!")
         return False
     raise Unsupported(f"crm corosync status {kind}")
 
 
-def _print_nodes(shell: Shell) -> None:
-    _, text, _ = shell.quietly("crm_node", "-l")
+def _print_nodes(shell: CrmShell) -> None:
+    _, text, _ = shell.capture("crm_node", "-l")
     if text:
         shell.console.out(text)
 
 
 @LEVEL.command("reload")
-def reload(shell: Shell, arguments: list[str]) -> bool:
+def reload(shell: CrmShell, arguments: list[str]) -> bool:
     """have Corosync read its configuration again, on all nodes"""
-    return shell.program("corosync-cfgtool", "-R") == 0
+    return shell.run_program("corosync-cfgtool", "-R") == 0
 
 
 @LEVEL.command("get", "path")
-def get(shell: Shell, arguments: list[str]) -> None:
+def get(shell: CrmShell, arguments: list[str]) -> None:
     """tell the values of a setting: get totem.token"""
-    for value in _conf(shell).values(arguments[0]):
+    for value in _read_conf(shell).get_all(arguments[0]):
         shell.console.out(value)
 
 
 @LEVEL.command("set", "path value")
-def set_value(shell: Shell, arguments: list[str]) -> None:
+def set_value(shell: CrmShell, arguments: list[str]) -> None:
     """change a setting in this node's file: set totem.token 3000"""
-    conf = _conf(shell)
+    conf = _read_conf(shell)
     try:
         conf.set(*arguments)
-    except ConfigurationError as error:
+    except CorosyncConfError as error:
         raise CommandError(str(error)) from None
     _write(shell, conf)
 
 
 @LEVEL.command("add-node", "addr [name]", aliases=("add_node",))
-def add_node(shell: Shell, arguments: list[str]) -> None:
+def add_node(shell: CrmShell, arguments: list[str]) -> None:
     """add a node to this node's file: add-node ADDRESS [NAME]"""
-    conf = _conf(shell)
+    conf = _read_conf(shell)
     address, name = arguments[0], arguments[1] if len(arguments) > 1 else ""
-    written = conf.values("nodelist.node.ring0_addr") + conf.values("nodelist.node.name")
+    written = conf.get_all("nodelist.node.ring0_addr") + conf.get_all("nodelist.node.name")
     for each in filter(None, (address, name)):
         if each in written:
             shell.console.warning(f"{each} already in corosync.conf")
             return
     for each in filter(None, (address, name)):
-        if each in _members(shell):
+        if each in _list_members(shell):
             shell.console.warning(f"{each} already in configuration")
             return
     path = "nodelist.node"
-    values = {"ring0_addr": address, "nodeid": str(_free_id(conf))} | ({"name": name} if name else {})
-    pieces = [Piece("value", f"{path}.{key}", key, value) for key, value in values.items()]
-    conf.add("nodelist", [Piece("begin", path, "node"), *pieces, Piece("end")])
-    _count_nodes(conf)
+    values = {"ring0_addr": address, "nodeid": str(_find_unused_id(conf))} | ({"name": name} if name else {})
+    pieces = [ConfToken("value", f"{path}.{key}", key, value) for key, value in values.items()]
+    conf.add("nodelist", [ConfToken("begin", path, "node"), *pieces, ConfToken("end")])
+    _update_two_node(conf)
     _write(shell, conf)
 
 
-def _members(shell: Shell) -> list[str]:
+def _list_members(shell: CrmShell) -> list[str]:
     try:
         return [node.get("uname") or "" for node in shell.context.cluster.query().nodes.all("node")]
-    except NotConnected:
+    except NotConnectedError:
         return []
 
 
-def _free_id(conf: CorosyncConf) -> int:
-    used = {int(each) for each in conf.values("nodelist.node.nodeid") if each.isdecimal()}
+def _find_unused_id(conf: CorosyncConf) -> int:
+    used = {int(each) for each in conf.get_all("nodelist.node.nodeid") if each.isdecimal()}
     return next(number for number in range(1, len(used) + 2) if number not in used)
 
 
-def _count_nodes(conf: CorosyncConf) -> None:
+def _update_two_node(conf: CorosyncConf) -> None:
     """Set quorum.two_node: 1 for exactly two nodes without a quorum device, else 0."""
-    both = conf.count("nodelist.node") == 2 and conf.values("quorum.device.model") != ["net"]
+    both = conf.count("nodelist.node") == 2 and conf.get_all("quorum.device.model") != ["net"]
     conf.set("quorum.two_node", "1" if both else "0")
 
 
 @LEVEL.command("del-node", "name", aliases=("del_node",))
-def delete_node(shell: Shell, arguments: list[str]) -> None:
+def delete_node(shell: CrmShell, arguments: list[str]) -> None:
     """take a node out of this node's file: del-node ADDRESS (with the transport udpu only)"""
-    conf = _conf(shell)
-    if conf.values("totem.transport")[:1] != ["udpu"]:
+    conf = _read_conf(shell)
+    if conf.get_all("totem.transport")[:1] != ["udpu"]:
         raise CommandError("Only support udpu transport now")
     if conf.remove_section("nodelist.node", "ring0_addr", arguments[0]):
-        _count_nodes(conf)
+        _update_two_node(conf)
         _write(shell, conf)
 
 
 @LEVEL.command("log")
-def log(shell: Shell, arguments: list[str]) -> None:
+def show_log(shell: CrmShell, arguments: list[str]) -> None:
     """show Corosync's log file"""
-    files = _conf(shell).values("logging.logfile")
+    files = _read_conf(shell).get_all("logging.logfile")
     if not files:
         raise CommandError("No corosync log file configured")
     try:
@@ -168,20 +168,20 @@ def log(shell: Shell, arguments: list[str]) -> None:
 
 
 @LEVEL.command("diff", "[nodes ...]", modelled=False)
-def diff(shell: Shell, arguments: list[str]) -> None:
+def diff(shell: CrmShell, arguments: list[str]) -> None:
     """compare the nodes' files"""
 
 
 @LEVEL.command("push", "[nodes ...]", modelled=False)
-def push(shell: Shell, arguments: list[str]) -> None:
+def push(shell: CrmShell, arguments: list[str]) -> None:
     """copy this node's file to other nodes"""
 
 
 @LEVEL.command("pull", "node", modelled=False)
-def pull(shell: Shell, arguments: list[str]) -> None:
+def pull(shell: CrmShell, arguments: list[str]) -> None:
     """copy another node's file to this node"""
 
 
 @LEVEL.command("edit", modelled=False)
-def edit(shell: Shell, arguments: list[str]) -> None:
+def edit(shell: CrmShell, arguments: list[str]) -> None:
     """edit the file in an editor, which needs a terminal"""

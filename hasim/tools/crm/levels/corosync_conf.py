@@ -14,7 +14,7 @@ _VALUE = re.compile(r"(\w+):\s*([\S ]+)")
 
 
 @dataclass(frozen=True, slots=True)
-class Piece:
+class ConfToken:
     """A comment, the beginning or end of a section, or a value; `path` is dotted, and empty for comments and ends."""
 
     kind: str
@@ -28,30 +28,30 @@ class Piece:
         ]
 
 
-class ConfigurationError(Exception):
+class CorosyncConfError(Exception):
     """The text is not a valid corosync.conf, or a change is not possible in it."""
 
 
-def _pieces(text: str) -> Iterator[Piece]:
+def _tokenize(text: str) -> Iterator[ConfToken]:
     path: list[str] = []
     text = text.lstrip()
     while text:
         if text[0] == "#":
             line, _, text = text.partition("\n")
-            yield Piece("comment", key=line)
+            yield ConfToken("comment", key=line)
         elif text[0] == "}":
             text = text[1:]
-            yield Piece("end")
+            yield ConfToken("end")
             path = path[:-1]
         elif match := _SECTION.match(text):
             path = [*path, match[1]]
             text = text[match.end() :]
-            yield Piece("begin", ".".join(path), match[1])
+            yield ConfToken("begin", ".".join(path), match[1])
         elif match := _VALUE.match(text):
             text = text[match.end() :]
-            yield Piece("value", ".".join([*path, match[1]]), match[1], match[2])
+            yield ConfToken("value", ".".join([*path, match[1]]), match[1], match[2])
         else:
-            raise ConfigurationError(f"Parse error at [..{text[:16]}..]")
+            raise CorosyncConfError(f"Parse error at [..{text[:16]}..]")
         text = text.lstrip()
 
 
@@ -59,9 +59,9 @@ class CorosyncConf:
     """One corosync.conf as a list of pieces. Raises ConfigurationError if the text cannot be parsed."""
 
     def __init__(self, text: str) -> None:
-        self.pieces = list(_pieces(text))
+        self.pieces = list(_tokenize(text))
 
-    def values(self, path: str) -> list[str]:
+    def get_all(self, path: str) -> list[str]:
         """All values with a path such as ``totem.token``."""
         return [each.value for each in self.pieces if each.kind == "value" and each.path == path]
 
@@ -69,22 +69,22 @@ class CorosyncConf:
         """The number of sections and values with this path."""
         return sum(each.path == path for each in self.pieces)
 
-    def _end(self, start: int) -> int:
+    def _find_section_end(self, start: int) -> int:
         depth = 0
         for index in range(start + 1, len(self.pieces)):
             depth += {"begin": 1, "end": -1}.get(self.pieces[index].kind, 0)
             if depth < 0:
                 return index
-        raise ConfigurationError(f"Unterminated section at {start}")
+        raise CorosyncConfError(f"Unterminated section at {start}")
 
     def _find(self, path: str, start: int = 0) -> int:
         return next((index for index in range(start, len(self.pieces)) if self.pieces[index].path == path), -1)
 
-    def add(self, path: str, pieces: list[Piece]) -> None:
+    def add(self, path: str, pieces: list[ConfToken]) -> None:
         """Insert pieces at the end of the first section with this path; does nothing if there is none."""
         start = self._find(path)
         if start >= 0:
-            end = self._end(start)
+            end = self._find_section_end(start)
             self.pieces[end:end] = pieces
 
     def set(self, path: str, value: str) -> None:
@@ -92,28 +92,28 @@ class CorosyncConf:
         index = self._find(path)
         if index < 0:
             section, _, key = path.rpartition(".")
-            pieces = [Piece("value", path, key, value)]
+            pieces = [ConfToken("value", path, key, value)]
             if section:
                 self.add(section, pieces)
             else:
                 self.pieces += pieces
             return
         if self.pieces[index].kind != "value":
-            raise ConfigurationError(f"{path} is not a value")
+            raise CorosyncConfError(f"{path} is not a value")
         self.pieces[index] = replace(self.pieces[index], value=value)
 
     def remove_section(self, path: str, key: str, value: str) -> bool:
         """Remove the first section with this path in which `key` has this value; False if there is none."""
         start = self._find(path)
         while start >= 0:
-            end = self._end(start)
+            end = self._find_section_end(start)
             if any(each.path == f"{path}.{key}" and each.value == value for each in self.pieces[start:end]):
                 del self.pieces[start : end + 1]
                 return True
             start = self._find(path, end + 1)
         return False
 
-    def text(self) -> str:
+    def to_text(self) -> str:
         """The text of the file."""
         parts: list[str] = []
         depth = 0

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from hasim.cib import Unsupported
-from hasim.linux.programs.command import UsageFault, getopt
-from hasim.pacemaker.corosync.conf import ConfError, understand
-from hasim.pacemaker.sbd.disk import Times
+from hasim.linux.programs.command import CommandUsageError, getopt
+from hasim.pacemaker.corosync.conf import ConfError, read_conf
+from hasim.pacemaker.sbd.disk import SbdTimeouts
 from hasim.pacemaker.sbd.state import PATH
 from hasim.tools.crm.command_tree import CommandError
-from hasim.tools.crm.shell import Shell
+from hasim.tools.crm.shell import CrmShell
 
 DEVICE, AGENT = "stonith-sbd", "stonith:external/sbd"
 FEWEST_DISKLESS = 3
@@ -21,72 +21,74 @@ DELAY_MAX, USUAL_TIMEOUT = 30, 60
 """The pcmk_delay_max for two nodes, and the least stonith-timeout, both in seconds."""
 
 
-def init(shell: Shell, arguments: list[str]) -> bool:
+def init(shell: CrmShell, arguments: list[str]) -> bool:
     """make a cluster of this node, or add sbd to the one it is in"""
     if arguments[:1] != ["sbd"] or shell.context.dialect.has_early_daemons:
         raise Unsupported(f"crm cluster init {' '.join(arguments[:1])}".rstrip())
     try:
         given = getopt("crm cluster init", arguments[1:], "s:S", ("sbd-device=", "enable-sbd"), idle="y yes q quiet")
-    except UsageFault as fault:
+    except CommandUsageError as fault:
         raise CommandError(str(fault)) from fault
-    disks = [path for text in (*given.values("s"), *given.values("sbd-device")) for path in text.split(";") if path]
+    disks = [path for text in (*given.get_all("s"), *given.get_all("sbd-device")) for path in text.split(";") if path]
     diskless = given.has("S", "enable-sbd")
     if disks and diskless:
         raise CommandError("Can't use -s and -S options together")
     if not disks and not diskless:
         raise CommandError("Stage sbd should specify sbd device by -s or diskless sbd by -S option")
-    if shell.quietly("systemctl", "is-active", "sbd")[0] == 0:
+    if shell.capture("systemctl", "is-active", "sbd")[0] == 0:
         raise CommandError("Cannot configure stage sbd: sbd.service already running!")
-    nodes = _nodes(shell)
-    _watchdogs(shell, nodes)
+    nodes = _list_nodes(shell)
+    _ensure_watchdogs(shell, nodes)
     if diskless and len(nodes) < FEWEST_DISKLESS:
         shell.console.warning(WARN_DISKLESS)
     _prepare(shell, disks, nodes)
     return _configure(shell, disks, nodes)
 
 
-def _nodes(shell: Shell) -> list[str]:
+def _list_nodes(shell: CrmShell) -> list[str]:
     """The names of the cluster's nodes; CommandError if the cluster does not run here."""
-    found = shell.cib()
+    found = shell.query_cib()
     if found is None:
         raise CommandError("Cluster is inactive - can't run sbd stage")
     return [node.get("uname") or "" for node in found.nodes.all("node")]
 
 
-def _on(shell: Shell, node: str, line: str) -> tuple[int, str]:
+def _run_on(shell: CrmShell, node: str, line: str) -> tuple[int, str]:
     """Run a line on a node of the cluster; return its exit status and output."""
     words = ("sh", "-c", line) if node == shell.context.node else ("ssh", node, line)
-    status, out, err = shell.quietly(*words)
+    status, out, err = shell.capture(*words)
     return status, out + err
 
 
-def _watchdogs(shell: Shell, nodes: list[str]) -> None:
+def _ensure_watchdogs(shell: CrmShell, nodes: list[str]) -> None:
     """Load softdog on this node if it has no watchdog. The other nodes need one already."""
     own = shell.context.node
-    lacking = [node for node in nodes if _on(shell, node, "test -c /dev/watchdog")[0]]
+    lacking = [node for node in nodes if _run_on(shell, node, "test -c /dev/watchdog")[0]]
     if others := [node for node in lacking if node != own]:
         raise Unsupported(f"crm cluster init sbd without a watchdog on {', '.join(others)}; load softdog there first")
     if lacking:
-        _on(shell, own, "echo softdog > /etc/modules-load.d/watchdog.conf; modprobe softdog")
+        _run_on(shell, own, "echo softdog > /etc/modules-load.d/watchdog.conf; modprobe softdog")
 
 
-def _prepare(shell: Shell, disks: list[str], nodes: list[str]) -> None:
+def _prepare(shell: CrmShell, disks: list[str], nodes: list[str]) -> None:
     """Initialise the disks, write the settings to all nodes, and enable sbd there."""
     shell.console.info("Initializing SBD" if disks else "Configuring diskless SBD")
-    times = Times()
+    times = SbdTimeouts()
     for path in disks:
-        code, _, text = shell.quietly("sbd", "-4", str(times.msgwait), "-1", str(times.watchdog), "-d", path, "create")
+        code, _, text = shell.capture("sbd", "-4", str(times.msgwait), "-1", str(times.watchdog), "-d", path, "create")
         if code:
             raise CommandError(f"Failed to initialize SBD device {path}: {text.strip()}")
     for node in nodes:
         settings = f'SBD_DEVICE="{";".join(disks)}"'
-        _on(shell, node, f"sed -i /^SBD_DEVICE=/d {PATH}; echo '{settings}' >> {PATH}; systemctl enable sbd.service")
+        _run_on(
+            shell, node, f"sed -i /^SBD_DEVICE=/d {PATH}; echo '{settings}' >> {PATH}; systemctl enable sbd.service"
+        )
 
 
-def _configure(shell: Shell, disks: list[str], nodes: list[str]) -> bool:
+def _configure(shell: CrmShell, disks: list[str], nodes: list[str]) -> bool:
     """Restart the cluster unless a resource runs, and configure the device or the property."""
-    busy = "No active resources" not in shell.quietly("crm_mon", "-1")[1]
-    properties = f"stonith-enabled=true stonith-watchdog-timeout=-1 stonith-timeout={_timeout(shell, disks, nodes)}"
+    busy = "No active resources" not in shell.capture("crm_mon", "-1")[1]
+    properties = f"stonith-enabled=true stonith-watchdog-timeout=-1 stonith-timeout={_compute_stonith_timeout(shell, disks, nodes)}"
     if busy:
         shell.console.warning(WARN_RESTART)
         if not disks:
@@ -95,25 +97,25 @@ def _configure(shell: Shell, disks: list[str], nodes: list[str]) -> bool:
     else:
         shell.console.info("Restarting cluster service")
         for node in nodes:
-            _on(shell, node, "crm cluster restart")
+            _run_on(shell, node, "crm cluster restart")
         for node in nodes:
-            _on(shell, node, "crm cluster wait_for_startup 60")
+            _run_on(shell, node, "crm cluster wait_for_startup 60")
     if disks:
         delay = f"params pcmk_delay_max={DELAY_MAX}s" if len(nodes) == 2 else ""
         properties = properties.replace("stonith-watchdog-timeout=-1 ", "")
-        _on(shell, shell.context.node, f"crm configure primitive {DEVICE} {AGENT} {delay}")
-    code, text = _on(shell, shell.context.node, f"crm configure property {properties}")
+        _run_on(shell, shell.context.node, f"crm configure primitive {DEVICE} {AGENT} {delay}")
+    code, text = _run_on(shell, shell.context.node, f"crm configure property {properties}")
     if code:
         raise CommandError(text.strip())
     return True
 
 
-def _timeout(shell: Shell, disks: list[str], nodes: list[str]) -> int:
+def _compute_stonith_timeout(shell: CrmShell, disks: list[str], nodes: list[str]) -> int:
     """The stonith-timeout that crmsh calculates from the times of sbd and of Corosync."""
-    times = Times()
+    times = SbdTimeouts()
     needed = (DELAY_MAX if len(nodes) == 2 else 0) + times.msgwait if disks else 2 * times.watchdog
     try:
-        token = understand(shell.context.files.read("/etc/corosync/corosync.conf"), shell.context.dialect).token
+        token = read_conf(shell.context.files.read("/etc/corosync/corosync.conf"), shell.context.dialect).token
     except (OSError, ConfError):
         token = 1000
     return max(needed * 12 // 10, USUAL_TIMEOUT) + int(token * 2.2) // 1000

@@ -2,39 +2,45 @@
 
 from __future__ import annotations
 
-from hasim.tools.crm.command_tree import CommandError, Function, Level
+from hasim.tools.crm.command_tree import CommandError, CommandLevel, Function
 from hasim.tools.crm.configure.commit import store
-from hasim.tools.crm.shell import Shell
+from hasim.tools.crm.shell import CrmShell
 from hasim.tools.crmsh.create import create
 
-LEVEL = Level("maintenance", "leave resources alone, and act on them by hand", needs_cib=True)
+LEVEL = CommandLevel("maintenance", "leave resources alone, and act on them by hand", needs_cib=True)
 
 
-def _switch(value: str) -> Function:
-    def run(shell: Shell, arguments: list[str]) -> bool:
+def _register_switch(value: str) -> Function:
+    def run(shell: CrmShell, arguments: list[str]) -> bool:
         if arguments:
-            return shell.program("crm_resource", "-r", arguments[0], "--meta", "-p", "maintenance", "-v", value) == 0
-        draft = shell.draft()
+            return (
+                shell.run_program("crm_resource", "-r", arguments[0], "--meta", "-p", "maintenance", "-v", value) == 0
+            )
+        draft = shell.get_draft()
         if draft is None:
             return False
         create(draft, ["property", f"maintenance-mode={value}"])
-        shell.tell(draft.messages)
+        shell.flush_messages(draft.messages)
         return store(shell, draft)
 
     return run
 
 
-LEVEL.command("on", "[resource]", help="leave a resource alone, or all of them: on [RESOURCE]")(_switch("true"))
-LEVEL.command("off", "[resource]", help="look after a resource again, or after all: off [RESOURCE]")(_switch("false"))
+LEVEL.command("on", "[resource]", help="leave a resource alone, or all of them: on [RESOURCE]")(
+    _register_switch("true")
+)
+LEVEL.command("off", "[resource]", help="look after a resource again, or after all: off [RESOURCE]")(
+    _register_switch("false")
+)
 
 
 @LEVEL.command("action", "resource action [ssh]")
-def action(shell: Shell, arguments: list[str]) -> bool:
+def run_action(shell: CrmShell, arguments: list[str]) -> bool:
     """run an agent's action by hand while its resource is in maintenance: action RESOURCE ACTION [ssh]"""
     from hasim.cib import Unsupported
     from hasim.tools.crmsh.object_kinds import RESOURCE_TAGS
 
-    draft = shell.draft()
+    draft = shell.get_draft()
     item = draft.inventory.find(arguments[0]) if draft is not None else None
     if draft is None or item is None:
         raise CommandError(f"Resource not found: {arguments[0]}")
@@ -42,7 +48,7 @@ def action(shell: Shell, arguments: list[str]) -> bool:
         raise CommandError(f"Not a resource: {arguments[0]}")
     pairs = [pair for each in item.element.all("meta_attributes") for pair in each.all("nvpair")]
     values = [pair.get("value") for pair in pairs if pair.get("name") == "maintenance"]
-    everything = draft.inventory.property("maintenance-mode") == "true"
+    everything = draft.inventory.get_property("maintenance-mode") == "true"
     if not shell.preferences.force and not everything and (not values or any(each != "true" for each in values)):
         raise CommandError("Not in maintenance mode.")
     if len(arguments) > 2 and arguments[2] != "ssh":

@@ -5,23 +5,23 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Cib, Element
-from hasim.cib.connection import NotConnected
+from hasim.cib.connection import NotConnectedError
 from hasim.linux.programs.registry import lookup
 from hasim.tools.crm.attribute_commands import manage_attribute
-from hasim.tools.crm.command_tree import CommandError, Level
+from hasim.tools.crm.command_tree import CommandError, CommandLevel
 from hasim.tools.crm.configure.commit import store
-from hasim.tools.crm.name_validation import is_our_node, node_id_of, sane
-from hasim.tools.crm.shell import Shell
-from hasim.tools.crmsh.formatter.clauses import Setting, pair
-from hasim.tools.crmsh.ids import new_id
+from hasim.tools.crm.name_validation import get_node_id, is_known_node, validate_names
+from hasim.tools.crm.shell import CrmShell
+from hasim.tools.crmsh.formatter.clauses import FormatContext, format_nvpair
+from hasim.tools.crmsh.ids import make_id
 
-LEVEL = Level("node", "nodes: standby, online, maintenance, attributes")
+LEVEL = CommandLevel("node", "nodes: standby, online, maintenance, attributes")
 
 
 @LEVEL.command("show", "[node]", aliases=("list",))
-def show(shell: Shell, arguments: list[str]) -> bool:
+def show(shell: CrmShell, arguments: list[str]) -> bool:
     """show nodes and their attributes"""
-    cib = shell.cib()
+    cib = shell.query_cib()
     if cib is None:
         return False
     nodes = {node.get("uname") or "": node for node in reversed(cib.nodes.all("node"))}
@@ -34,7 +34,7 @@ def show(shell: Shell, arguments: list[str]) -> bool:
     return True
 
 
-def _print_node(shell: Shell, element: Element, offline: bool) -> None:
+def _print_node(shell: CrmShell, element: Element, offline: bool) -> None:
     name, id_ = element.get("uname") or "", element.id
     label = name if name == id_ else f"{name}({id_})"
     shell.console.out(f"{label}: {element.get('type') or 'member'}{'(offline)' if offline else ''}")
@@ -42,10 +42,10 @@ def _print_node(shell: Shell, element: Element, offline: bool) -> None:
         if other not in ("type", "uname", "id"):
             shell.console.out(f"\t{other}: {value}")
     for attributes in element.all("instance_attributes"):
-        shell.console.out("\t" + " ".join(pair(each, Setting()) for each in attributes.all("nvpair")))
+        shell.console.out("\t" + " ".join(format_nvpair(each, FormatContext()) for each in attributes.all("nvpair")))
 
 
-def _chosen(shell: Shell, arguments: list[str]) -> list[str]:
+def _select_nodes(shell: CrmShell, arguments: list[str]) -> list[str]:
     """The reachable ones of the named nodes, of all nodes (--all), or this node. CommandError for an unknown name."""
     everyone = "--all" in arguments
     names = [each for each in arguments if each != "--all"]
@@ -53,7 +53,7 @@ def _chosen(shell: Shell, arguments: list[str]) -> list[str]:
         raise CommandError("Should either use --all or specific node(s)")
     if not everyone and not names:
         return [shell.context.node or "localhost"]
-    known = _members(shell)
+    known = _list_members(shell)
     if not known:
         raise CommandError("Cannot get the node list from cluster")
     for name in names:
@@ -61,17 +61,17 @@ def _chosen(shell: Shell, arguments: list[str]) -> list[str]:
             raise CommandError(f'Node "{name}" is not a cluster node')
     chosen = known if everyone else names
     for name in chosen:  # as in crm, which removes from the list while iterating over it
-        problem = _unreachable(shell, name)
+        problem = _check_reachable(shell, name)
         if problem:
             shell.console.warning(problem)
             chosen.remove(name)
     return chosen
 
 
-def _members(shell: Shell) -> list[str]:
+def _list_members(shell: CrmShell) -> list[str]:
     try:
         cib = shell.context.cluster.query()
-    except NotConnected:
+    except NotConnectedError:
         return []
     served = {
         primitive.id
@@ -88,26 +88,26 @@ def _members(shell: Shell) -> list[str]:
     ]
 
 
-def _unreachable(shell: Shell, name: str) -> str:
+def _check_reachable(shell: CrmShell, name: str) -> str:
     """The warning about a node that does not answer a ping, or an empty text. On a CIB file no node can be reached."""
     if not shell.context.cluster.live or lookup("ping") is None:
         error = "" if shell.context.cluster.live else f"ping: {name}: Name or service not known"
         return f'host "{name}" is unreachable: {error}' if error else ""
-    status, _, error = shell.quietly("ping", "-c", "1", name)
+    status, _, error = shell.capture("ping", "-c", "1", name)
     return f'host "{name}" is unreachable: {error.strip()}' if status else ""
 
 
 @LEVEL.command("standby", "[args ...]", waits=True)
-def standby(shell: Shell, arguments: list[str]) -> bool | None:
+def set_standby(shell: CrmShell, arguments: list[str]) -> bool | None:
     """let no resources run on a node: standby [--all|NODE...] [reboot|forever]"""
     words = list(arguments)
     lifetime = words.pop() if words and words[-1] in ("reboot", "forever") else "forever"
     if shell.context.dialect.has_crmsh_2:
-        return _standby_old(shell, words, lifetime)
-    nodes = _chosen(shell, words)
+        return _set_standby_legacy(shell, words, lifetime)
+    nodes = _select_nodes(shell, words)
     if not nodes:
         return None
-    if not _store(shell, lambda cib: _with_standby(cib, nodes, lifetime == "reboot")):
+    if not _store(shell, lambda cib: _apply_standby(cib, nodes, lifetime == "reboot")):
         return False
     for name in nodes:
         shell.console.info(f"standby node {name}")
@@ -115,93 +115,93 @@ def standby(shell: Shell, arguments: list[str]) -> bool | None:
 
 
 @LEVEL.command("online", "[args ...]", waits=True)
-def online(shell: Shell, arguments: list[str]) -> bool | None:
+def set_online(shell: CrmShell, arguments: list[str]) -> bool | None:
     """let resources run on a node again: online [--all|NODE...]"""
     if shell.context.dialect.has_crmsh_2:
         node = arguments[0] if arguments else shell.context.node
         if not _is_known(shell, node):
             return False
-        return shell.program("crm_attribute", "-t", "nodes", "-N", node, "-n", "standby", "-v", "off") == 0
-    nodes = _chosen(shell, list(arguments))
+        return shell.run_program("crm_attribute", "-t", "nodes", "-N", node, "-n", "standby", "-v", "off") == 0
+    nodes = _select_nodes(shell, list(arguments))
     if not nodes:
         return None
-    ids = [node_id_of(shell, name) or "None" for name in nodes]
-    if not _store(shell, lambda cib: _with_online(cib, ids)):
+    ids = [get_node_id(shell, name) or "None" for name in nodes]
+    if not _store(shell, lambda cib: _apply_online(cib, ids)):
         return False
     for name in nodes:
         shell.console.info(f"online node {name}")
     return None
 
 
-def _is_known(shell: Shell, node: str) -> bool:
-    if not is_our_node(shell, node):
+def _is_known(shell: CrmShell, node: str) -> bool:
+    if not is_known_node(shell, node):
         shell.console.error(f"{shell.qualified_name}: Not our node: {node}")
         return False
     return True
 
 
-def _standby_old(shell: Shell, words: list[str], lifetime: str) -> bool:
+def _set_standby_legacy(shell: CrmShell, words: list[str], lifetime: str) -> bool:
     node = words[0] if words else shell.context.node
     if not _is_known(shell, node):
         return False
     section = "status" if lifetime == "reboot" else "nodes"
-    return shell.program("crm_attribute", "-t", section, "-N", node, "-n", "standby", "-v", "on") == 0
+    return shell.run_program("crm_attribute", "-t", section, "-N", node, "-n", "standby", "-v", "on") == 0
 
 
-def _store(shell: Shell, change: Callable[[Cib], Cib]) -> bool:
-    cib = shell.cib()
+def _store(shell: CrmShell, change: Callable[[Cib], Cib]) -> bool:
+    cib = shell.query_cib()
     if cib is None:
         return False
     shell.context.cluster.replace(change(cib), client="cibadmin")
     return True
 
 
-def _with_standby(cib: Cib, nodes: list[str], reboot: bool) -> Cib:
+def _apply_standby(cib: Cib, nodes: list[str], reboot: bool) -> Cib:
     ids = [node.id for node in cib.nodes.all("node") if node.get("uname") in nodes]
     used = {element.id for element in cib.root.walk() if element.id}
     own, other = ("status", "nodes") if reboot else ("nodes", "status")
     for id_ in ids:
-        cib = _edit_sets(cib, other, id_, _without_standby)
-        cib = _edit_entry(cib, own, id_, lambda entry: _entry_on_standby(entry, reboot, used))
+        cib = _edit_sets(cib, other, id_, _remove_standby)
+        cib = _edit_entry(cib, own, id_, lambda entry: _set_entry_standby(entry, reboot, used))
     return cib
 
 
-def _entry_on_standby(entry: Element, reboot: bool, used: set[str]) -> Element:
+def _set_entry_standby(entry: Element, reboot: bool, used: set[str]) -> Element:
     """A node entry (with `reboot` a node_state) with the attribute standby set to on."""
     if reboot:
         found = entry.first("transient_attributes")
         holder = found or Element(
-            "transient_attributes", {"id": new_id(Element("transient_attributes"), entry.id, used)}
+            "transient_attributes", {"id": make_id(Element("transient_attributes"), entry.id, used)}
         )
-        changed = _entry_on_standby(holder, False, used)
-        return _put(entry, found, changed)
+        changed = _set_entry_standby(holder, False, used)
+        return _put_child(entry, found, changed)
     found = entry.first("instance_attributes")
-    own = found or Element("instance_attributes", {"id": new_id(Element("instance_attributes"), entry.id, used)})
-    return _put(entry, found, _standby_on(own, used))
+    own = found or Element("instance_attributes", {"id": make_id(Element("instance_attributes"), entry.id, used)})
+    return _put_child(entry, found, _turn_standby_on(own, used))
 
 
-def _put(parent: Element, old: Element | None, new: Element) -> Element:
+def _put_child(parent: Element, old: Element | None, new: Element) -> Element:
     if old is None:
         return parent.with_child(new)
     return parent.with_children([new if child is old else child for child in parent.children])
 
 
-def _standby_on(attributes: Element, used: set[str]) -> Element:
+def _turn_standby_on(attributes: Element, used: set[str]) -> Element:
     for each in attributes.all("nvpair"):
         if each.get("name") == "standby":
-            return _put(attributes, each, each.with_attributes({"value": "on"}))
-    id_ = new_id(Element("nvpair", {"name": "standby"}), attributes.id, used)
+            return _put_child(attributes, each, each.with_attributes({"value": "on"}))
+    id_ = make_id(Element("nvpair", {"name": "standby"}), attributes.id, used)
     return attributes.with_child(Element("nvpair", {"id": id_, "name": "standby", "value": "on"}))
 
 
-def _with_online(cib: Cib, ids: list[str]) -> Cib:
+def _apply_online(cib: Cib, ids: list[str]) -> Cib:
     for id_ in ids:
         for section in ("nodes", "status"):
-            cib = _edit_sets(cib, section, id_, _standby_off)
+            cib = _edit_sets(cib, section, id_, _turn_standby_off)
     return cib
 
 
-def _standby_off(attributes: Element) -> Element:
+def _turn_standby_off(attributes: Element) -> Element:
     return attributes.with_children(
         [
             child.with_attributes({"value": "off"}) if child.get("name") == "standby" else child
@@ -210,7 +210,7 @@ def _standby_off(attributes: Element) -> Element:
     )
 
 
-def _without_standby(attributes: Element) -> Element:
+def _remove_standby(attributes: Element) -> Element:
     return attributes.with_children([child for child in attributes.children if child.get("name") != "standby"])
 
 
@@ -236,48 +236,48 @@ def _edit_sets(cib: Cib, section: str, id_: str, change: Callable[[Element], Ele
 
 
 @LEVEL.command("maintenance", "[node]", waits=True)
-def maintenance(shell: Shell, arguments: list[str]) -> bool:
+def set_maintenance(shell: CrmShell, arguments: list[str]) -> bool:
     """leave a node's resources alone"""
     name = arguments[0] if arguments else shell.context.node
-    if not sane(shell, name):
+    if not validate_names(shell, name):
         return False
-    draft = shell.draft()
+    draft = shell.get_draft()
     if draft is None:
         return False
-    item = draft.inventory.node(name)
+    item = draft.inventory.find_node(name)
     if item is None:
         shell.console.error("CIB is not valid!")
         shell.console.error(f"Failed to update node attributes for {name}")
         return False
-    used = draft.inventory.ids()
+    used = draft.inventory.copy_ids()
     found = item.element.first("instance_attributes")
     own = found or Element("instance_attributes", {"id": f"nodes-{item.element.id}"})
     present = next((each for each in own.all("nvpair") if each.get("name") == "maintenance"), None)
     if present is not None:
-        changed = _put(own, present, present.with_attributes({"value": "true"}))
+        changed = _put_child(own, present, present.with_attributes({"value": "true"}))
     else:
-        id_ = new_id(Element("nvpair", {"name": "maintenance"}), own.id, used)
+        id_ = make_id(Element("nvpair", {"name": "maintenance"}), own.id, used)
         changed = own.with_child(Element("nvpair", {"id": id_, "name": "maintenance", "value": "true"}))
-    draft.replace(item, _put(item.element, found, changed))
+    draft.replace(item, _put_child(item.element, found, changed))
     stored = store(shell, draft)
-    shell.forget()
+    shell.discard_draft()
     return stored
 
 
 @LEVEL.command("ready", "[node]", waits=True)
-def ready(shell: Shell, arguments: list[str]) -> bool:
+def set_ready(shell: CrmShell, arguments: list[str]) -> bool:
     """look after a node's resources again"""
     name = arguments[0] if arguments else shell.context.node
-    if not sane(shell, name):
+    if not validate_names(shell, name):
         return False
-    return shell.program("crm_attribute", "-t", "nodes", "-N", name, "-n", "maintenance", "-v", "off") == 0
+    return shell.run_program("crm_attribute", "-t", "nodes", "-N", name, "-n", "maintenance", "-v", "off") == 0
 
 
 @LEVEL.command("fence", "node", waits=True)
-def fence(shell: Shell, arguments: list[str]) -> bool:
+def fence(shell: CrmShell, arguments: list[str]) -> bool:
     """have a node fenced"""
     name = arguments[0]
-    if not sane(shell, name):
+    if not validate_names(shell, name):
         return False
     question = (
         f"Fencing {name} will shut down the node and migrate any resources that are running on it! "
@@ -285,40 +285,40 @@ def fence(shell: Shell, arguments: list[str]) -> bool:
     )
     if not shell.preferences.force and not shell.confirm(question):
         return False
-    return shell.program("crm_attribute", "-t", "status", "-N", name, "-n", "terminate", "-v", "true") == 0
+    return shell.run_program("crm_attribute", "-t", "status", "-N", name, "-n", "terminate", "-v", "true") == 0
 
 
 @LEVEL.command("clearstate", "[node]", waits=True)
-def clear_state(shell: Shell, arguments: list[str]) -> bool:
+def clear_state(shell: CrmShell, arguments: list[str]) -> bool:
     """forget the state of a node that is down"""
     name = arguments[0] if arguments else shell.context.node
     question = f"Do you really want to drop state for node {name}?"
-    if not sane(shell, name) or not (shell.preferences.force or shell.confirm(question)):
+    if not validate_names(shell, name) or not (shell.preferences.force or shell.confirm(question)):
         return False
-    cib = shell.cib()
+    cib = shell.query_cib()
     if cib is None:
         return False
     state = next((each for each in cib.status.all("node_state") if each.get("uname") == name), None)
     if state is not None and state.get("crmd") == "online":
-        return shell.program("crm_resource", "--cleanup", "--node", name) == 0
+        return shell.run_program("crm_resource", "--cleanup", "--node", name) == 0
     if state is not None and state.get("in_ccm") == "true":
         shell.console.warning(
             f"Node is offline according to Pacemaker, but online according to corosync. First shut down node '{name}'"
         )
         return False
-    return shell.program("stonith_admin", "--confirm", name) == 0
+    return shell.run_program("stonith_admin", "--confirm", name) == 0
 
 
 @LEVEL.command("delete", "node")
-def delete(shell: Shell, arguments: list[str]) -> bool:
+def delete(shell: CrmShell, arguments: list[str]) -> bool:
     """take a node out of the cluster for good"""
     name = arguments[0]
-    if not sane(shell, name):
+    if not validate_names(shell, name):
         return False
-    if not is_our_node(shell, name):
+    if not is_known_node(shell, name):
         shell.console.error(f"node {name} not found in the CIB")
         return False
-    status, text, _ = shell.quietly("crm_node", "-p")
+    status, text, _ = shell.capture("crm_node", "-p")
     problem = ""
     if not text:
         problem = f"crm_node -p could not list any nodes (rc={status})"
@@ -329,42 +329,42 @@ def delete(shell: Shell, arguments: list[str]) -> bool:
         if not shell.preferences.force:
             return False
         shell.console.info(f"proceeding with node {name} removal")
-    shell.program("crm_node", "--force", "-R", name)
+    shell.run_program("crm_node", "--force", "-R", name)
     for section, tag in (("nodes", "node"), ("status", "node_state")):
-        shell.program("cibadmin", "-D", "-o", section, "-X", f'<{tag} uname="{name}"/>')
+        shell.run_program("cibadmin", "-D", "-o", section, "-X", f'<{tag} uname="{name}"/>')
     shell.console.info(f"node {name} deleted")
     return True
 
 
-def _attributes(command: str, what: str, *flags: str) -> None:
+def _register_attribute_command(command: str, what: str, *flags: str) -> None:
     base = [*flags, "-N", "{0}", "-n", "{1}"]
     options = {"set": [*base, "-v", "{2}"], "delete": ["-D", *base], "show": ["-G", *base]}
 
-    def run(shell: Shell, arguments: list[str]) -> bool:
+    def run(shell: CrmShell, arguments: list[str]) -> bool:
         return manage_attribute(shell, command, arguments, options, program="crm_attribute")
 
     text = f"set, delete or show {what}: {command} NODE {{set|delete|show}} NAME [VALUE]"
     LEVEL.command(command, "node cmd attr [value]", waits=True, help=text)(run)
 
 
-_attributes("attribute", "an attribute of a node", "-t", "nodes")
-_attributes("utilization", "what a node has to offer", "-z", "-t", "nodes")
-_attributes("status-attr", "an attribute that a node keeps until it restarts", "-t", "status")
+_register_attribute_command("attribute", "an attribute of a node", "-t", "nodes")
+_register_attribute_command("utilization", "what a node has to offer", "-z", "-t", "nodes")
+_register_attribute_command("status-attr", "an attribute that a node keeps until it restarts", "-t", "status")
 
 
 @LEVEL.command("server", "[nodes ...]")
-def server(shell: Shell, arguments: list[str]) -> bool:
+def show_server(shell: CrmShell, arguments: list[str]) -> bool:
     """tell the nodes' names, of remote nodes their addresses"""
-    cib = shell.cib()
+    cib = shell.query_cib()
     if cib is None:
         return False
     for node in cib.nodes.all("node") if not arguments else ():  # crm 4.4.1 finds none of the nodes that are named
         name = node.get("uname") or node.id
-        shell.console.out((_address(cib, name) if node.get("type") == "remote" else "") or name)
+        shell.console.out((_get_address(cib, name) if node.get("type") == "remote" else "") or name)
     return True
 
 
-def _address(cib: Cib, remote: str) -> str:
+def _get_address(cib: Cib, remote: str) -> str:
     for each in cib.resources.walk():
         if each.tag == "primitive" and each.id == remote:
             pairs = [pair for attributes in each.all("instance_attributes") for pair in attributes.all("nvpair")]

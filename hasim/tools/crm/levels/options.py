@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from hasim.tools.crm.command_tree import CommandError, Function, Level
+from hasim.tools.crm.command_tree import CommandError, CommandLevel, Function
 from hasim.tools.crm.preferences import GIVEN, KNOWN
-from hasim.tools.crm.shell import Shell
+from hasim.tools.crm.shell import CrmShell
 
-LEVEL = Level("options", "preferences of crm itself")
+LEVEL = CommandLevel("options", "preferences of crm itself")
 
 _SHORT = {
     "editor": ("program", "core.editor", "name the editor for `edit`"),
@@ -24,14 +24,14 @@ _SHORT = {
 """Commands that set one preference: the usage, the preference and the help text of each."""
 
 
-def _set(shell: Shell, name: str, value: str) -> None:
+def _set(shell: CrmShell, name: str, value: str) -> None:
     problem = shell.preferences.set(name, value)
     if problem:
         raise CommandError(problem)
 
 
 @LEVEL.command("set", "option value")
-def set_option(shell: Shell, arguments: list[str]) -> None:
+def set_option(shell: CrmShell, arguments: list[str]) -> None:
     """set a preference: set SECTION.NAME VALUE"""
     name, value = arguments
     if name.count(".") != 1:
@@ -39,8 +39,8 @@ def set_option(shell: Shell, arguments: list[str]) -> None:
     _set(shell, name, value)
 
 
-def _setter(name: str) -> Function:
-    def run(shell: Shell, arguments: list[str]) -> None:
+def _register_setter(name: str) -> Function:
+    def run(shell: CrmShell, arguments: list[str]) -> None:
         _set(shell, name, arguments[0] if arguments else "")
 
     return run
@@ -48,16 +48,16 @@ def _setter(name: str) -> Function:
 
 for _name, (_usage, _preference, _help) in _SHORT.items():
     _aliases = (_name.replace("-", "_"),) if "-" in _name else ()
-    LEVEL.command(_name, _usage, aliases=_aliases, help=_help)(_setter(_preference))
+    LEVEL.command(_name, _usage, aliases=_aliases, help=_help)(_register_setter(_preference))
 
 
 @LEVEL.command("colorscheme", "colors")
-def colour_scheme(shell: Shell, arguments: list[str]) -> None:
+def set_colour_scheme(shell: CrmShell, arguments: list[str]) -> None:
     """name the colours of output; it changes nothing"""
 
 
 @LEVEL.command("show", "[option]", aliases=("list",))
-def show(shell: Shell, arguments: list[str]) -> None:
+def show(shell: CrmShell, arguments: list[str]) -> None:
     """show the preferences that are set, with an argument all whose names begin or end so: show [all|NAME]"""
     preferences = shell.preferences
     if not arguments:
@@ -66,16 +66,16 @@ def show(shell: Shell, arguments: list[str]) -> None:
         names = list(KNOWN)
     else:
         names = [name for name in KNOWN if name.startswith(arguments[0]) or name.endswith(arguments[0])]
-    text = "".join(f"{name} = {preferences.value(name)}\n" for name in names)
+    text = "".join(f"{name} = {preferences.get(name)}\n" for name in names)
     shell.console.page(text)
 
 
 @LEVEL.command("save")
-def save(shell: Shell, arguments: list[str]) -> None:
+def save(shell: CrmShell, arguments: list[str]) -> None:
     """keep the preferences for later runs, which is not done here"""
 
 
 @LEVEL.command("reset")
-def reset(shell: Shell, arguments: list[str]) -> None:
+def reset(shell: CrmShell, arguments: list[str]) -> None:
     """forget all preferences that were set"""
     shell.preferences.values = dict(GIVEN)

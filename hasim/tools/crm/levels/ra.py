@@ -2,55 +2,55 @@
 
 from __future__ import annotations
 
-from hasim.tools.crm.columns import in_columns
-from hasim.tools.crm.command_tree import CommandError, Level
-from hasim.tools.crm.shell import Shell
-from hasim.tools.crmsh.agents import Agent, agent, agent_names, providers
+from hasim.tools.crm.columns import format_columns
+from hasim.tools.crm.command_tree import CommandError, CommandLevel
+from hasim.tools.crm.shell import CrmShell
+from hasim.tools.crmsh.agents import AgentMetadata, find_providers, get_agent, list_agent_names
 
-LEVEL = Level("ra", "resource agents: which there are, what they take")
+LEVEL = CommandLevel("ra", "resource agents: which there are, what they take")
 
 _NOT_SHOWN = ("meta-data", "validate-all", "status", "notify")
 
 
-def _classes() -> list[str]:
+def _get_classes() -> list[str]:
     return ["lsb", "ocf", "service", "stonith", "systemd"]
 
 
-def _providers() -> list[str]:
-    return sorted({name.split(":")[1] for name in agent_names() if name.startswith("ocf:")})
+def _get_providers() -> list[str]:
+    return sorted({name.split(":")[1] for name in list_agent_names() if name.startswith("ocf:")})
 
 
 @LEVEL.command("classes")
-def classes(shell: Shell, arguments: list[str]) -> None:
+def list_classes(shell: CrmShell, arguments: list[str]) -> None:
     """show the classes of agents"""
-    for name in _classes():
-        shell.console.out(f"ocf / {' '.join(_providers())}" if name == "ocf" else name)
+    for name in _get_classes():
+        shell.console.out(f"ocf / {' '.join(_get_providers())}" if name == "ocf" else name)
 
 
 @LEVEL.command("list", "class_ [provider_]")
-def list_agents(shell: Shell, arguments: list[str]) -> None:
+def list_agents(shell: CrmShell, arguments: list[str]) -> None:
     """show the agents of a class, or of a provider in it"""
     class_, *provider = arguments
-    if class_ not in _classes():
+    if class_ not in _get_classes():
         raise CommandError(f"class {class_} does not exist")
-    if provider and (class_ != "ocf" or provider[0] not in _providers()):
+    if provider and (class_ != "ocf" or provider[0] not in _get_providers()):
         raise CommandError(f"there is no provider {provider[0]} for class {class_}")
     prefix = ":".join(arguments) + ":"
-    found = sorted({name.split(":")[-1] for name in agent_names() if name.startswith(prefix)})
-    for line in in_columns(found):
+    found = sorted({name.split(":")[-1] for name in list_agent_names() if name.startswith(prefix)})
+    for line in format_columns(found):
         shell.console.out(line)
 
 
 @LEVEL.command("providers", "ra_type [ra_class]")
-def list_providers(shell: Shell, arguments: list[str]) -> None:
+def list_providers(shell: CrmShell, arguments: list[str]) -> None:
     """show who provides an agent"""
     type_, class_ = arguments[0], arguments[1] if len(arguments) > 1 else "ocf"
     if class_ != "ocf":
         shell.console.error(f"no providers for class {class_}")
-    shell.console.out(" ".join(providers(type_)) if class_ == "ocf" else "")
+    shell.console.out(" ".join(find_providers(type_)) if class_ == "ocf" else "")
 
 
-def _full_name(words: list[str]) -> str:
+def _resolve_agent_name(words: list[str]) -> str:
     """The full name of an agent, from ``[CLASS:[PROVIDER:]]TYPE`` or the older form ``TYPE CLASS [PROVIDER]``."""
     if len(words) > 1:
         provider = words[2] if len(words) > 2 else "heartbeat"
@@ -59,27 +59,27 @@ def _full_name(words: list[str]) -> str:
     if len(parts) == 1:
         parts = ["ocf", parts[0]]
     if len(parts) == 2 and parts[0] == "ocf":
-        known = providers(parts[1])
+        known = find_providers(parts[1])
         provider = next((each for each in ("heartbeat", "pacemaker") if each in known), (known or ["heartbeat"])[0])
         parts.insert(1, provider)
     return ":".join(parts)
 
 
 @LEVEL.command("info", "[args ...]", aliases=("meta",))
-def info(shell: Shell, arguments: list[str]) -> bool:
+def show_info(shell: CrmShell, arguments: list[str]) -> bool:
     """show an agent's parameters and the timeouts that it advises: info [CLASS:[PROVIDER:]]TYPE"""
     if not arguments:
         raise CommandError("Expected [<class>:[<provider>:]]<type>")
-    name = _full_name(arguments)
-    found = agent(name)
+    name = _resolve_agent_name(arguments)
+    found = get_agent(name)
     if found is None:
         shell.console.error(f"{name}: got no meta-data, does this RA exist?")
         return False
-    shell.console.page(_described(found))
+    shell.console.page(_describe_agent(found))
     return True
 
 
-def _described(found: Agent) -> str:
+def _describe_agent(found: AgentMetadata) -> str:
     lines = [f"{found.name.split(':')[-1]} ({found.name})", "", "Parameters (*: required):", ""]
     lines += [
         f"{each.name}{'*' if each.required else ''}{'  no two resources may have the same' if each.unique else ''}"
@@ -94,10 +94,10 @@ def _described(found: Agent) -> str:
 
 
 @LEVEL.command("validate", "agentname [params ...]")
-def validate(shell: Shell, arguments: list[str]) -> bool:
+def validate(shell: CrmShell, arguments: list[str]) -> bool:
     """let an agent look at parameters: validate [CLASS:[PROVIDER:]]TYPE [NAME=VALUE...]"""
-    name = _full_name(arguments[:1])
-    if agent(name) is None:
+    name = _resolve_agent_name(arguments[:1])
+    if get_agent(name) is None:
         shell.console.error(f"{name}: got no meta-data, does this RA exist?")
         return False
     short = next((number for number, pair in enumerate(arguments[1:]) if "=" not in pair), None)
@@ -108,7 +108,7 @@ def validate(shell: Shell, arguments: list[str]) -> bool:
         return False
     options = [f"--option={pair}" for pair in arguments[1:]]
     words = ["--class=ocf", f"--provider={rest[0]}", f"--agent={rest[1]}", *options]
-    status, text, error = shell.quietly("crm_resource", "--validate", *words)
+    status, text, error = shell.capture("crm_resource", "--validate", *words)
     for line in (text + error).splitlines():
         if line.startswith("ocf-exit-reason:"):
             shell.console.info(line)

@@ -5,15 +5,15 @@ from __future__ import annotations
 import re
 
 from hasim.cib import Unsupported
-from hasim.tools.crm.attribute_commands import attribute_problem, bad_usage, manage_attribute
+from hasim.tools.crm.attribute_commands import find_usage_error, manage_attribute, report_usage_error
 from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.levels.resource import LEVEL
-from hasim.tools.crm.name_validation import node_id_of
-from hasim.tools.crm.shell import Shell
+from hasim.tools.crm.name_validation import get_node_id
+from hasim.tools.crm.shell import CrmShell
 from hasim.tools.crmsh.object_kinds import RESOURCE_TAGS
 
 
-def _parameters(name: str, what: str, *flags: str) -> None:
+def _register_attribute_command(name: str, what: str, *flags: str) -> None:
     base = [*flags, "--resource", "{0}"]
     options = {
         "set": [*base, "--set-parameter", "{1}", "--parameter-value", "{2}"],
@@ -22,29 +22,29 @@ def _parameters(name: str, what: str, *flags: str) -> None:
         "get": [*base, "--get-parameter", "{1}"],
     }
 
-    def run(shell: Shell, arguments: list[str]) -> bool:
+    def run(shell: CrmShell, arguments: list[str]) -> bool:
         return manage_attribute(shell, name, arguments, options)
 
     usage = "rsc cmd param [value]" if name == "param" else "rsc cmd attr [value]"
     LEVEL.command(name, usage, waits=True, help=f"{what}: {name} RSC {{set|delete|show}} NAME [VALUE]")(run)
 
 
-_parameters("param", "set, delete or show a parameter of a resource's agent")
-_parameters("meta", "set, delete or show a meta-attribute of a resource", "--meta")
-_parameters("utilization", "set, delete or show what a resource needs of a node", "--utilization")
+_register_attribute_command("param", "set, delete or show a parameter of a resource's agent")
+_register_attribute_command("meta", "set, delete or show a meta-attribute of a resource", "--meta")
+_register_attribute_command("utilization", "set, delete or show what a resource needs of a node", "--utilization")
 
 
 @LEVEL.command("failcount", "rsc cmd node [value] [operation] [interval]", waits=True)
-def failcount(shell: Shell, arguments: list[str]) -> bool | None:
+def manage_failcount(shell: CrmShell, arguments: list[str]) -> bool | None:
     """show, set or delete a resource's fail count on a node: failcount RSC {show|set|delete} NODE [VALUE]"""
     resource, action, node, *values = arguments
-    cib = shell.cib("-o", "resources")
+    cib = shell.query_cib("-o", "resources")
     if cib is None or not any(each.id == resource and each.tag in RESOURCE_TAGS for each in cib.resources.walk()):
         shell.console.warning(f"{shell.qualified_name}: Resource {resource} not exists in this cluster")
         return None
     if action not in ("set", "delete", "show"):
         raise CommandError(f"{action} is not valid command(should be one of ['set', 'delete', 'show'])")
-    node_id = node_id_of(shell, node)
+    node_id = get_node_id(shell, node)
     if node_id is None:
         raise CommandError(f"Node {node} not in this cluster")
     if action == "set":
@@ -59,8 +59,8 @@ def failcount(shell: Shell, arguments: list[str]) -> bool | None:
     )
 
 
-def _set_failcount(shell: Shell, resource: str, node: str, values: list[str]) -> bool:
-    cib = shell.cib()
+def _set_failcount(shell: CrmShell, resource: str, node: str, values: list[str]) -> bool:
+    cib = shell.query_cib()
     if cib is None or not values:
         return False
     state = next((each for each in cib.status.all("node_state") if each.get("uname") == node), None)
@@ -72,12 +72,12 @@ def _set_failcount(shell: Shell, resource: str, node: str, values: list[str]) ->
     if len(found) > 1 and len(values) < 3:
         operations = [(match[1], match[2][:-3]) for match in found]
         raise CommandError(f"Should specify (operation, interval) between {operations}")
-    chosen = found[0] if len(found) == 1 else _chosen(found, values)
+    chosen = found[0] if len(found) == 1 else _select_failcounts(found, values)
     options = ["-t", "status", "-n", chosen[0], "-N", node, "-v", values[0]]
-    return shell.program("crm_attribute", *options) == 0
+    return shell.run_program("crm_attribute", *options) == 0
 
 
-def _chosen(found: list[re.Match[str]], values: list[str]) -> re.Match[str]:
+def _select_failcounts(found: list[re.Match[str]], values: list[str]) -> re.Match[str]:
     for match in found:
         if match[1] == values[1] and match[2] == f"{values[2]}000":
             return match
@@ -88,11 +88,11 @@ def _chosen(found: list[re.Match[str]], values: list[str]) -> re.Match[str]:
 
 
 @LEVEL.command("secret", "rsc cmd param [value]")
-def secret(shell: Shell, arguments: list[str]) -> bool:
+def manage_secret(shell: CrmShell, arguments: list[str]) -> bool:
     """keep a parameter out of the configuration: secret RESOURCE {set|stash|unstash|delete|show|check} PARAMETER"""
-    problem = attribute_problem(arguments, ("set", "delete", "show", "stash", "unstash", "check"))
+    problem = find_usage_error(arguments, ("set", "delete", "show", "stash", "unstash", "check"))
     if problem:
-        return bad_usage(shell, "secret", arguments, problem)
+        return report_usage_error(shell, "secret", arguments, problem)
     if shell.context.cluster.live:
         raise Unsupported("crm resource secret")
     shell.console.out("ERROR: pacemaker not running? cibsecret needs pacemaker")

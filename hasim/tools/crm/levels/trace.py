@@ -8,22 +8,22 @@ from hasim.cib import Element
 from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.configure.commit import store
 from hasim.tools.crm.levels.resource import LEVEL
-from hasim.tools.crm.shell import Shell
-from hasim.tools.crmsh.create import find_operation, with_operation
-from hasim.tools.crmsh.draft_cib import Draft
-from hasim.tools.crmsh.duration import milliseconds
-from hasim.tools.crmsh.ids import new_id
-from hasim.tools.crmsh.object_index import Item
-from hasim.tools.crmsh.schema import Schema
+from hasim.tools.crm.shell import CrmShell
+from hasim.tools.crmsh.create import append_operation, find_operation
+from hasim.tools.crmsh.draft_cib import DraftCib
+from hasim.tools.crmsh.duration import parse_milliseconds
+from hasim.tools.crmsh.ids import make_id
+from hasim.tools.crmsh.object_index import CibObject
+from hasim.tools.crmsh.schema import CibSchema
 
 _MARK = "trace_ra"
 _FOLDER = "trace_dir"
 _USAGE = "usage: trace <rsc> [<op>] [<interval>] [<log-dir>]"
 
 
-def _primitive(shell: Shell, resource: str) -> tuple[Draft, Item] | None:
-    shell.forget()
-    draft = shell.draft()
+def _find_primitive(shell: CrmShell, resource: str) -> tuple[DraftCib, CibObject] | None:
+    shell.discard_draft()
+    draft = shell.get_draft()
     item = draft.inventory.find(resource) if draft is not None else None
     if draft is None or item is None:
         shell.console.error(f"resource {resource} does not exist")
@@ -35,15 +35,15 @@ def _primitive(shell: Shell, resource: str) -> tuple[Draft, Item] | None:
 
 
 @LEVEL.command("trace", "rsc_id [args ...]")
-def trace(shell: Shell, arguments: list[str]) -> bool:
+def trace(shell: CrmShell, arguments: list[str]) -> bool:
     """trace a resource's agent: trace RSC [OPERATION] [INTERVAL] [FOLDER]"""
-    found = _primitive(shell, arguments[0])
+    found = _find_primitive(shell, arguments[0])
     if found is None:
         return False
     draft, item = found
-    name, interval, folder = _what(arguments[1:])
+    name, interval, folder = _describe_target(arguments[1:])
     values = {_MARK: "1"} | ({_FOLDER: folder} if folder else {})
-    element = _traced(draft, item, name, interval, values)
+    element = _enable_trace(draft, item, name, interval, values)
     draft.replace(item, element)
     if not store(shell, draft):
         return False
@@ -55,7 +55,7 @@ def trace(shell: Shell, arguments: list[str]) -> bool:
     return True
 
 
-def _what(words: list[str]) -> tuple[str, str, str]:
+def _describe_target(words: list[str]) -> tuple[str, str, str]:
     name = interval = folder = ""
     for word in words:
         if word == "force":
@@ -73,11 +73,11 @@ def _what(words: list[str]) -> tuple[str, str, str]:
     return name, interval, folder
 
 
-def _traced(draft: Draft, item: Item, name: str, interval: str, values: dict[str, str]) -> Element:
+def _enable_trace(draft: DraftCib, item: CibObject, name: str, interval: str, values: dict[str, str]) -> Element:
     operations = [op for each in item.element.all("operations") for op in each.all("op")]
     if name and interval:
         exact = find_operation(item.element, name, interval)
-        if exact is None and milliseconds(interval) != 0:
+        if exact is None and parse_milliseconds(interval) != 0:
             raise CommandError(f"Operation {name} with interval {interval} not found in {item.id}")
         chosen, missing = ([exact], []) if exact is not None else ([], [(name, interval)])
     elif name:
@@ -92,19 +92,19 @@ def _traced(draft: Draft, item: Item, name: str, interval: str, values: dict[str
     element = item.element
     for each, every in missing:
         operation = Element("op", {"name": each, "interval": every})
-        operation = operation.with_attributes({"id": new_id(operation, item.id, draft.inventory.ids())})
-        element = with_operation(element, _rebuilt(draft, item, operation, values))
-    return _at_the_end(element, chosen, lambda op: _rebuilt(draft, item, op, values))
+        operation = operation.with_attributes({"id": make_id(operation, item.id, draft.inventory.copy_ids())})
+        element = append_operation(element, _rebuild_operation(draft, item, operation, values))
+    return _update_operations(element, chosen, lambda op: _rebuild_operation(draft, item, op, values))
 
 
 @LEVEL.command("untrace", "rsc_id [op] [interval]")
-def untrace(shell: Shell, arguments: list[str]) -> bool:
+def untrace(shell: CrmShell, arguments: list[str]) -> bool:
     """trace a resource's agent no more"""
-    found = _primitive(shell, arguments[0])
+    found = _find_primitive(shell, arguments[0])
     if found is None:
         return False
     draft, item = found
-    name, interval, _ = _what(arguments[1:])
+    name, interval, _ = _describe_target(arguments[1:])
     operations = [op for each in item.element.all("operations") for op in each.all("op")]
     if name and interval:
         exact = find_operation(item.element, name, interval)
@@ -118,15 +118,15 @@ def untrace(shell: Shell, arguments: list[str]) -> bool:
     else:
         chosen = [op for op in operations if any(pair.get("name") == _MARK for pair in op.walk())]
     values = dict.fromkeys((_MARK, _FOLDER))
-    untraced = _at_the_end(item.element, chosen, lambda op: _rebuilt(draft, item, op, values))
-    draft.replace(item, _without_dummies(untraced))
+    untraced = _update_operations(item.element, chosen, lambda op: _rebuild_operation(draft, item, op, values))
+    draft.replace(item, _remove_placeholder_operations(untraced))
     if not store(shell, draft):
         return False
     shell.console.info(f"Stop tracing {item.id}{f' for operation {name}' if name else ''}")
     return True
 
 
-def _at_the_end(primitive: Element, chosen: list[Element], change: Callable[[Element], Element]) -> Element:
+def _update_operations(primitive: Element, chosen: list[Element], change: Callable[[Element], Element]) -> Element:
     """The primitive with `change` applied to the chosen operations, which are moved behind the others."""
     children = []
     for child in primitive.children:
@@ -138,7 +138,9 @@ def _at_the_end(primitive: Element, chosen: list[Element], change: Callable[[Ele
     return primitive.with_children(children)
 
 
-def _rebuilt(draft: Draft, item: Item, operation: Element, values: Mapping[str, str | None]) -> Element:
+def _rebuild_operation(
+    draft: DraftCib, item: CibObject, operation: Element, values: Mapping[str, str | None]
+) -> Element:
     """An operation with additional values; a value of None is removed.
 
     Like the real crm it makes a new operation from all values of the old one, with a new id and a single set of
@@ -148,10 +150,10 @@ def _rebuilt(draft: Draft, item: Item, operation: Element, values: Mapping[str, 
     pairs = {pair.get("name") or "": pair.get("value") for each in sets for pair in each.all("nvpair")}
     told: dict[str, str | None] = {"name": None, **operation.attributes, **pairs}
     told.update(values)
-    own = Schema(draft.cib.root.get("validate-with") or "").op_attributes
+    own = CibSchema(draft.cib.root.get("validate-with") or "").op_attributes
     attributes = {name: value for name, value in told.items() if name in own and name != "id" and value is not None}
-    used = draft.inventory.ids() - {each.id for each in operation.walk()}
-    id_ = new_id(Element("op", attributes), item.id, used)
+    used = draft.inventory.copy_ids() - {each.id for each in operation.walk()}
+    id_ = make_id(Element("op", attributes), item.id, used)
     rest = {name: value for name, value in told.items() if name not in own and value is not None}
     own_set = f"{id_}-instance_attributes"
     kept = [
@@ -161,12 +163,12 @@ def _rebuilt(draft: Draft, item: Item, operation: Element, values: Mapping[str, 
     return Element("op", {**attributes, "id": id_}, tuple(inner))
 
 
-def _without_dummies(primitive: Element) -> Element:
+def _remove_placeholder_operations(primitive: Element) -> Element:
     """The primitive without operations that have only a name and the interval 0, which tracing may have added."""
 
     def is_dummy(op: Element) -> bool:
         plain = not op.children and set(op.attributes) == {"id", "name", "interval"}
-        return plain and milliseconds(op.get("interval")) == 0
+        return plain and parse_milliseconds(op.get("interval")) == 0
 
     children = []
     for child in primitive.children:

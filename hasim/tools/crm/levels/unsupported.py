@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from hasim.tools.crm.command_tree import Level
-from hasim.tools.crm.shell import Shell
+from hasim.tools.crm.command_tree import CommandLevel
+from hasim.tools.crm.shell import CrmShell
 
-SCRIPT = Level("script", "cluster scripts")
-TEMPLATE = Level("template", "configurations made from templates")
+SCRIPT = CommandLevel("script", "cluster scripts")
+TEMPLATE = CommandLevel("template", "configurations made from templates")
 
 _SCRIPT = {
     "list": ("[args ...]", "list the scripts"),
@@ -27,11 +27,11 @@ _TEMPLATE = {
 _ALIASES = {("script", "show"): ("info", "describe")}
 
 
-def _nothing(shell: Shell, arguments: list[str]) -> None:
+def _do_nothing(shell: CrmShell, arguments: list[str]) -> None:
     """Stands in for commands that are not modelled; never called."""
 
 
 for _level, _commands in ((SCRIPT, _SCRIPT), (TEMPLATE, _TEMPLATE)):
     for _name, (_usage, _help) in _commands.items():
         _aliases = _ALIASES.get((_level.name, _name), ())
-        _level.command(_name, _usage, aliases=_aliases, help=_help, modelled=False)(_nothing)
+        _level.command(_name, _usage, aliases=_aliases, help=_help, modelled=False)(_do_nothing)

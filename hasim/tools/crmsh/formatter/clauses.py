@@ -16,7 +16,7 @@ _RANGE = ("start", "end")
 
 
 @dataclass(frozen=True)
-class Setting:
+class FormatContext:
     """The context of an object's text: everything outside of the object that the text depends on."""
 
     referenced: Mapping[str, str] = field(default_factory=dict)
@@ -25,18 +25,18 @@ class Setting:
     hidden: tuple[str, ...] = ()
     """Patterns for the names of values that are replaced by asterisks."""
 
-    def tells(self, element: Element) -> bool:
+    def should_show_id(self, element: Element) -> bool:
         """Whether the id of a rule or set is shown, because something refers to it."""
         return bool(element.id) and self.referenced.get(element.id) == element.tag
 
-    def visible(self, name: str | None, value: str | None) -> str | None:
+    def mask(self, name: str | None, value: str | None) -> str | None:
         """The value, or asterisks if it is hidden."""
         if name is None or value is None or not any(fnmatchcase(name, pattern) for pattern in self.hidden):
             return value
         return "******"
 
 
-def quoted(value: str) -> str:
+def quote_value(value: str) -> str:
     """The value, in double quotes unless it has only letters, digits, dots, hyphens and underscores."""
     if _BARE.fullmatch(value):
         return value
@@ -48,21 +48,21 @@ def is_bare(value: str) -> bool:
     return _BARE.fullmatch(value) is not None
 
 
-def named(name: str, value: str | None) -> str:
+def format_assignment(name: str, value: str | None) -> str:
     """``name=value``, or the name alone if there is no value."""
-    return name if value is None else f"{name}={quoted(value)}"
+    return name if value is None else f"{name}={quote_value(value)}"
 
 
-def pair(element: Element, setting: Setting) -> str:
+def format_nvpair(element: Element, setting: FormatContext) -> str:
     """The text of an nvpair or of a reference to one; hidden values are asterisks."""
     name = element.get("name")
     reference = element.get("id-ref")
     if reference is not None:
         return f"@{reference}:{name}" if name is not None else f"@{reference}"
-    return named(name or "", setting.visible(name, element.get("value")))
+    return format_assignment(name or "", setting.mask(name, element.get("value")))
 
 
-def score(element: Element) -> str:
+def format_score(element: Element) -> str:
     """The score, or the node attribute that has it; empty if there is none."""
     number = element.get("score")
     if number:
@@ -70,25 +70,25 @@ def score(element: Element) -> str:
     return element.get("score-attribute") or ""
 
 
-def rule(element: Element, setting: Setting) -> str:
+def format_rule(element: Element, setting: FormatContext) -> str:
     """The text of a rule without its keyword; its id is shown only if another one refers to it."""
     parts: list[str] = []
-    if setting.tells(element):
-        parts.append(named("$id", element.id))
+    if setting.should_show_id(element):
+        parts.append(format_assignment("$id", element.id))
     elif element.get("id-ref"):
-        return named("$id-ref", element.get("id-ref"))
+        return format_assignment("$id-ref", element.get("id-ref"))
     if element.get("role"):
-        parts.append(named("$role", element.get("role")))
-    if element.get("score") != "INFINITY" and score(element):
-        parts.append(score(element) + ":")
+        parts.append(format_assignment("$role", element.get("role")))
+    if element.get("score") != "INFINITY" and format_score(element):
+        parts.append(format_score(element) + ":")
     operator = f" {element.get('boolean-op') or 'and'} "
-    parts.append(operator.join(_expression(child) for child in element.all("expression", "date_expression")))
+    parts.append(operator.join(_format_expression(child) for child in element.all("expression", "date_expression")))
     return " ".join(parts)
 
 
-def _expression(element: Element) -> str:
+def _format_expression(element: Element) -> str:
     if element.tag == "date_expression":
-        return _date(element)
+        return _format_date(element)
     operation = element.get("operation") or ""
     if element.get("type"):
         operation = f"{element.get('type')}:{operation}"
@@ -101,57 +101,57 @@ def _expression(element: Element) -> str:
     return f"{element.get('attribute')} {operation} {value}"
 
 
-def _date(element: Element) -> str:
+def _format_date(element: Element) -> str:
     operation = element.get("operation") or ""
     parts = ["date", {"in_range": "in", "date_spec": "spec"}.get(operation, operation)]
     if operation in ("lt", "gt"):
-        parts.append(quoted(element.get("end" if operation == "lt" else "start") or ""))
+        parts.append(quote_value(element.get("end" if operation == "lt" else "start") or ""))
         return " ".join(parts)
     if operation == "in_range":
-        parts += [named(name, element.get(name)) for name in _RANGE if element.get(name) is not None]
+        parts += [format_assignment(name, element.get(name)) for name in _RANGE if element.get(name) is not None]
     for child in element.all("duration", "date_spec"):
-        parts += [named(name, value) for name, value in child.attributes.items() if name != "id"]
+        parts += [format_assignment(name, value) for name, value in child.attributes.items() if name != "id"]
     return " ".join(parts)
 
 
-def attribute_set(element: Element, words: Mapping[str, str], setting: Setting) -> str:
+def format_attribute_set(element: Element, words: Mapping[str, str], setting: FormatContext) -> str:
     """The text of a set of attributes; `words` has the introducing word for each tag."""
     parts = [words[element.tag]]
-    if setting.tells(element):
-        parts.append(named("$id", element.id))
+    if setting.should_show_id(element):
+        parts.append(format_assignment("$id", element.id))
     elif element.get("id-ref") is not None:
-        parts.append(named("$id-ref", element.get("id-ref")))
+        parts.append(format_assignment("$id-ref", element.get("id-ref")))
     if element.tag in ("docker", "network"):
-        parts += [named(name, value) for name, value in element.attributes.items()]
+        parts += [format_assignment(name, value) for name, value in element.attributes.items()]
     if element.tag == "primitive":
         parts.append(element.id)
     for mapping in element.all("port-mapping") + element.all("storage-mapping"):
-        parts += [mapping.tag, *(named(name, value) for name, value in mapping.attributes.items())]
+        parts += [mapping.tag, *(format_assignment(name, value) for name, value in mapping.attributes.items())]
     if element.get("score"):
         parts.append(f"{element.get('score')}:")
-    parts += [f"rule {rule(child, setting)}" for child in element.all("rule")]
-    parts += [pair(child, setting) for child in element.all("nvpair")]
+    parts += [f"rule {format_rule(child, setting)}" for child in element.all("rule")]
+    parts += [format_nvpair(child, setting) for child in element.all("nvpair")]
     return " ".join(parts)
 
 
-def resource(element: Element, name: str, suffix: str) -> str:
+def format_resource(element: Element, name: str, suffix: str) -> str:
     """A resource in a constraint, with its role or action if it has one."""
     detail = element.get(f"{name}-{suffix}") or element.get(f"{name}-instance")
     return f"{element.get(name)}:{detail}" if detail else str(element.get(name))
 
 
-def resource_sets(element: Element) -> list[str]:
+def format_resource_sets(element: Element) -> list[str]:
     """The words for the resource sets of a constraint."""
     words: list[str] = []
     count = 0
     sequential: bool | None = None
     require_all: bool | None = None
     for each in element.all("resource_set"):
-        sequential, require_all = _flag(each, "sequential"), _flag(each, "require-all")
+        sequential, require_all = _get_flag(each, "sequential"), _get_flag(each, "require-all")
         detail = each.get("action") if element.tag == "rsc_order" and each.get("action") else each.get("role")
         members = [f"{member.id}:{detail}" if detail else member.id for member in each.all("resource_ref")]
         count += len(members)
-        words += _bracketed(members, sequential, require_all)
+        words += _add_brackets(members, sequential, require_all)
     plain = sequential is not False and require_all is not False
     if element.tag == "rsc_ticket":
         unmarked = count > 1
@@ -160,20 +160,20 @@ def resource_sets(element: Element) -> list[str]:
     return words if unmarked else [EMPTY_MARK, *words]
 
 
-def _bracketed(members: list[str], sequential: bool | None, require_all: bool | None) -> list[str]:
+def _add_brackets(members: list[str], sequential: bool | None, require_all: bool | None) -> list[str]:
     if require_all is False:
         return ["[", *members, *(["sequential=true"] if sequential is not False else []), "]"]
     return ["(", *members, ")"] if sequential is False else members
 
 
-def _flag(element: Element, name: str) -> bool | None:
+def _get_flag(element: Element, name: str) -> bool | None:
     value = element.get(name)
     if value is None:
         return None
     return value.lower() in _TRUE
 
 
-def agent(element: Element) -> str:
+def format_agent(element: Element) -> str:
     """The agent of a primitive; class and provider are left out if these are ocf and heartbeat."""
     class_, provider, type_ = (element.get(name) for name in ("class", "provider", "type"))
     if (class_ is None and provider is None) or (class_ == "ocf" and provider is None) or provider == "heartbeat":

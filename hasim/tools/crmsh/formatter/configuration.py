@@ -8,41 +8,41 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from hasim.cib import Element
-from hasim.tools.crmsh.formatter.clauses import Setting
-from hasim.tools.crmsh.formatter.statements import statement
+from hasim.tools.crmsh.formatter.clauses import FormatContext
+from hasim.tools.crmsh.formatter.statements import format_statement
 from hasim.tools.crmsh.ids import assign_ids
-from hasim.tools.crmsh.message import Messages
-from hasim.tools.crmsh.normalize import alike, tidy, with_marked_comments, xml_lines
-from hasim.tools.crmsh.object_index import Inventory, Item
+from hasim.tools.crmsh.message import DiagnosticList
+from hasim.tools.crmsh.normalize import format_xml_lines, is_equivalent, mark_comments, normalize_element
+from hasim.tools.crmsh.object_index import CibObject, ObjectIndex
 from hasim.tools.crmsh.object_kinds import COMMENT_TAG, DEFAULTS_TAGS
-from hasim.tools.crmsh.parser.cursor import Surroundings, SyntaxFault
+from hasim.tools.crmsh.parser.cursor import ParseContext, StatementSyntaxError
 from hasim.tools.crmsh.parser.statement import parse_line
-from hasim.tools.crmsh.parser.tokenizer import QuoteError, logical_lines
-from hasim.tools.crmsh.references import with_members, with_set_ids
-from hasim.tools.crmsh.schema import Schema
+from hasim.tools.crmsh.parser.tokenizer import QuoteError, split_logical_lines
+from hasim.tools.crmsh.references import resolve_members, resolve_set_ids
+from hasim.tools.crmsh.schema import CibSchema
 
 
-def shown_order(found: Iterable[Item]) -> list[Item]:
+def sort_for_display(found: Iterable[CibObject]) -> list[CibObject]:
     """Objects in the order in which they are shown: by kind, then by id."""
     return sorted(found, key=lambda item: (item.kind.rank, item.id))
 
 
-class Presenter:
+class ConfigFormatter:
     """Shows the objects of one configuration as statements.
 
     `messages` has the errors and warnings that arise when the statements are parsed again.
     """
 
-    def __init__(self, configuration: Element, schema: Schema) -> None:
+    def __init__(self, configuration: Element, schema: CibSchema) -> None:
         self.hidden: tuple[str, ...] = ()
-        self.inventory = Inventory(tidy(configuration))
+        self.inventory = ObjectIndex(normalize_element(configuration))
         self.schema = schema
-        self.messages = Messages()
-        self.around = Surroundings(
+        self.messages = DiagnosticList()
+        self.around = ParseContext(
             schema=schema,
             messages=self.messages,
             node_names=self.inventory.node_names,
-            find=self._element,
+            find=self._get_element,
             exists=self.inventory.has_id,
         )
         self.fault = ""
@@ -50,62 +50,64 @@ class Presenter:
         self.in_words: dict[int, bool] = {}
         try:
             for item in self.inventory.items:
-                self.in_words[id(item)] = self._is_in_words(item)
+                self.in_words[id(item)] = self._can_round_trip(item)
         except QuoteError as error:
             self.fault = str(error)
 
-    def text(self, chosen: Iterable[Item]) -> str:
+    def format_objects(self, chosen: Iterable[CibObject]) -> str:
         """The statements of these objects in their order, without a final newline."""
-        return "\n".join(self.statement(item) for item in shown_order(chosen))
+        return "\n".join(self.format_object(item) for item in sort_for_display(chosen))
 
-    def statement(self, item: Item, *, broken: bool = True) -> str:
+    def format_object(self, item: CibObject, *, broken: bool = True) -> str:
         """The statement of an object, or its XML if no statement can express it."""
         if self.in_words.get(id(item)):
-            text = statement(item.kind, item.id, with_marked_comments(item.element), self._setting(), broken=broken)
+            text = format_statement(
+                item.kind, item.id, mark_comments(item.element), self._make_context(), broken=broken
+            )
             if text is not None:
                 return text
-        lines = xml_lines(item.element, len(item.path) + 1)
+        lines = format_xml_lines(item.element, len(item.path) + 1)
         return "xml " + (" \\\n" if broken else " ").join(lines)
 
-    def _setting(self) -> Setting:
-        return Setting(self.around.referenced, len(self.inventory.node_names), self.hidden)
+    def _make_context(self) -> FormatContext:
+        return FormatContext(self.around.referenced, len(self.inventory.node_names), self.hidden)
 
-    def _element(self, id_: str) -> Element | None:
-        item = self.inventory.resource(id_)
+    def _get_element(self, id_: str) -> Element | None:
+        item = self.inventory.find_resource(id_)
         return item.element if item is not None else None
 
-    def _is_in_words(self, item: Item) -> bool:
-        element = with_marked_comments(item.element)
-        text = statement(item.kind, item.id, element, self._setting(), broken=False)
+    def _can_round_trip(self, item: CibObject) -> bool:
+        element = mark_comments(item.element)
+        text = format_statement(item.kind, item.id, element, self._make_context(), broken=False)
         if not text:
             return False
         in_ascii = text.encode("ascii", errors="xmlcharrefreplace").decode()  # as crm does before parsing
-        read = self._read_back(in_ascii, item)
-        return read is not None and alike(element, read)
+        read = self._reparse(in_ascii, item)
+        return read is not None and is_equivalent(element, read)
 
-    def _read_back(self, text: str, item: Item) -> Element | None:
-        lines = logical_lines(text)
+    def _reparse(self, text: str, item: CibObject) -> Element | None:
+        lines = split_logical_lines(text)
         comments = tuple(Element(COMMENT_TAG, {}, (), line) for line in lines if line.startswith("#"))
         try:
             read = parse_line(lines[-1], self.around)
-        except SyntaxFault as fault:
+        except StatementSyntaxError as fault:
             self.messages.error(str(fault))
             return None
         if read.tag in DEFAULTS_TAGS:
             read = read.children[0]
         if not read.id and item.kind.default_id:
             read = read.with_attributes({"id": item.kind.default_id})
-        named = with_set_ids(assign_ids(read, self._earlier(item), set()), self.around)
-        read, _ = with_members(named, self._element)
+        named = resolve_set_ids(assign_ids(read, self._find_id_source(item), set()), self.around)
+        read, _ = resolve_members(named, self._get_element)
         return read.with_children((*comments, *read.children))
 
-    def _earlier(self, item: Item) -> Element:
+    def _find_id_source(self, item: CibObject) -> Element:
         """The element in which the ids of an object's parts are looked up: for properties and defaults its parent."""
         return item.path[-1] if item.kind.default_id else item.element
 
 
-def show(configuration: Element, schema: Schema, hidden: tuple[str, ...] = ()) -> str:
+def format_configuration(configuration: Element, schema: CibSchema, hidden: tuple[str, ...] = ()) -> str:
     """The whole configuration as statements; values whose names match a pattern in `hidden` are asterisks."""
-    presenter = Presenter(configuration, schema)
+    presenter = ConfigFormatter(configuration, schema)
     presenter.hidden = hidden
-    return presenter.text(presenter.inventory.items)
+    return presenter.format_objects(presenter.inventory.items)

@@ -11,8 +11,8 @@ from itertools import pairwise, product
 
 from hasim.cib import Element
 from hasim.tools.crmsh.formatter import clauses
-from hasim.tools.crmsh.formatter.configuration import shown_order
-from hasim.tools.crmsh.object_index import Inventory, Item
+from hasim.tools.crmsh.formatter.configuration import sort_for_display
+from hasim.tools.crmsh.object_index import CibObject, ObjectIndex
 from hasim.tools.crmsh.object_kinds import CHILD_TAGS, CLONE_TAGS
 
 _FALSE = ("no", "false", "off", "0")
@@ -37,38 +37,38 @@ _LOOKS: dict[str, dict[str, str]] = {
 }
 
 
-class TemplateMissing(Exception):
+class MissingTemplateError(Exception):
     """The template of a primitive does not exist, so it cannot be drawn."""
 
 
-def _name(text: str) -> str:
+def _format_name(text: str) -> str:
     return text.replace("-", "_").replace(".", "_")
 
 
-def _quoted(name: str) -> str:
+def _quote(name: str) -> str:
     return f'"{name}"' if re.match("[0-9_]", name) else name
 
 
-def _listed(attributes: dict[str, str]) -> str:
+def _format_attributes(attributes: dict[str, str]) -> str:
     return ",".join(f'{name}="{value}"' for name, value in attributes.items())
 
 
-class Drawing:
+class DotGraph:
     """A graph, or a box (subgraph) in it, that is written in the DOT language."""
 
     def __init__(self, head: str) -> None:
         self.head = head
         self.graph: dict[str, str] = {}
-        self.boxes: list[Drawing] = []
+        self.boxes: list[DotGraph] = []
         self.edges: list[tuple[list[str], dict[str, str]]] = []
         self.looks: dict[str, dict[str, str]] = {}
         self.ranks: dict[str, int] = {}
         self.top: list[str] = []
         self.unranked: list[str] = []
 
-    def node(self, name: str, looks: dict[str, str], *, top: bool = False, unranked: bool = False) -> None:
+    def add_node(self, name: str, looks: dict[str, str], *, top: bool = False, unranked: bool = False) -> None:
         """Add a node; `top` nodes are kept above all others."""
-        own = _name(name)
+        own = _format_name(name)
         if top:
             self.top.append(own)
         else:
@@ -77,9 +77,9 @@ class Drawing:
             self.unranked.append(own)
         self.looks.setdefault(own, {}).update(looks)
 
-    def edge(self, names: Sequence[str | None], looks: dict[str, str] | None = None) -> dict[str, str]:
+    def add_edge(self, names: Sequence[str | None], looks: dict[str, str] | None = None) -> dict[str, str]:
         """Add an edge through these nodes; returns its attributes, which the caller may extend."""
-        found = [_name(each) for each in names if each is not None]
+        found = [_format_name(each) for each in names if each is not None]
         for place, each in enumerate(found):
             if place and each not in self.top:
                 self.ranks[each] = place
@@ -87,87 +87,87 @@ class Drawing:
         self.edges.append((found, attributes))
         return attributes
 
-    def box(self, members: Sequence[str], name: str) -> tuple[Drawing, dict[str, str]]:
+    def add_subgraph(self, members: Sequence[str], name: str) -> tuple[DotGraph, dict[str, str]]:
         """Add a box around nodes; returns it and the attributes of the edge that joins its members."""
-        drawing = Drawing(f"subgraph {_name(name)} {{")
-        looks = drawing.edge(members)
+        drawing = DotGraph(f"subgraph {_format_name(name)} {{")
+        looks = drawing.add_edge(members)
         self.boxes.append(drawing)
         return drawing, looks
 
-    def lines(self) -> list[str]:
+    def to_lines(self) -> list[str]:
         """The lines of the DOT text."""
         lines = [self.head, *(f'\t{name}="{value}";' for name, value in self.graph.items())]
         for box in self.boxes:
-            lines.append("\t" + "\n\t".join(box.lines()))
+            lines.append("\t" + "\n\t".join(box.to_lines()))
         for names, looks in self.edges:
-            lines.append(f"\t{' -> '.join(map(_quoted, names))} [{_listed(looks)}];")
-        lines += [f"\t{_quoted(name)} [{_listed(looks)}];" for name, looks in self.looks.items()]
+            lines.append(f"\t{' -> '.join(map(_quote, names))} [{_format_attributes(looks)}];")
+        lines += [f"\t{_quote(name)} [{_format_attributes(looks)}];" for name, looks in self.looks.items()]
         for top in self.top:  # keep the cluster's nodes above all others of rank 0
             for name, rank in self.ranks.items():
                 if rank == 0:
                     more = ',constraint="false"' if name in self.unranked else ""
-                    lines.append(f'\t{_quoted(top)} -> {_quoted(name)} [style="invis"{more}];')
+                    lines.append(f'\t{_quote(top)} -> {_quote(name)} [style="invis"{more}];')
         return [*lines, "}"]
 
 
-class _Draftsman:
+class _GraphBuilder:
     """Adds the objects of a configuration to a drawing."""
 
-    def __init__(self, inventory: Inventory) -> None:
+    def __init__(self, inventory: ObjectIndex) -> None:
         self.inventory = inventory
-        self.drawing = Drawing("digraph G {\n")
+        self.drawing = DotGraph("digraph G {\n")
         self.drawing.graph = {**_ALWAYS, "compound": "true"}
 
-    def draw(self) -> None:
-        for item in shown_order(self.inventory.items):
+    def build(self) -> None:
+        for item in sort_for_display(self.inventory.items):
             keyword = item.kind.keyword
             if keyword == "node":
                 uname = item.element.get("uname") or item.id
-                self.drawing.node(uname, {"label": uname, **_ALWAYS, **_LOOKS["node"]}, top=True)
+                self.drawing.add_node(uname, {"label": uname, **_ALWAYS, **_LOOKS["node"]}, top=True)
             elif (
                 keyword == "primitive" and (item.parent is None or item.parent.kind.keyword != "group")
             ) or keyword == "rsc_template":
-                self.primitive(self.drawing, item)
+                self.add_primitive(self.drawing, item)
             elif keyword == "group":
-                self.group(item)
+                self.add_group(item)
             elif keyword == "location":
-                self.location(item.element)
+                self.add_location(item.element)
             elif keyword == "order":
-                self.order(item.element)
+                self.add_order(item.element)
 
-    def agent(self, element: Element) -> Element:
+    def format_agent(self, element: Element) -> Element:
         name = element.get("template")
         if not name:
             return element
         found = self.inventory.find(name)
         if found is None:
-            raise TemplateMissing
+            raise MissingTemplateError
         return found.element
 
-    def primitive(self, drawing: Drawing, item: Item) -> None:
-        agent = self.agent(item.element)
+    def add_primitive(self, drawing: DotGraph, item: CibObject) -> None:
+        agent = self.format_agent(item.element)
         class_, type_ = agent.get("class"), agent.get("type")
         bottom = type_ if class_ in ("ocf", "stonith") else f"{class_}:{type_}"
-        looks = {"label": f"{_label(item)}\\n{bottom}", **_ALWAYS, **_LOOKS[item.kind.keyword]}
+        looks = {"label": f"{_add_label(item)}\\n{bottom}", **_ALWAYS, **_LOOKS[item.kind.keyword]}
         looks |= _ALWAYS | _LOOKS.get(f"class:{class_}", {})
         if item.parent is not None and item.parent.element.tag in CLONE_TAGS:
             looks |= _ALWAYS | _LOOKS[item.parent.kind.keyword]
-        drawing.node(item.id, looks, unranked=class_ == "stonith")
+        drawing.add_node(item.id, looks, unranked=class_ == "stonith")
         if item.element.get("template") and item.kind.keyword == "primitive":
-            drawing.edge([item.element.get("template"), item.id], _LOOKS["template:edge"])
+            drawing.add_edge([item.element.get("template"), item.id], _LOOKS["template:edge"])
 
-    def group(self, item: Item) -> None:
-        members = self.inventory.children(item)
-        box, _ = self.drawing.box([each.id for each in members], f"cluster_{item.id}")
+    def add_group(self, item: CibObject) -> None:
+        members = self.inventory.list_children(item)
+        box, _ = self.drawing.add_subgraph([each.id for each in members], f"cluster_{item.id}")
         if members:
-            self.drawing.ranks.setdefault(_name(members[0].id), 0)
-        box.graph = {"label": _label(item), **_ALWAYS, **_LOOKS["group"]}
+            self.drawing.ranks.setdefault(_format_name(members[0].id), 0)
+        box.graph = {"label": _add_label(item), **_ALWAYS, **_LOOKS["group"]}
         if item.parent is not None and item.parent.element.tag in CLONE_TAGS:
             box.graph |= _ALWAYS | _LOOKS[item.parent.kind.keyword]
         for member in members:
-            self.primitive(box, member)
+            self.add_primitive(box, member)
 
-    def location(self, element: Element) -> None:
+    def add_location(self, element: Element) -> None:
         node, scored = element.get("node"), element
         if node is None:
             rules = element.all("rule")
@@ -181,58 +181,58 @@ class _Draftsman:
         resource = element.get("rsc")
         if node is None or resource is None:
             return
-        looks = self.drawing.edge([node, self.first(resource)], _LOOKS["location"])
+        looks = self.drawing.add_edge([node, self.find_first_primitive(resource)], _LOOKS["location"])
         _add_score(looks, scored)
 
-    def order(self, element: Element) -> None:
+    def add_order(self, element: Element) -> None:
         sets = element.all("resource_set")
         if not sets:
-            self.order_edge(element, [element.get("first") or "", element.get("then") or ""])
+            self.add_order_edge(element, [element.get("first") or "", element.get("then") or ""])
             return
-        for edge in _set_edges(sets):
-            self.order_edge(element, edge)
+        for edge in _list_set_edges(sets):
+            self.add_order_edge(element, edge)
         for each in sets:
             if (each.get("require-all") or "").lower() in _FALSE:
                 members = [member.id for member in each.all("resource_ref")]
-                box, looks = self.drawing.box(members, f"cluster{each.id}")
+                box, looks = self.drawing.add_subgraph(members, f"cluster{each.id}")
                 looks |= {"style": "invis", "constraint": "false"}
                 box.graph = {**_ALWAYS, **_LOOKS["optional_set"]}
 
-    def order_edge(self, element: Element, names: list[str]) -> None:
+    def add_order_edge(self, element: Element, names: list[str]) -> None:
         box = re.match(r"\[(.*)\]", names[0])
         plain = [re.sub(r"\[(.*)\]", "", each) for each in names]
-        looks = self.drawing.edge([self.last(plain[0]), self.first(plain[1])])
+        looks = self.drawing.add_edge([self.find_last_primitive(plain[0]), self.find_first_primitive(plain[1])])
         _add_score(looks, element)
         if box is not None:
             looks |= _LOOKS["optional_set"]
-            looks["ltail"] = _name(box[1])
+            looks["ltail"] = _format_name(box[1])
 
-    def first(self, resource: str) -> str:
+    def find_first_primitive(self, resource: str) -> str:
         """The first primitive in a resource."""
         item = self.inventory.find(resource)
-        return _edge_primitive(item.element, 0) if item is not None else resource
+        return _find_end_primitive(item.element, 0) if item is not None else resource
 
-    def last(self, resource: str) -> str:
+    def find_last_primitive(self, resource: str) -> str:
         """The last primitive in a resource."""
         item = self.inventory.find(resource)
-        return _edge_primitive(item.element, -1) if item is not None else resource
+        return _find_end_primitive(item.element, -1) if item is not None else resource
 
 
-def _edge_primitive(element: Element, place: int) -> str:
+def _find_end_primitive(element: Element, place: int) -> str:
     children = element.all(*CHILD_TAGS)
     if element.tag == "primitive" or not children:
         return element.id
-    return _edge_primitive(children[place], place)
+    return _find_end_primitive(children[place], place)
 
 
-def _label(item: Item) -> str:
+def _add_label(item: CibObject) -> str:
     if item.parent is not None and item.parent.element.tag in CLONE_TAGS:
         return f"{item.parent.kind.keyword}:{item.id}"
     return item.id
 
 
 def _add_score(looks: dict[str, str], element: Element) -> None:
-    score = clauses.score(element) or element.get("kind") or ""
+    score = clauses.format_score(element) or element.get("kind") or ""
     if score in ("inf", "+inf", "Mandatory"):
         looks["style"] = "solid"
     elif re.fullmatch("-?([0-9]+|inf)", score) or score in ("Optional", "Serialize"):
@@ -241,7 +241,7 @@ def _add_score(looks: dict[str, str], element: Element) -> None:
         looks["label"] = f"attr:{score}" if score else "Adv"
 
 
-def _set_edges(sets: Sequence[Element]) -> list[list[str]]:
+def _list_set_edges(sets: Sequence[Element]) -> list[list[str]]:
     """The edges between resources of ordered sets; a set with require-all=false is represented by its box."""
     steps: list[list[str]] = []
     for each in sets:
@@ -255,8 +255,8 @@ def _set_edges(sets: Sequence[Element]) -> list[list[str]]:
     return [list(edge) for one, other in pairwise(steps) for edge in product(one, other)]
 
 
-def dot(inventory: Inventory) -> str:
+def render_dot(inventory: ObjectIndex) -> str:
     """The graph of a configuration as DOT text. Raises TemplateMissing."""
-    draftsman = _Draftsman(inventory)
-    draftsman.draw()
-    return "\n".join(draftsman.drawing.lines()) + "\n"
+    draftsman = _GraphBuilder(inventory)
+    draftsman.build()
+    return "\n".join(draftsman.drawing.to_lines()) + "\n"

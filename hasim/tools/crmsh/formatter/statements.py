@@ -7,8 +7,8 @@ from collections.abc import Callable, Mapping
 
 from hasim.cib import Element
 from hasim.tools.crmsh.formatter import clauses
-from hasim.tools.crmsh.formatter.clauses import Setting
-from hasim.tools.crmsh.object_kinds import CHILD_TAGS, COMMENT_TAG, Kind
+from hasim.tools.crmsh.formatter.clauses import FormatContext
+from hasim.tools.crmsh.object_kinds import CHILD_TAGS, COMMENT_TAG, ObjectKind
 from hasim.tools.crmsh.parser.acl import SHORTCUTS
 
 BREAK = " \\\n\t"
@@ -29,7 +29,9 @@ _WORDS: Mapping[str, Mapping[str, str]] = {
 }
 
 
-def statement(kind: Kind, id_: str, element: Element, setting: Setting, *, broken: bool = True) -> str | None:
+def format_statement(
+    kind: ObjectKind, id_: str, element: Element, setting: FormatContext, *, broken: bool = True
+) -> str | None:
     """The statement for an object; None if it can only be shown as XML.
 
     With `broken` every part is on its own line, else all are on one. Comments are on lines before it in both cases.
@@ -39,59 +41,65 @@ def statement(kind: Kind, id_: str, element: Element, setting: Setting, *, broke
         return None
     parts = [head]
     if element.get("description"):
-        parts.append(clauses.named("description", element.get("description")))
+        parts.append(clauses.format_assignment("description", element.get("description")))
     comments: list[str] = []
     for child in element.children:
         if child.tag == COMMENT_TAG:
             comments.append(child.text)
         else:
-            text = _part(kind, child, element, setting, broken)
+            text = _format_child(kind, child, element, setting, broken)
             if text is None:
                 return None
             parts += [text] if text else []
     return "\n".join([*comments, (BREAK if broken else " ").join(parts)])
 
 
-def _part(kind: Kind, child: Element, element: Element, setting: Setting, broken: bool) -> str | None:
+def _format_child(
+    kind: ObjectKind, child: Element, element: Element, setting: FormatContext, broken: bool
+) -> str | None:
     """The text that a child adds to its object's statement; empty for most, None if it can only be shown as XML."""
     words = _WORDS.get(kind.keyword, {})
     if kind.keyword == "bundle" and child.tag not in words:
         return None
     if child.tag in words:
-        return clauses.attribute_set(child, words, setting)
+        return clauses.format_attribute_set(child, words, setting)
     if child.tag == "operations" and kind.keyword in ("primitive", "rsc_template"):
-        return _operations(child, setting, broken)
+        return _format_operations(child, setting, broken)
     if child.tag == "rule" and kind.keyword in ("location", "property", "rsc_defaults", "op_defaults"):
-        return f"rule {clauses.rule(child, setting)}"
+        return f"rule {clauses.format_rule(child, setting)}"
     if child.tag == "nvpair" and kind.keyword in ("property", "rsc_defaults", "op_defaults"):
-        return clauses.pair(child, setting)
+        return clauses.format_nvpair(child, setting)
     if kind.keyword in ("role", "user", "acl_target", "acl_group"):
-        return _access(child)
+        return _format_acl(child)
     if kind.keyword == "alert" and child.tag == "select":
-        return _selection(child)
+        return _format_selection(child)
     if kind.keyword == "alert" and child.tag == "recipient":
-        return _recipient(child, element, setting)
+        return _format_recipient(child, element, setting)
     return ""
 
 
-def _operations(element: Element, setting: Setting, broken: bool) -> str:
+def _format_operations(element: Element, setting: FormatContext, broken: bool) -> str:
     lines: list[str] = []
-    spec = clauses.named("$id", element.id) if element.id else ""
+    spec = clauses.format_assignment("$id", element.id) if element.id else ""
     if element.get("id-ref") is not None:
-        spec += " " + clauses.named("$id-ref", element.get("id-ref"))
+        spec += " " + clauses.format_assignment("$id-ref", element.get("id-ref"))
     if spec:
         lines.append(f"operations {spec}")
     for operation in element.all("op"):
         own = {name: value for name, value in operation.attributes.items() if name not in ("id", "name")}
-        lines.append(" ".join([f"op {operation.get('name')}", *(clauses.named(*each) for each in own.items())]))
+        lines.append(
+            " ".join([f"op {operation.get('name')}", *(clauses.format_assignment(*each) for each in own.items())])
+        )
         if operation.get("description"):
-            lines.append(clauses.named("description", operation.get("description")))
+            lines.append(clauses.format_assignment("description", operation.get("description")))
         words = _WORDS["op"]
-        lines += [clauses.attribute_set(child, words, setting) for child in operation.children if child.tag in words]
+        lines += [
+            clauses.format_attribute_set(child, words, setting) for child in operation.children if child.tag in words
+        ]
     return (BREAK if broken else " ").join(lines)
 
 
-def _access(element: Element) -> str:
+def _format_acl(element: Element) -> str:
     if element.tag == "role_ref":
         return f"role:{element.id}"
     if element.tag == "role":
@@ -99,7 +107,7 @@ def _access(element: Element) -> str:
     if element.tag == "acl_permission":
         parts = [element.get("kind") or ""]
         if element.get("description"):
-            parts.append(clauses.named("description", element.get("description")))
+            parts.append(clauses.format_assignment("description", element.get("description")))
         words = {"xpath": "xpath", "reference": "ref", "attribute": "attr", "object-type": "type"}
     else:
         parts = [element.tag]
@@ -107,11 +115,12 @@ def _access(element: Element) -> str:
     told = {name: element.get(name) for name in words}
     empty = element.tag == "acl_permission"  # an empty part of a permission is shown as its word alone
     return " ".join(
-        parts + [_access_part(words[name], value) for name, value in told.items() if value or (empty and value == "")]
+        parts
+        + [_format_acl_part(words[name], value) for name, value in told.items() if value or (empty and value == "")]
     )
 
 
-def _access_part(word: str, value: str | None) -> str:
+def _format_acl_part(word: str, value: str | None) -> str:
     if word != "xpath":
         return f"{word}:{value}" if value else word
     for shortcut, pieces in SHORTCUTS.items():
@@ -120,10 +129,10 @@ def _access_part(word: str, value: str | None) -> str:
             match = re.fullmatch(pattern, value or "")
             if match is not None:
                 return ":".join([shortcut, *match.groups()[:length]])
-    return f"xpath:{clauses.quoted(value or '')}"
+    return f"xpath:{clauses.quote_value(value or '')}"
 
 
-def _selection(element: Element) -> str:
+def _format_selection(element: Element) -> str:
     words = ["select"]
     for child in element.children:
         if child.tag.startswith("select_"):
@@ -133,28 +142,28 @@ def _selection(element: Element) -> str:
     return " ".join(words)
 
 
-def _recipient(element: Element, alert: Element, setting: Setting) -> str:
-    sets = [clauses.attribute_set(each, _WORDS["alert"], setting) for each in _ordered_sets(element)]
+def _format_recipient(element: Element, alert: Element, setting: FormatContext) -> str:
+    sets = [clauses.format_attribute_set(each, _WORDS["alert"], setting) for each in _sort_sets(element)]
     tags = [child.tag for child in alert.children if child.tag in ("recipient", *_WORDS["alert"])]
     after = tags[tags.index("recipient") + 1 :]
-    path = clauses.quoted(element.get("value") or "")
+    path = clauses.quote_value(element.get("value") or "")
     if any(tag in _WORDS["alert"] for tag in after):
         return " ".join(["to", "{", path, *sets, "}"])
     return " ".join(["to", path, *sets])
 
 
-def _ordered_sets(element: Element) -> list[Element]:
+def _sort_sets(element: Element) -> list[Element]:
     return element.all("instance_attributes", "meta_attributes")
 
 
-_Head = Callable[[Kind, str, Element, Setting, bool], str | None]
+_Head = Callable[[ObjectKind, str, Element, FormatContext, bool], str | None]
 
 
-def _plain_head(kind: Kind, id_: str, element: Element, setting: Setting, broken: bool) -> str:
+def _format_plain_head(kind: ObjectKind, id_: str, element: Element, setting: FormatContext, broken: bool) -> str:
     return f"{kind.keyword} {id_}"
 
 
-def _node_head(kind: Kind, id_: str, element: Element, setting: Setting, broken: bool) -> str:
+def _format_node_head(kind: ObjectKind, id_: str, element: Element, setting: FormatContext, broken: bool) -> str:
     uname = element.get("uname") or ""
     words = [kind.keyword]
     if id_ != uname:
@@ -164,72 +173,74 @@ def _node_head(kind: Kind, id_: str, element: Element, setting: Setting, broken:
     return " ".join(words)
 
 
-def _primitive_head(kind: Kind, id_: str, element: Element, setting: Setting, broken: bool) -> str:
+def _format_primitive_head(kind: ObjectKind, id_: str, element: Element, setting: FormatContext, broken: bool) -> str:
     template = element.get("template") if kind.keyword == "primitive" else None
-    return f"{kind.keyword} {id_} {f'@{template}' if template else clauses.agent(element)}"
+    return f"{kind.keyword} {id_} {f'@{template}' if template else clauses.format_agent(element)}"
 
 
-def _container_head(kind: Kind, id_: str, element: Element, setting: Setting, broken: bool) -> str:
+def _format_container_head(kind: ObjectKind, id_: str, element: Element, setting: FormatContext, broken: bool) -> str:
     return f"{kind.keyword} {id_} {' '.join(child.id for child in element.all(*CHILD_TAGS))}"
 
 
-def _location_head(kind: Kind, id_: str, element: Element, setting: Setting, broken: bool) -> str | None:
+def _format_location_head(
+    kind: ObjectKind, id_: str, element: Element, setting: FormatContext, broken: bool
+) -> str | None:
     if element.get("rsc") is not None:
         resource = element.get("rsc") or ""
     elif element.get("rsc-pattern") is not None:
         resource = f"/{element.get('rsc-pattern')}/"
     elif element.first("resource_set") is not None:
-        resource = f"{{ {' '.join(clauses.resource_sets(element))} }}"
+        resource = f"{{ {' '.join(clauses.format_resource_sets(element))} }}"
     else:
         return None
     words = [kind.keyword, id_, resource]
     words += [f"{name}={element.get(name)}" for name in ("role", "resource-discovery") if element.get(name) is not None]
     if element.get("node") is not None:
-        words.append(f"{clauses.score(element)}: {element.get('node')}")
+        words.append(f"{clauses.format_score(element)}: {element.get('node')}")
     return " ".join(words)
 
 
-def _relation_head(kind: Kind, id_: str, element: Element, setting: Setting, broken: bool) -> str:
+def _format_relation_head(kind: ObjectKind, id_: str, element: Element, setting: FormatContext, broken: bool) -> str:
     order = kind.keyword == "order"
     names, suffix = (("first", "then"), "action") if order else (("rsc", "with-rsc"), "role")
     words = [kind.keyword, id_]
-    score = clauses.score(element) or element.get("kind") or ""
+    score = clauses.format_score(element) or element.get("kind") or ""
     if score:
         words.append(f"{score}:")
     if element.first("resource_set") is not None:
-        words += clauses.resource_sets(element)
+        words += clauses.format_resource_sets(element)
     else:
-        words += [clauses.resource(element, name, suffix) for name in names]
+        words += [clauses.format_resource(element, name, suffix) for name in names]
     tail = "symmetrical" if order else "node-attribute"
     return " ".join(words + ([f"{tail}={element.get(tail)}"] if element.get(tail) else []))
 
 
-def _ticket_head(kind: Kind, id_: str, element: Element, setting: Setting, broken: bool) -> str:
+def _format_ticket_head(kind: ObjectKind, id_: str, element: Element, setting: FormatContext, broken: bool) -> str:
     if element.first("resource_set") is not None:
-        resources = clauses.resource_sets(element)
+        resources = clauses.format_resource_sets(element)
     else:
-        resources = [clauses.resource(element, "rsc", "role")]
+        resources = [clauses.format_resource(element, "rsc", "role")]
     policy = [f"loss-policy={element.get('loss-policy')}"] if element.get("loss-policy") else []
     return " ".join([kind.keyword, id_, f"{element.get('ticket')}:", *resources, *policy])
 
 
-def _settings_head(kind: Kind, id_: str, element: Element, setting: Setting, broken: bool) -> str:
+def _format_settings_head(kind: ObjectKind, id_: str, element: Element, setting: FormatContext, broken: bool) -> str:
     return f"{kind.keyword} {id_}:" if clauses.is_bare(id_) else f'{kind.keyword} $id="{id_}"'
 
 
-def _topology_head(kind: Kind, id_: str, element: Element, setting: Setting, broken: bool) -> str:
+def _format_topology_head(kind: ObjectKind, id_: str, element: Element, setting: FormatContext, broken: bool) -> str:
     levels: dict[str, dict[int, str]] = {}
     for level in element.all("fencing-level"):
         index = level.get("index") or ""
         if index.isdecimal():
-            levels.setdefault(_target(level), {})[int(index)] = level.get("devices") or ""
+            levels.setdefault(_format_target(level), {})[int(index)] = level.get("devices") or ""
     devices = {target: " ".join(text for _, text in sorted(each.items())) for target, each in levels.items()}
     if len(set(devices.values())) == 1 and len(devices) == setting.node_count:
         return f"{kind.keyword} {next(iter(devices.values()))}"
     return (BREAK if broken else " ").join([kind.keyword, *(f"{target} {text}" for target, text in devices.items())])
 
 
-def _target(level: Element) -> str:
+def _format_target(level: Element) -> str:
     if level.get("target-pattern") is not None:
         return f"pattern:{level.get('target-pattern')}"
     if level.get("target-attribute") is not None:
@@ -237,34 +248,34 @@ def _target(level: Element) -> str:
     return f"{level.get('target')}:"
 
 
-def _tag_head(kind: Kind, id_: str, element: Element, setting: Setting, broken: bool) -> str:
+def _format_tag_head(kind: ObjectKind, id_: str, element: Element, setting: FormatContext, broken: bool) -> str:
     return " ".join([kind.keyword, id_, *(child.id for child in element.children if child.tag != COMMENT_TAG)])
 
 
-def _alert_head(kind: Kind, id_: str, element: Element, setting: Setting, broken: bool) -> str:
-    return f"{kind.keyword} {id_} {clauses.quoted(element.get('path') or '')}"
+def _format_alert_head(kind: ObjectKind, id_: str, element: Element, setting: FormatContext, broken: bool) -> str:
+    return f"{kind.keyword} {id_} {clauses.quote_value(element.get('path') or '')}"
 
 
 _HEADS: Mapping[str, _Head] = {
-    "node": _node_head,
-    "primitive": _primitive_head,
-    "rsc_template": _primitive_head,
-    "bundle": _plain_head,
-    "group": _container_head,
-    "clone": _container_head,
-    "ms": _container_head,
-    "tag": _tag_head,
-    "location": _location_head,
-    "colocation": _relation_head,
-    "order": _relation_head,
-    "rsc_ticket": _ticket_head,
-    "fencing_topology": _topology_head,
-    "property": _settings_head,
-    "rsc_defaults": _settings_head,
-    "op_defaults": _settings_head,
-    "role": _plain_head,
-    "acl_target": _plain_head,
-    "acl_group": _plain_head,
-    "user": _plain_head,
-    "alert": _alert_head,
+    "node": _format_node_head,
+    "primitive": _format_primitive_head,
+    "rsc_template": _format_primitive_head,
+    "bundle": _format_plain_head,
+    "group": _format_container_head,
+    "clone": _format_container_head,
+    "ms": _format_container_head,
+    "tag": _format_tag_head,
+    "location": _format_location_head,
+    "colocation": _format_relation_head,
+    "order": _format_relation_head,
+    "rsc_ticket": _format_ticket_head,
+    "fencing_topology": _format_topology_head,
+    "property": _format_settings_head,
+    "rsc_defaults": _format_settings_head,
+    "op_defaults": _format_settings_head,
+    "role": _format_plain_head,
+    "acl_target": _format_plain_head,
+    "acl_group": _format_plain_head,
+    "user": _format_plain_head,
+    "alert": _format_alert_head,
 }

@@ -6,7 +6,7 @@ import re
 
 from hasim.cib import Element
 from hasim.tools.crmsh.object_kinds import ACL_RIGHTS
-from hasim.tools.crmsh.parser.cursor import Cursor
+from hasim.tools.crmsh.parser.cursor import TokenCursor
 
 _RIGHT = re.compile("|".join(ACL_RIGHTS), re.I)
 _ROLE_REFERENCE = re.compile(r"role:(.+)", re.I)
@@ -35,75 +35,75 @@ SHORTCUTS = {
 """Abbreviations for XPaths. Each is a list of pieces, in which ``@@`` stands for an argument after the colon."""
 
 
-def user(cursor: Cursor) -> Element:
+def parse_user(cursor: TokenCursor) -> Element:
     """``user ID {role:ROLE | RIGHT SPEC}...`` (schemas before 2.0)."""
-    attributes = {"id": cursor.identifier()}
+    attributes = {"id": cursor.take_identifier()}
     found: list[Element] = []
     while cursor.remaining:
         match = cursor.accept(_ROLE_REFERENCE)
-        found.append(Element("role_ref", {"id": match[1]}) if match else _rule(cursor))
+        found.append(Element("role_ref", {"id": match[1]}) if match else _parse_rule(cursor))
     return Element("acl_user", attributes, tuple(found))
 
 
-def target(cursor: Cursor) -> Element:
+def parse_acl_target(cursor: TokenCursor) -> Element:
     """``acl_target ID ROLE...``."""
-    return _with_roles(cursor, "acl_target")
+    return _parse_with_roles(cursor, "acl_target")
 
 
-def group(cursor: Cursor) -> Element:
+def parse_acl_group(cursor: TokenCursor) -> Element:
     """``acl_group ID ROLE...``."""
-    return _with_roles(cursor, "acl_group")
+    return _parse_with_roles(cursor, "acl_group")
 
 
-def _with_roles(cursor: Cursor, tag: str) -> Element:
-    attributes = {"id": cursor.identifier()}
+def _parse_with_roles(cursor: TokenCursor, tag: str) -> Element:
+    attributes = {"id": cursor.take_identifier()}
     roles: list[Element] = []
     while cursor.remaining:
-        roles.append(Element("role", {"id": cursor.identifier()}))
+        roles.append(Element("role", {"id": cursor.take_identifier()}))
     return Element(tag, attributes, tuple(roles))
 
 
-def role(cursor: Cursor) -> Element:
+def parse_role(cursor: TokenCursor) -> Element:
     """``role ID {RIGHT SPEC...}...``."""
-    attributes = {"id": cursor.identifier()}
+    attributes = {"id": cursor.take_identifier()}
     permissions = cursor.around.schema.acl_permissions
     if permissions:
-        attributes |= cursor.description()
+        attributes |= cursor.take_description()
     found: list[Element] = []
     while cursor.remaining:
-        found += _permission(cursor) if permissions else [_rule(cursor)]
+        found += _parse_permission(cursor) if permissions else [_parse_rule(cursor)]
     return Element("acl_role", attributes, tuple(found))
 
 
-def _right(cursor: Cursor) -> str:
+def _parse_right(cursor: TokenCursor) -> str:
     return cursor.expect(_RIGHT, f"Expected ({_RIGHT.pattern})")[0].lower()
 
 
-def _permission(cursor: Cursor) -> list[Element]:
-    base = {"kind": _right(cursor)}
-    id_ = cursor.initial_id()
-    base |= ({"id": id_} if id_ else {}) | cursor.description()
+def _parse_permission(cursor: TokenCursor) -> list[Element]:
+    base = {"kind": _parse_right(cursor)}
+    id_ = cursor.take_initial_id()
+    base |= ({"id": id_} if id_ else {}) | cursor.take_description()
     parts: dict[str, str] = {}
     while cursor.next and cursor.next.split(":", 1)[0] in (*_PERMISSION_PARTS, *SHORTCUTS):
         name, colon, value = cursor.take().partition(":")
         if name in SHORTCUTS:
-            parts["xpath"] = _expanded(cursor, name, value if colon else None)
+            parts["xpath"] = _expand_shortcut(cursor, name, value if colon else None)
         elif not value:
-            raise cursor.fault("Expected <type>:<spec>")
+            raise cursor.make_error("Expected <type>:<spec>")
         else:
             parts[_PERMISSION_PARTS[name]] = value
     if "attribute" in parts and "object-type" not in parts:
-        raise cursor.fault("attribute is only valid in combination with tag/object-type")
+        raise cursor.make_error("attribute is only valid in combination with tag/object-type")
     typed = {name: parts[name] for name in ("object-type", "attribute") if name in parts}
     kinds = [{name: parts[name]} for name in ("xpath", "reference") if name in parts] + ([typed] if typed else [])
     return [Element("acl_permission", base | each) for each in kinds]
 
 
-def _expanded(cursor: Cursor, name: str, value: str | None) -> str:
+def _expand_shortcut(cursor: TokenCursor, name: str, value: str | None) -> str:
     pieces = SHORTCUTS[name]
     if value is None:
         if "@@" in pieces[0]:
-            raise cursor.fault(f"Missing argument to ACL shortcut {name}")
+            raise cursor.make_error(f"Missing argument to ACL shortcut {name}")
         return pieces[0]
     path = ""
     left = list(pieces)
@@ -111,19 +111,19 @@ def _expanded(cursor: Cursor, name: str, value: str | None) -> str:
         while left and "@@" not in left[0]:
             path += left.pop(0)
         if not left:
-            raise cursor.fault("Expected <type>:<spec>")
+            raise cursor.make_error("Expected <type>:<spec>")
         path += left.pop(0).replace("@@", each)
     return path
 
 
-def _rule(cursor: Cursor) -> Element:
-    right = _right(cursor)
+def _parse_rule(cursor: TokenCursor) -> Element:
+    right = _parse_right(cursor)
     attributes: dict[str, str] = {}
     eligible = list(_RULE_PARTS)
     while cursor.next:
         name, colon, value = cursor.next.partition(":")
         if name in SHORTCUTS:
-            name, value, colon = "xpath", _expanded(cursor, name, value if colon else None), ":"
+            name, value, colon = "xpath", _expand_shortcut(cursor, name, value if colon else None), ":"
         if not colon or name not in eligible:
             break
         cursor.take()

@@ -5,35 +5,35 @@ from __future__ import annotations
 import re
 
 from hasim.cib import Element
-from hasim.tools.crmsh.parser.attributes import attribute_sets
-from hasim.tools.crmsh.parser.cursor import Cursor
+from hasim.tools.crmsh.parser.attributes import parse_attribute_sets
+from hasim.tools.crmsh.parser.cursor import TokenCursor
 
 _PATH = re.compile(r".*", re.S)
 _SETS = {"attributes": "instance_attributes", "meta": "meta_attributes"}
 _SELECTIONS = ("nodes", "fencing", "resources", "attributes")
 
 
-def alert(cursor: Cursor) -> Element:
+def parse_alert(cursor: TokenCursor) -> Element:
     """Parse an alert; its recipients get ids with numbers from 1."""
-    attributes = {"id": cursor.identifier()}
+    attributes = {"id": cursor.take_identifier()}
     attributes["path"] = cursor.expect(_PATH, "Expected path")[0]
-    attributes |= cursor.description()
+    attributes |= cursor.take_description()
     found: list[Element] = []
     recipients = 0
     while cursor.remaining:
         if cursor.next in _SETS:
-            found += attribute_sets(cursor, _SETS, None, ("attributes", "meta", "to", "select"))
+            found += parse_attribute_sets(cursor, _SETS, None, ("attributes", "meta", "to", "select"))
         elif cursor.next == "select":
-            found += _selection(cursor)
+            found += _parse_selection(cursor)
         elif cursor.accept_word("to"):
             recipients += 1
-            found.append(_recipient(cursor, f"{attributes['id']}-recipient-{recipients}"))
+            found.append(_parse_recipient(cursor, f"{attributes['id']}-recipient-{recipients}"))
         else:
-            raise cursor.fault("Expected to")
+            raise cursor.make_error("Expected to")
     return Element("alert", attributes, tuple(found))
 
 
-def _selection(cursor: Cursor) -> list[Element]:
+def _parse_selection(cursor: TokenCursor) -> list[Element]:
     cursor.take()
     chosen: list[Element] = []
     while cursor.next in _SELECTIONS:
@@ -45,17 +45,17 @@ def _selection(cursor: Cursor) -> list[Element]:
         if name == "attributes":
             cursor.take()
             while cursor.next != "}":
-                names.append(Element("attribute", {"name": cursor.identifier()}))
+                names.append(Element("attribute", {"name": cursor.take_identifier()}))
             cursor.take()
         chosen.append(Element(f"select_{name}", {}, tuple(names)))
     return [Element("select", {}, tuple(chosen))] if chosen else []
 
 
-def _recipient(cursor: Cursor, id_: str) -> Element:
+def _parse_recipient(cursor: TokenCursor, id_: str) -> Element:
     braced = cursor.accept_word("{") is not None
-    attributes = {"id": id_, "value": cursor.take()} | cursor.description()
+    attributes = {"id": id_, "value": cursor.take()} | cursor.take_description()
     ends = ("attributes", "meta", "to", "}") if braced else ("attributes", "meta", "to")
-    sets = attribute_sets(cursor, _SETS, None, ends)
+    sets = parse_attribute_sets(cursor, _SETS, None, ends)
     if braced and not cursor.accept_word("}"):
-        raise cursor.fault("Expected }")
+        raise cursor.make_error("Expected }")
     return Element("recipient", attributes, tuple(sets))

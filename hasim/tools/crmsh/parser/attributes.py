@@ -7,8 +7,8 @@ from collections.abc import Collection, Mapping
 
 from hasim.cib import Element
 from hasim.tools.crmsh.object_kinds import TERMINATORS
-from hasim.tools.crmsh.parser.cursor import Cursor
-from hasim.tools.crmsh.parser.rules import rules
+from hasim.tools.crmsh.parser.cursor import TokenCursor
+from hasim.tools.crmsh.parser.rules import parse_rules
 from hasim.tools.crmsh.parser.scores import SCORE
 
 _REFERENCE = re.compile(r"@([^:]+)(?::(.+))?")
@@ -17,15 +17,15 @@ _PAIR = re.compile(r"([^=@$][^=]*)=(.*)", re.S)
 _NAME = re.compile(r"([^:=]+)")
 
 
-def pair(cursor: Cursor, name: str, value: str) -> Element:
+def make_nvpair(cursor: TokenCursor, name: str, value: str) -> Element:
     """An nvpair; the name of a role is converted to that of the schema."""
     if name in ("role", "target-role"):
-        value = cursor.around.role(value)
+        value = cursor.around.normalize_role(value)
     return Element("nvpair", {"name": name, "value": value})
 
 
-def pairs(
-    cursor: Cursor, ends: Collection[str] = TERMINATORS, *, names: bool = True, empty: bool = True
+def parse_pairs(
+    cursor: TokenCursor, ends: Collection[str] = TERMINATORS, *, names: bool = True, empty: bool = True
 ) -> list[Element]:
     """Parse pairs up to a word in `ends` or a word that is no pair.
 
@@ -41,8 +41,8 @@ def pairs(
             found.append(Element("nvpair", {"id": match[1], "name": match[2] or match[1], "value": match[3]}))
         elif match := cursor.accept(_PAIR):
             if not empty and not match[2]:
-                raise cursor.fault(f"Empty value for {match[1]} is not allowed")
-            found.append(pair(cursor, match[1], match[2]))
+                raise cursor.make_error(f"Empty value for {match[1]} is not allowed")
+            found.append(make_nvpair(cursor, match[1], match[2]))
         elif names and (match := cursor.accept(_NAME)):
             found.append(Element("nvpair", {"name": match[1]}))
         else:
@@ -50,10 +50,10 @@ def pairs(
     return found
 
 
-def attribute_set(cursor: Cursor, word: str, tag: str, ends: Collection[str] = TERMINATORS) -> Element:
+def parse_attribute_set(cursor: TokenCursor, word: str, tag: str, ends: Collection[str] = TERMINATORS) -> Element:
     """Parse what follows a word such as ``params``: ``[$id=X] [score:] [rule...] pairs``, or ``$id-ref=X``."""
     attributes: dict[str, str] = {}
-    spec = cursor.id_spec()
+    spec = cursor.take_id_spec()
     if spec is not None and spec[0] == "id-ref":
         return Element(tag, {"id-ref": cursor.around.resolve(word, tag, spec[1])})
     if spec is not None:
@@ -61,22 +61,22 @@ def attribute_set(cursor: Cursor, word: str, tag: str, ends: Collection[str] = T
     score = cursor.accept(SCORE)
     if score is not None:
         attributes["score"] = score[1]
-    return Element(tag, attributes, (*rules(cursor), *pairs(cursor, ends)))
+    return Element(tag, attributes, (*parse_rules(cursor), *parse_pairs(cursor, ends)))
 
 
-def implicit_set(cursor: Cursor, word: str, tag: str, ends: Collection[str] = TERMINATORS) -> list[Element]:
+def parse_implicit_set(cursor: TokenCursor, word: str, tag: str, ends: Collection[str] = TERMINATORS) -> list[Element]:
     """Parse a set whose introducing word was left out; an empty list if there is none."""
-    found = attribute_set(cursor, word, tag, ends)
+    found = parse_attribute_set(cursor, word, tag, ends)
     return [found] if found.attributes or found.children else []
 
 
-def attribute_sets(
-    cursor: Cursor, tags: Mapping[str, str], implicit: str | None = None, ends: Collection[str] = TERMINATORS
+def parse_attribute_sets(
+    cursor: TokenCursor, tags: Mapping[str, str], implicit: str | None = None, ends: Collection[str] = TERMINATORS
 ) -> list[Element]:
     """Parse all following sets. `tags` has the XML tag for each word; the set of `implicit` may lack its word."""
     found: list[Element] = []
     if implicit is not None and cursor.keyword not in tags:
-        found += implicit_set(cursor, implicit, tags[implicit], ends)
+        found += parse_implicit_set(cursor, implicit, tags[implicit], ends)
     while (word := cursor.accept_word(*tags)) is not None:
-        found.append(attribute_set(cursor, word, tags[word], ends))
+        found.append(parse_attribute_set(cursor, word, tags[word], ends))
     return found

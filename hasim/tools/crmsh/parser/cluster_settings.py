@@ -7,9 +7,9 @@ from collections import Counter
 
 from hasim.cib import CibError, Element, parse_xml
 from hasim.tools.crmsh.object_kinds import BY_TAG, DEFAULTS_TAGS
-from hasim.tools.crmsh.parser.attributes import attribute_sets, pairs
-from hasim.tools.crmsh.parser.cursor import Cursor
-from hasim.tools.crmsh.parser.rules import rules
+from hasim.tools.crmsh.parser.attributes import parse_attribute_sets, parse_pairs
+from hasim.tools.crmsh.parser.cursor import TokenCursor
+from hasim.tools.crmsh.parser.rules import parse_rules
 from hasim.tools.crmsh.parser.scores import SCORE
 
 _UNAME = re.compile(r"([^:]+)(?::(normal|member|ping|remote))?", re.I)
@@ -18,48 +18,51 @@ _TARGET_ATTRIBUTE = re.compile(r"attr:([\w-]+)=([\w-]+)", re.I)
 _TARGET_PATTERN = re.compile(r"pattern:(.+)", re.I)
 
 
-def node(cursor: Cursor) -> Element:
+def parse_node(cursor: TokenCursor) -> Element:
     """``node [ID:] NAME[:TYPE] [description=...] [attributes ...] [utilization ...]``."""
-    id_ = cursor.initial_id()
+    id_ = cursor.take_initial_id()
     attributes = {"id": id_} if id_ else {}
     match = cursor.expect(_UNAME, "Expected uname[:type]")
     attributes["uname"] = match[1]
     if match[2]:
         attributes["type"] = match[2]
-    attributes |= cursor.description()
+    attributes |= cursor.take_description()
     tags = {"attributes": "instance_attributes", "utilization": "utilization"}
-    return Element("node", attributes, tuple(attribute_sets(cursor, tags, "attributes")))
+    return Element("node", attributes, tuple(parse_attribute_sets(cursor, tags, "attributes")))
 
 
-def properties(cursor: Cursor) -> Element:
+def parse_properties(cursor: TokenCursor) -> Element:
     """``property [ID:] [rule ...] name=value...``."""
-    return _settings(cursor, "cluster_property_set")
+    return _parse_settings(cursor, "cluster_property_set")
 
 
-def rsc_defaults(cursor: Cursor) -> Element:
+def parse_rsc_defaults(cursor: TokenCursor) -> Element:
     """``rsc_defaults [ID:] [rule ...] name=value...``."""
-    return Element("rsc_defaults", {}, (_settings(cursor, "meta_attributes"),))
+    return Element("rsc_defaults", {}, (_parse_settings(cursor, "meta_attributes"),))
 
 
-def op_defaults(cursor: Cursor) -> Element:
+def parse_op_defaults(cursor: TokenCursor) -> Element:
     """``op_defaults [ID:] [rule ...] name=value...``."""
-    return Element("op_defaults", {}, (_settings(cursor, "meta_attributes"),))
+    return Element("op_defaults", {}, (_parse_settings(cursor, "meta_attributes"),))
 
 
-def _settings(cursor: Cursor, tag: str) -> Element:
+def _parse_settings(cursor: TokenCursor, tag: str) -> Element:
     attributes: dict[str, str] = {}
-    id_ = cursor.initial_id()
-    spec = None if id_ is not None else cursor.id_spec()
+    id_ = cursor.take_initial_id()
+    spec = None if id_ is not None else cursor.take_id_spec()
     if id_ is not None:
         attributes["id"] = id_
     elif spec is not None:
         attributes[spec[0]] = cursor.around.resolve(tag, tag, spec[1]) if spec[0] == "id-ref" else spec[1]
     strict = cursor.around.strict
-    listed = [*rules(cursor), *(pairs(cursor, (), names=False, empty=False) if strict else pairs(cursor))]
+    listed = [
+        *parse_rules(cursor),
+        *(parse_pairs(cursor, (), names=False, empty=False) if strict else parse_pairs(cursor)),
+    ]
     return Element(tag, attributes, tuple(listed))
 
 
-def fencing_topology(cursor: Cursor) -> Element:
+def parse_fencing_topology(cursor: TokenCursor) -> Element:
     """``fencing_topology {DEVICES... | {TARGET DEVICES...}...}``; without a target the levels apply to every node."""
     target: dict[str, str] | None = None
     levels: list[tuple[dict[str, str] | None, str]] = []
@@ -75,10 +78,10 @@ def fencing_topology(cursor: Cursor) -> Element:
     if levels and levels[0][0] is None:
         plain = [devices for _, devices in levels]
         levels = [({"target": name}, devices) for name in cursor.around.node_names for devices in plain]
-    return Element("fencing-topology", {}, tuple(_levels(levels)))
+    return Element("fencing-topology", {}, tuple(_parse_levels(levels)))
 
 
-def _levels(levels: list[tuple[dict[str, str] | None, str]]) -> list[Element]:
+def _parse_levels(levels: list[tuple[dict[str, str] | None, str]]) -> list[Element]:
     counts: Counter[str] = Counter()
     found: list[Element] = []
     for target, devices in levels:
@@ -90,18 +93,18 @@ def _levels(levels: list[tuple[dict[str, str] | None, str]]) -> list[Element]:
     return found
 
 
-def tag(cursor: Cursor) -> Element:
+def parse_tag(cursor: TokenCursor) -> Element:
     """``tag ID[:] RSC...``."""
     name = cursor.expect(_TAG, "Expected tag name")[1]
     members: list[Element] = []
     while cursor.remaining:
-        members.append(Element("obj_ref", {"id": cursor.resource()}))
+        members.append(Element("obj_ref", {"id": cursor.take_resource()}))
     if not members:
-        raise cursor.fault("Expected at least one resource")
+        raise cursor.make_error("Expected at least one resource")
     return Element("tag", {"id": name}, tuple(members))
 
 
-def xml(cursor: Cursor) -> Element:
+def parse_raw_xml(cursor: TokenCursor) -> Element:
     """``xml <element .../>``: any object as XML.
 
     A bare set of meta-attributes does not say whether it belongs to rsc_defaults or op_defaults (crm shows them so, but
@@ -109,21 +112,21 @@ def xml(cursor: Cursor) -> Element:
     attributes or a rule about operations, else for resources.
     """
     if not cursor.remaining:
-        raise cursor.fault("Expected XML data")
-    text = " ".join(word.text for word in cursor.rest())
+        raise cursor.make_error("Expected XML data")
+    text = " ".join(word.text for word in cursor.take_rest())
     try:
         element = parse_xml(text)
     except CibError as error:
         cursor.around.messages.error(f"Cannot parse XML data: {text}")
-        raise cursor.fault(str(error)) from None
+        raise cursor.make_error(str(error)) from None
     if element.tag == "meta_attributes":
-        return Element(_owner(cursor, element), {}, (element,))
+        return Element(_get_keyword(cursor, element), {}, (element,))
     if element.tag not in BY_TAG:
-        raise cursor.fault(f"Element {element.tag} not recognized")
+        raise cursor.make_error(f"Element {element.tag} not recognized")
     return element
 
 
-def _owner(cursor: Cursor, element: Element) -> str:
+def _get_keyword(cursor: TokenCursor, element: Element) -> str:
     known = cursor.around.tag_of(element.id)
     if known in DEFAULTS_TAGS:
         return known

@@ -1,4 +1,4 @@
-"""The reader of a statement's words (`Cursor`), its context, and the syntax error."""
+"""The reader of a statement's words (`TokenCursor`), its context, and the syntax error."""
 
 from __future__ import annotations
 
@@ -7,9 +7,9 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 
 from hasim.cib import Dialect, Element
-from hasim.tools.crmsh.message import Messages
-from hasim.tools.crmsh.parser.tokenizer import Word
-from hasim.tools.crmsh.schema import Schema
+from hasim.tools.crmsh.message import DiagnosticList
+from hasim.tools.crmsh.parser.tokenizer import Token
+from hasim.tools.crmsh.schema import CibSchema
 
 _IDENTIFIER = re.compile(r"[a-z0-9_#$-][^=]*", re.I)
 _RESOURCE = re.compile(r"[a-z_#$][^=]*", re.I)
@@ -19,10 +19,10 @@ _INITIAL_ID_COLON = re.compile(r"([\w-]+):")
 _DESCRIPTION = re.compile(r"description=(.+)", re.I)
 
 
-class SyntaxFault(Exception):
+class StatementSyntaxError(Exception):
     """A syntax error in a statement. `word` is where it is, None at the end of the line."""
 
-    def __init__(self, message: str, words: Sequence[Word], word: Word | None, context: str) -> None:
+    def __init__(self, message: str, words: Sequence[Token], word: Token | None, context: str) -> None:
         self.word = word
         near = f" near <{word.text}>" if word is not None and word.text else ""
         place = f"syntax in {context}" if context else "syntax"
@@ -30,24 +30,24 @@ class SyntaxFault(Exception):
         super().__init__(f"{place}: {message}{near} parsing '{line}'")
 
 
-def _unknown(_: str) -> str:
+def _return_false(_: str) -> str:
     return ""
 
 
-def _nothing(_: str) -> Element | None:
+def _return_none(_: str) -> Element | None:
     return None
 
 
 @dataclass
-class Surroundings:
+class ParseContext:
     """The context of a statement: everything outside of it that its meaning depends on."""
 
-    schema: Schema = field(default_factory=Schema)
-    messages: Messages = field(default_factory=Messages)
+    schema: CibSchema = field(default_factory=CibSchema)
+    messages: DiagnosticList = field(default_factory=DiagnosticList)
     node_names: tuple[str, ...] = ()
-    find: Callable[[str], Element | None] = _nothing
+    find: Callable[[str], Element | None] = _return_none
     """The resource, constraint, set or tag with an id."""
-    tag_of: Callable[[str], str] = _unknown
+    tag_of: Callable[[str], str] = _return_false
     """The XML tag of the kind of the object with an id, empty for an unknown one."""
     exists: Callable[[str], bool] = bool
     """Whether any element has this id."""
@@ -58,7 +58,7 @@ class Surroundings:
     strict: bool = False
     """Whether the statement was typed as a command; then properties and defaults must have values."""
 
-    def role(self, role: str) -> str:
+    def normalize_role(self, role: str) -> str:
         """The role's name in the schema: before 3.7 Promoted and Unpromoted become Master and Slave, with a warning."""
         older = {"Promoted": "Master", "Unpromoted": "Slave"}.get(role)
         if older is None or self.schema.promoted_names:
@@ -87,10 +87,10 @@ class Surroundings:
         return id_ref
 
 
-class Cursor:
+class TokenCursor:
     """Reads the words of one statement from left to right, and raises SyntaxFault at an unexpected one."""
 
-    def __init__(self, words: Sequence[Word], surroundings: Surroundings) -> None:
+    def __init__(self, words: Sequence[Token], surroundings: ParseContext) -> None:
         self.words = list(words)
         self.position = 0
         self.around = surroundings
@@ -110,20 +110,20 @@ class Cursor:
         """The number of remaining words."""
         return len(self.words) - self.position
 
-    def fault(self, message: str, context: str | None = None) -> SyntaxFault:
+    def make_error(self, message: str, context: str | None = None) -> StatementSyntaxError:
         """Make a SyntaxFault at the next word, for the caller to raise."""
         word = self.words[self.position] if self.remaining else None
-        return SyntaxFault(message, self.words, word, self.words[0].text if context is None else context)
+        return StatementSyntaxError(message, self.words, word, self.words[0].text if context is None else context)
 
     def expect_words(self, least: int) -> None:
         """Raise SyntaxFault if the statement has fewer words after its keyword."""
         if len(self.words) < least + 1:
-            raise self.fault(f"Expected at least {least} arguments")
+            raise self.make_error(f"Expected at least {least} arguments")
 
     def take(self) -> str:
         """Take the next word, whatever it is."""
         if not self.remaining:
-            raise self.fault("Unexpected end of line")
+            raise self.make_error("Unexpected end of line")
         self.position += 1
         return self.words[self.position - 1].text
 
@@ -145,40 +145,40 @@ class Cursor:
         """Take the next word. Raises SyntaxFault with the text `otherwise` if it does not match."""
         match = self.accept(pattern)
         if match is None:
-            raise self.fault(otherwise)
+            raise self.make_error(otherwise)
         return match
 
-    def identifier(self) -> str:
+    def take_identifier(self) -> str:
         """Take an id."""
         return self.expect(_IDENTIFIER, "Expected identifier")[0]
 
-    def resource(self) -> str:
+    def take_resource(self) -> str:
         """Take the id of a resource."""
         return self.expect(_RESOURCE, "Expected resource")[0]
 
-    def id_spec(self) -> tuple[str, str] | None:
+    def take_id_spec(self) -> tuple[str, str] | None:
         """Take ``$id=X`` or ``$id-ref=X`` as ("id" or "id-ref", X)."""
         match = self.accept(_ID_SPEC)
         return (match[1][1:].lower(), match[2]) if match else None
 
-    def initial_id(self) -> str | None:
+    def take_initial_id(self) -> str | None:
         """Take ``$id=X`` or ``X:`` in front of a node's name or of a set, and return X."""
         match = self.accept(_INITIAL_ID) or self.accept(_INITIAL_ID_COLON)
         return match[1] if match else None
 
-    def description(self) -> dict[str, str]:
+    def take_description(self) -> dict[str, str]:
         """Take ``description=...`` as an attribute; an empty dictionary if it is not there."""
         match = self.accept(_DESCRIPTION)
         return {"description": match[1]} if match else {}
 
-    def tail(self, pattern: re.Pattern[str]) -> re.Match[str] | None:
+    def take_last(self, pattern: re.Pattern[str]) -> re.Match[str] | None:
         """Take the last word of the statement if it matches, else return None."""
         match = pattern.fullmatch(self.words[-1].text)
         if match is not None:
             self.words.pop()
         return match
 
-    def rest(self) -> list[Word]:
+    def take_rest(self) -> list[Token]:
         """Take all remaining words."""
         words = self.words[self.position :]
         self.position = len(self.words)

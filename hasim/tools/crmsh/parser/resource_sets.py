@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from hasim.cib import Element
-from hasim.tools.crmsh.parser.cursor import Cursor, SyntaxFault
-from hasim.tools.crmsh.parser.tokenizer import Word
+from hasim.tools.crmsh.parser.cursor import StatementSyntaxError, TokenCursor
+from hasim.tools.crmsh.parser.tokenizer import Token
 
 _CLOSING = {"(": ")", "[": "]"}
 _FLAGS = ("sequential", "require-all")
@@ -16,31 +16,31 @@ EMPTY_MARK = "_rsc_set_"
 """Marks the following one or two resources as a set; without it they would be read as a constraint without sets."""
 
 
-def resource_sets(cursor: Cursor, words: Sequence[Word], suffix: str) -> list[Element]:
+def parse_resource_sets(cursor: TokenCursor, words: Sequence[Token], suffix: str) -> list[Element]:
     """Parse the sets in `words`. `suffix` says what may follow a resource after a colon: "role" or "action"."""
-    return _Reader(cursor, suffix).read(_separated(words))
+    return _ResourceSetParser(cursor, suffix).read(_split_brackets(words))
 
 
-def _separated(words: Sequence[Word]) -> list[Word]:
+def _split_brackets(words: Sequence[Token]) -> list[Token]:
     """The words with brackets that touch a resource split off."""
-    found: list[Word] = []
+    found: list[Token] = []
     for word in words:
         text = word.text
         if len(text) > 1 and text[0] in _CLOSING:
             middle = word.start + 1
-            found += [Word(text[0], word.start, middle), Word(text[1:], middle, word.end)]
+            found += [Token(text[0], word.start, middle), Token(text[1:], middle, word.end)]
         elif len(text) > 1 and text[-1] in _CLOSING.values():
             middle = max(word.end - 1, word.start)
-            found += [Word(text[:-1], word.start, middle), Word(text[-1], middle, word.end)]
+            found += [Token(text[:-1], word.start, middle), Token(text[-1], middle, word.end)]
         else:
             found.append(word)
     return found
 
 
-class _Reader:
+class _ResourceSetParser:
     """Collects resources into sets; another role or action, or a bracket, begins a new set."""
 
-    def __init__(self, cursor: Cursor, suffix: str) -> None:
+    def __init__(self, cursor: TokenCursor, suffix: str) -> None:
         self.cursor = cursor
         self.suffix = suffix
         self.sets: list[Element] = []
@@ -49,73 +49,73 @@ class _Reader:
         self.opened = ""
         self.sequential = self.require_all = True
 
-    def fault(self, message: str, word: Word | None = None) -> SyntaxFault:
-        return SyntaxFault(message, self.cursor.words, word, self.suffix)
+    def make_error(self, message: str, word: Token | None = None) -> StatementSyntaxError:
+        return StatementSyntaxError(message, self.cursor.words, word, self.suffix)
 
-    def read(self, words: Sequence[Word]) -> list[Element]:
+    def read(self, words: Sequence[Token]) -> list[Element]:
         for word in words:
             if word.text in _CLOSING:
                 self.open(word)
             elif word.text in _CLOSING.values():
                 self.close(word)
             elif "=" in word.text:
-                self.flag(word)
+                self.read_flag(word)
             elif word.text != EMPTY_MARK:
-                self.member(word.text)
+                self.read_member(word.text)
         if self.opened:
-            raise self.fault("Unmatched opening bracket", words[-1])
+            raise self.make_error("Unmatched opening bracket", words[-1])
         self.save()
         return self.sets
 
-    def open(self, word: Word) -> None:
+    def open(self, word: Token) -> None:
         self.save()
         if self.opened:
-            raise self.fault("Cannot nest resource sets", word)
+            raise self.make_error("Cannot nest resource sets", word)
         self.opened = word.text
         self.sequential = False
         self.require_all = word.text != "["
 
-    def close(self, word: Word) -> None:
+    def close(self, word: Token) -> None:
         if not self.members:
-            raise self.fault("Empty resource set", word)
+            raise self.make_error("Empty resource set", word)
         self.save()
         if not self.opened:
-            raise self.fault("Unmatched closing bracket", word)
+            raise self.make_error("Unmatched closing bracket", word)
         if word.text != _CLOSING[self.opened]:
-            raise self.fault("Mismatched closing bracket", word)
+            raise self.make_error("Mismatched closing bracket", word)
         self.opened = ""
         self.sequential = self.require_all = True
 
-    def flag(self, word: Word) -> None:
+    def read_flag(self, word: Token) -> None:
         parts = word.text.split("=")
         if len(parts) != 2:
-            raise self.fault(f"Extra = in {word.text}", word)
+            raise self.make_error(f"Extra = in {word.text}", word)
         if parts[0] not in _FLAGS:
-            raise self.fault("Unknown attribute", word)
+            raise self.make_error("Unknown attribute", word)
         if parts[1].lower() not in (*_TRUE, *_FALSE):
-            raise self.fault(f"Not a boolean: {parts[1]}", word)
+            raise self.make_error(f"Not a boolean: {parts[1]}", word)
         value = parts[1].lower() in _TRUE
         if parts[0] == "sequential":
             self.sequential = value
         else:
             self.require_all = value
 
-    def member(self, text: str) -> None:
+    def read_member(self, text: str) -> None:
         resource, colon, typed = text.partition(":")
-        role = self.known(typed, text) if colon else ""
+        role = self.validate_suffix(typed, text) if colon else ""
         if role != self.role:
             self.save()
             self.role = role
         self.members.append(Element("resource_ref", {"id": resource}))
 
-    def known(self, typed: str, text: str) -> str:
+    def validate_suffix(self, typed: str, text: str) -> str:
         schema = self.cursor.around.schema
         if self.suffix == "role":
-            typed = self.cursor.around.role(typed)
+            typed = self.cursor.around.normalize_role(typed)
         for each in schema.actions if self.suffix == "action" else schema.roles:
             if each.lower() == typed.lower():
                 return each
-        raise self.fault(f"Invalid {self.suffix} for {text}")
+        raise self.make_error(f"Invalid {self.suffix} for {text}")
 
     def save(self) -> None:
         if not self.members:

@@ -12,59 +12,59 @@ from collections.abc import Callable, Sequence
 
 from hasim.cib import Element
 from hasim.tools.crmsh.parser import acl, alerts, cluster_settings, constraints, resources
-from hasim.tools.crmsh.parser.cursor import Cursor, Surroundings, SyntaxFault
-from hasim.tools.crmsh.parser.tokenizer import Word, split_words
+from hasim.tools.crmsh.parser.cursor import ParseContext, StatementSyntaxError, TokenCursor
+from hasim.tools.crmsh.parser.tokenizer import Token, tokenize
 
-_STATEMENTS: dict[str, tuple[int, Callable[[Cursor], Element]]] = {
-    "node": (1, cluster_settings.node),
-    "primitive": (2, resources.primitive),
-    "rsc_template": (2, resources.template),
-    "group": (2, resources.group),
-    "clone": (2, resources.clone),
-    "ms": (2, resources.master),
-    "master": (2, resources.master),
-    "bundle": (2, resources.bundle),
-    "location": (2, constraints.location),
-    "colocation": (2, constraints.colocation),
-    "collocation": (2, constraints.colocation),
-    "order": (2, constraints.order),
-    "rsc_ticket": (2, constraints.ticket),
-    "monitor": (2, resources.monitor),
-    "property": (1, cluster_settings.properties),
-    "rsc_defaults": (1, cluster_settings.rsc_defaults),
-    "op_defaults": (1, cluster_settings.op_defaults),
-    "fencing_topology": (0, cluster_settings.fencing_topology),
-    "fencing-topology": (0, cluster_settings.fencing_topology),
-    "tag": (2, cluster_settings.tag),
-    "user": (2, acl.user),
-    "role": (2, acl.role),
-    "acl_target": (2, acl.target),
-    "acl_group": (2, acl.group),
-    "alert": (2, alerts.alert),
-    "xml": (1, cluster_settings.xml),
+_STATEMENTS: dict[str, tuple[int, Callable[[TokenCursor], Element]]] = {
+    "node": (1, cluster_settings.parse_node),
+    "primitive": (2, resources.parse_primitive),
+    "rsc_template": (2, resources.parse_template),
+    "group": (2, resources.parse_group),
+    "clone": (2, resources.parse_clone),
+    "ms": (2, resources.parse_master),
+    "master": (2, resources.parse_master),
+    "bundle": (2, resources.parse_bundle),
+    "location": (2, constraints.parse_location),
+    "colocation": (2, constraints.parse_colocation),
+    "collocation": (2, constraints.parse_colocation),
+    "order": (2, constraints.parse_order),
+    "rsc_ticket": (2, constraints.parse_ticket),
+    "monitor": (2, resources.parse_monitor),
+    "property": (1, cluster_settings.parse_properties),
+    "rsc_defaults": (1, cluster_settings.parse_rsc_defaults),
+    "op_defaults": (1, cluster_settings.parse_op_defaults),
+    "fencing_topology": (0, cluster_settings.parse_fencing_topology),
+    "fencing-topology": (0, cluster_settings.parse_fencing_topology),
+    "tag": (2, cluster_settings.parse_tag),
+    "user": (2, acl.parse_user),
+    "role": (2, acl.parse_role),
+    "acl_target": (2, acl.parse_acl_target),
+    "acl_group": (2, acl.parse_acl_group),
+    "alert": (2, alerts.parse_alert),
+    "xml": (1, cluster_settings.parse_raw_xml),
 }
 KEYWORDS = tuple(_STATEMENTS)
 """The first words of statements."""
 
 
-def parse_line(line: str, around: Surroundings) -> Element:
+def parse_line(line: str, around: ParseContext) -> Element:
     """Parse a line. Raises SyntaxFault, or QuoteError for an unclosed quote."""
     if line.startswith("xml"):
-        return parse_words([Word(text) for text in line.split()], around)
-    return parse_words(split_words(line), around)
+        return parse_words([Token(text) for text in line.split()], around)
+    return parse_words(tokenize(line), around)
 
 
-def parse_words(words: Sequence[Word], around: Surroundings) -> Element:
+def parse_words(words: Sequence[Token], around: ParseContext) -> Element:
     """Parse the words of a statement, the first of which is its keyword. Raises SyntaxFault."""
     keyword = words[0].text.lower() if words else ""
-    typed = [Word(keyword, words[0].start, words[0].end), *words[1:]] if words else []
+    typed = [Token(keyword, words[0].start, words[0].end), *words[1:]] if words else []
     if keyword not in _STATEMENTS:
-        raise SyntaxFault("Unknown command", typed, typed[0] if typed else None, "")
+        raise StatementSyntaxError("Unknown command", typed, typed[0] if typed else None, "")
     least, read = _STATEMENTS[keyword]
-    cursor = Cursor(typed, around)
+    cursor = TokenCursor(typed, around)
     cursor.expect_words(least)
     cursor.take()
     element = read(cursor)
     if cursor.remaining:
-        raise cursor.fault("Unknown arguments: " + " ".join(word.text for word in cursor.words[cursor.position :]))
+        raise cursor.make_error("Unknown arguments: " + " ".join(word.text for word in cursor.words[cursor.position :]))
     return element

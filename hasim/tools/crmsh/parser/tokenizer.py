@@ -19,7 +19,7 @@ class QuoteError(ValueError):
 
 
 @dataclass(frozen=True, slots=True)
-class Word:
+class Token:
     """A word without its quotes, and its position: `line[start:end]` is the word as typed."""
 
     text: str
@@ -27,7 +27,7 @@ class Word:
     end: int = 0
 
 
-def logical_lines(text: str) -> list[str]:
+def split_logical_lines(text: str) -> list[str]:
     """The lines of a text, with continued lines joined, and outer white space and empty lines removed."""
     lines: list[str] = []
     begun = ""
@@ -42,21 +42,21 @@ def logical_lines(text: str) -> list[str]:
     return [line for line in lines if line]
 
 
-def split_words(line: str) -> list[Word]:
+def tokenize(line: str) -> list[Token]:
     """The words of a line. Raises QuoteError for an unclosed quote or a backslash at the end."""
-    words: list[Word] = []
+    words: list[Token] = []
     position = 0
     while position < len(line):
         if line[position].isspace():
             position += 1
             continue
         start = position
-        text, position = _word(line, position)
-        words.append(Word(text, start, position))
+        text, position = _read_token(line, position)
+        words.append(Token(text, start, position))
     return words
 
 
-def _word(line: str, position: int) -> tuple[str, int]:
+def _read_token(line: str, position: int) -> tuple[str, int]:
     pieces: list[str] = []
     while position < len(line) and not line[position].isspace():
         if plain := _PLAIN.match(line, position):
@@ -65,7 +65,7 @@ def _word(line: str, position: int) -> tuple[str, int]:
             continue
         character = line[position]
         if character in "'\"":
-            text, position = _quoted(line, position)
+            text, position = _read_quoted(line, position)
             pieces.append(text)
         else:
             if position + 1 >= len(line):
@@ -75,7 +75,7 @@ def _word(line: str, position: int) -> tuple[str, int]:
     return "".join(pieces), position
 
 
-def _quoted(line: str, position: int) -> tuple[str, int]:
+def _read_quoted(line: str, position: int) -> tuple[str, int]:
     quote = line[position]
     position += 1
     pieces: list[str] = []

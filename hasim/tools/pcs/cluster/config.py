@@ -5,27 +5,27 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping, Sequence
 
-from hasim.pacemaker.corosync.conf import Section
-from hasim.tools.pcs.arguments import assignments, groups
+from hasim.pacemaker.corosync.conf import ConfSection
+from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments
 from hasim.tools.pcs.cluster.corosync_conf import (
     LINK_NAMES,
-    node_name,
-    nodes_of,
-    options_of,
-    text_of,
-    transport_of,
-    with_section_options,
-    without_empty,
+    format_conf,
+    get_node_name,
+    get_options,
+    get_transport,
+    list_node_sections,
+    remove_empty_sections,
+    set_section_options,
 )
-from hasim.tools.pcs.cluster.corosync_reader import PATH, conf
+from hasim.tools.pcs.cluster.corosync_reader import PATH, load_corosync_conf
 from hasim.tools.pcs.cluster.corosync_validation import KINDS, check_crypto, check_options
-from hasim.tools.pcs.cluster.state import need_stopped, on_node
+from hasim.tools.pcs.cluster.state import require_stopped, run_on_node
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.config_text import indented
-from hasim.tools.pcs.errors import Failure, UsageFault
-from hasim.tools.pcs.invocation import Run, quoted_list
+from hasim.tools.pcs.config_text import indent_lines
+from hasim.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 
-__all__ = ["links_of", "push", "read_conf"]
+__all__ = ["get_links", "push", "read_conf"]
 
 _PREFIXES = {"compression": "knet_compression_", "crypto": "crypto_"}
 _FIXED = ("ip_version", "netmtu")
@@ -34,42 +34,42 @@ _FORMATS = ("text", "cmd", "json")
 Options = dict[str, str]
 
 
-def read_conf(run: Run) -> Section:
+def read_conf(run: Invocation) -> ConfSection:
     """The configuration of this node, or the file that `--corosync_conf` names; raises Failure if it does not exist."""
     if run.on_file and "--corosync_conf" not in run.options:
-        raise Failure("Specified option '-f' is not supported in this command")
+        raise PcsError("Specified option '-f' is not supported in this command")
     name = run.options.get("--corosync_conf", PATH)
-    if not run.context.files.exists(run.context.path(name)):
-        raise Failure(f"Unable to read Corosync configuration '{name}': No such file or directory: '{name}'")
-    found = conf(run)
+    if not run.context.files.exists(run.context.resolve_path(name)):
+        raise PcsError(f"Unable to read Corosync configuration '{name}': No such file or directory: '{name}'")
+    found = load_corosync_conf(run)
     assert found is not None
     return found
 
 
-def _same(kind: str) -> dict[str, str]:
+def _map_unchanged(kind: str) -> dict[str, str]:
     return {name: name for name in KINDS[kind]}
 
 
-def _prefixed(kind: str) -> dict[str, str]:
+def _map_prefixed(kind: str) -> dict[str, str]:
     return {_PREFIXES[kind] + name: name for name in KINDS[kind]}
 
 
-def _sections(tree: Section) -> dict[str, Options]:
+def _group_options(tree: ConfSection) -> dict[str, Options]:
     """The options grouped and named as pcs does."""
-    knet = transport_of(tree) == "knet"
+    knet = get_transport(tree) == "knet"
     return {
-        "transport": options_of(tree, "totem", _same("knet transport" if knet else "udp/udpu transport")),
-        "compression": options_of(tree, "totem", _prefixed("compression")) if knet else {},
-        "crypto": options_of(tree, "totem", _prefixed("crypto")) if knet else {},
-        "totem": options_of(tree, "totem", _same("totem")),
-        "quorum": options_of(tree, "quorum", _same("quorum")),
+        "transport": get_options(tree, "totem", _map_unchanged("knet transport" if knet else "udp/udpu transport")),
+        "compression": get_options(tree, "totem", _map_prefixed("compression")) if knet else {},
+        "crypto": get_options(tree, "totem", _map_prefixed("crypto")) if knet else {},
+        "totem": get_options(tree, "totem", _map_unchanged("totem")),
+        "quorum": get_options(tree, "quorum", _map_unchanged("quorum")),
     }
 
 
-def links_of(tree: Section) -> dict[str, Options]:
+def get_links(tree: ConfSection) -> dict[str, Options]:
     """Link number -> the options of the link."""
-    knet = transport_of(tree) == "knet"
-    names = {theirs: ours for ours, theirs in LINK_NAMES.items()} if knet else _same("udp link")
+    knet = get_transport(tree) == "knet"
+    names = {theirs: ours for ours, theirs in LINK_NAMES.items()} if knet else _map_unchanged("udp link")
     found: dict[str, Options] = {}
     for totem in tree.all("totem"):
         for each in totem.all("interface"):
@@ -82,93 +82,101 @@ def links_of(tree: Section) -> dict[str, Options]:
     return found
 
 
-def _totem(tree: Section, name: str) -> str:
+def _get_totem_options(tree: ConfSection, name: str) -> str:
     return next((each.keys[name] for each in reversed(tree.all("totem")) if name in each.keys), "")
 
 
-def _addresses(node: Section) -> dict[str, str]:
+def _get_addresses(node: ConfSection) -> dict[str, str]:
     return {str(number): node.keys[key] for number in range(8) if (key := f"ring{number}_addr") in node.keys}
 
 
 @command("cluster config show", "", options="--corosync_conf --output-format", default_of="cluster config")
-def show(run: Run, words: list[str]) -> None:
+def show(run: Invocation, words: list[str]) -> None:
     """Show the options of Corosync, as text, as JSON or as the command that makes such a cluster."""
     if words:
-        raise UsageFault
+        raise PcsUsageError
     form = run.options.get("--output-format", "text")
     if form not in _FORMATS:
-        known = quoted_list(_FORMATS)
-        raise UsageFault(f"Unknown value '{form}' for '--output-format' option. Supported values are: {known}")
+        known = format_quoted_list(_FORMATS)
+        raise PcsUsageError(f"Unknown value '{form}' for '--output-format' option. Supported values are: {known}")
     tree = read_conf(run)
     device = next((each for quorum in tree.all("quorum") for each in quorum.all("device")), None)
     if form == "cmd":
         if device is not None:
             run.warn("Quorum device configuration detected but not yet supported by this command.")
-        run.out(" \\\n".join(_command_lines(tree)))
+        run.out(" \\\n".join(_format_commands(tree)))
     elif form == "json":
-        run.out(json.dumps(_as_json(tree, device)))
+        run.out(json.dumps(_format_json(tree, device)))
     else:
-        run.out("\n".join(_text_lines(tree, device)))
+        run.out("\n".join(_format_text(tree, device)))
 
 
-def _labelled(label: str, options: Mapping[str, str]) -> list[str]:
-    return [f"{label}:", *indented(f"{name}: {value}" for name, value in sorted(options.items()))] if options else []
+def _format_labelled(label: str, options: Mapping[str, str]) -> list[str]:
+    return (
+        [f"{label}:", *indent_lines(f"{name}: {value}" for name, value in sorted(options.items()))] if options else []
+    )
 
 
-def _text_lines(tree: Section, device: Section | None) -> list[str]:
-    lines = [f"Cluster Name: {_totem(tree, 'cluster_name')}"]
-    uuid = _totem(tree, "cluster_uuid")
+def _format_text(tree: ConfSection, device: ConfSection | None) -> list[str]:
+    lines = [f"Cluster Name: {_get_totem_options(tree, 'cluster_name')}"]
+    uuid = _get_totem_options(tree, "cluster_uuid")
     lines += [f"Cluster UUID: {uuid}"] if uuid else []
-    lines += [f"Transport: {transport_of(tree)}", "Nodes:"]
-    for node in sorted(nodes_of(tree), key=node_name):
-        lines += [f"  {node_name(node)}:"]
-        lines += [f"    Link {number} address: {address}" for number, address in _addresses(node).items()]
+    lines += [f"Transport: {get_transport(tree)}", "Nodes:"]
+    for node in sorted(list_node_sections(tree), key=get_node_name):
+        lines += [f"  {get_node_name(node)}:"]
+        lines += [f"    Link {number} address: {address}" for number, address in _get_addresses(node).items()]
         lines += [f"    nodeid: {node.keys.get('nodeid')}"]
-    links = links_of(tree)
+    links = get_links(tree)
     lines += ["Links:"] if links else []
     for number, options in sorted(links.items()):
-        lines += indented(_labelled(f"Link {number}", options))
-    parts = _sections(tree)
+        lines += indent_lines(_format_labelled(f"Link {number}", options))
+    parts = _group_options(tree)
     for name in ("transport", "compression", "crypto", "totem", "quorum"):
-        lines += _labelled(f"{name.capitalize()} Options", parts[name])
+        lines += _format_labelled(f"{name.capitalize()} Options", parts[name])
     if device is None:
         return lines
-    model, generic, heuristics = _device(device)
-    lines += [f"Quorum Device: {device.keys.get('model', '')}", *indented(_labelled("Options", generic))]
-    return [*lines, *indented(_labelled("Model Options", model)), *indented(_labelled("Heuristics", heuristics))]
+    model, generic, heuristics = _get_device_options(device)
+    lines += [f"Quorum Device: {device.keys.get('model', '')}", *indent_lines(_format_labelled("Options", generic))]
+    return [
+        *lines,
+        *indent_lines(_format_labelled("Model Options", model)),
+        *indent_lines(_format_labelled("Heuristics", heuristics)),
+    ]
 
 
-def _device(device: Section) -> tuple[Options, Options, Options]:
+def _get_device_options(device: ConfSection) -> tuple[Options, Options, Options]:
     """The options of the quorum device's model, its general options, and its heuristics."""
     generic = {name: value for name, value in device.keys.items() if name != "model"}
     model = device.first(device.keys.get("model", ""))
     return dict(model.keys), generic, dict(device.first("heuristics").keys)
 
 
-def _command_lines(tree: Section) -> list[str]:
-    parts = _sections(tree)
-    lines = [f"pcs cluster setup {_totem(tree, 'cluster_name')}"]
-    for node in sorted(nodes_of(tree), key=lambda each: each.keys.get("nodeid", "")):
-        lines.append(" ".join([f"  {node_name(node)}", *(f"addr={each}" for each in _addresses(node).values())]))
-    lines += ["  transport", f"  {transport_of(tree)}", *indented(_words(parts["transport"]))]
-    for _, options in sorted(links_of(tree).items()):
-        lines += indented(_words(options, "link"))
+def _format_commands(tree: ConfSection) -> list[str]:
+    parts = _group_options(tree)
+    lines = [f"pcs cluster setup {_get_totem_options(tree, 'cluster_name')}"]
+    for node in sorted(list_node_sections(tree), key=lambda each: each.keys.get("nodeid", "")):
+        lines.append(
+            " ".join([f"  {get_node_name(node)}", *(f"addr={each}" for each in _get_addresses(node).values())])
+        )
+    lines += ["  transport", f"  {get_transport(tree)}", *indent_lines(_format_words(parts["transport"]))]
+    for _, options in sorted(get_links(tree).items()):
+        lines += indent_lines(_format_words(options, "link"))
     for name in ("compression", "crypto"):
-        lines += indented(_words(parts[name], name))
-    lines += [*_words(parts["totem"], "totem"), *_words(parts["quorum"], "quorum")]
-    return lines if _totem(tree, "cluster_uuid") else [*lines, "  --no-cluster-uuid"]
+        lines += indent_lines(_format_words(parts[name], name))
+    lines += [*_format_words(parts["totem"], "totem"), *_format_words(parts["quorum"], "quorum")]
+    return lines if _get_totem_options(tree, "cluster_uuid") else [*lines, "  --no-cluster-uuid"]
 
 
-def _words(options: Mapping[str, str], keyword: str = "") -> list[str]:
-    pairs = indented(f"{name}={value}" for name, value in sorted(options.items()))
-    return indented([*([keyword] if keyword else []), *pairs]) if pairs else []
+def _format_words(options: Mapping[str, str], keyword: str = "") -> list[str]:
+    pairs = indent_lines(f"{name}={value}" for name, value in sorted(options.items()))
+    return indent_lines([*([keyword] if keyword else []), *pairs]) if pairs else []
 
 
-def _as_json(tree: Section, device: Section | None) -> dict[str, object]:
-    parts = _sections(tree)
+def _format_json(tree: ConfSection, device: ConfSection | None) -> dict[str, object]:
+    parts = _group_options(tree)
     told: dict[str, object] | None = None
     if device is not None:
-        model, generic, heuristics = _device(device)
+        model, generic, heuristics = _get_device_options(device)
         told = {
             "model": device.keys.get("model", ""),
             "model_options": model,
@@ -176,26 +184,28 @@ def _as_json(tree: Section, device: Section | None) -> dict[str, object]:
             "heuristics_options": heuristics,
         }
     return {
-        "cluster_name": _totem(tree, "cluster_name"),
-        "cluster_uuid": _totem(tree, "cluster_uuid") or None,
-        "transport": transport_of(tree).upper(),
+        "cluster_name": _get_totem_options(tree, "cluster_name"),
+        "cluster_uuid": _get_totem_options(tree, "cluster_uuid") or None,
+        "transport": get_transport(tree).upper(),
         "totem_options": parts["totem"],
         "transport_options": parts["transport"],
         "compression_options": parts["compression"],
         "crypto_options": parts["crypto"],
-        "nodes": [_node(each) for each in nodes_of(tree)],
-        "links_options": links_of(tree),
+        "nodes": [_describe_node(each) for each in list_node_sections(tree)],
+        "links_options": get_links(tree),
         "quorum_options": parts["quorum"],
         "quorum_device": told,
     }
 
 
-def _node(node: Section) -> dict[str, object]:
-    addresses = [{"addr": each, "link": number, "type": _type(each)} for number, each in _addresses(node).items()]
-    return {"name": node_name(node), "nodeid": node.keys.get("nodeid"), "addrs": addresses}
+def _describe_node(node: ConfSection) -> dict[str, object]:
+    addresses = [
+        {"addr": each, "link": number, "type": _get_address_type(each)} for number, each in _get_addresses(node).items()
+    ]
+    return {"name": get_node_name(node), "nodeid": node.keys.get("nodeid"), "addrs": addresses}
 
 
-def _type(address: str) -> str:
+def _get_address_type(address: str) -> str:
     return "IPv6" if ":" in address else "IPv4" if address.replace(".", "").isdigit() else "FQDN"
 
 
@@ -205,35 +215,35 @@ def _type(address: str) -> str:
     "[totem <option>=<value>...]",
     options="--corosync_conf",
 )
-def update(run: Run, words: list[str]) -> None:
+def update(run: Invocation, words: list[str]) -> None:
     """Change options of Corosync on all nodes; an empty value takes one away."""
-    found = groups(words, ("transport", "compression", "crypto", "totem"))
+    found = group_by_keyword(words, ("transport", "compression", "crypto", "totem"))
     if "" in found:
-        raise UsageFault
-    given = {name: assignments([word for each in found.get(name, []) for word in each]) for name in _NAMES}
+        raise PcsUsageError
+    given = {name: parse_assignments([word for each in found.get(name, []) for word in each]) for name in _NAMES}
     tree = read_conf(run)
     _check(run, tree, given)
-    run.check()
-    need_stopped(run, "cluster config update", [node_name(each) for each in nodes_of(tree)])
-    changed = with_section_options(tree, "totem", given["totem"])
+    run.raise_if_failed()
+    require_stopped(run, "cluster config update", [get_node_name(each) for each in list_node_sections(tree)])
+    changed = set_section_options(tree, "totem", given["totem"])
     for name in ("transport", "compression", "crypto"):
         prefix = _PREFIXES.get(name, "")
-        changed = with_section_options(changed, "totem", {prefix + key: text for key, text in given[name].items()})
-    before = dict.fromkeys(_FIXED, "") | _sections(tree)["transport"]
+        changed = set_section_options(changed, "totem", {prefix + key: text for key, text in given[name].items()})
+    before = dict.fromkeys(_FIXED, "") | _group_options(tree)["transport"]
     stopped = any(given["transport"].get(name, before[name]) != before[name] for name in _FIXED)
-    push(run, without_empty(changed), stopped=stopped)
+    push(run, remove_empty_sections(changed), stopped=stopped)
 
 
 _NAMES = ("transport", "compression", "crypto", "totem")
 
 
-def _check(run: Run, tree: Section, given: Mapping[str, Options]) -> None:
+def _check(run: Invocation, tree: ConfSection, given: Mapping[str, Options]) -> None:
     check_options(run, "totem", given["totem"], empty=True)
-    if transport_of(tree) == "knet":
+    if get_transport(tree) == "knet":
         check_options(run, "knet transport", given["transport"], empty=True)
         check_options(run, "compression", given["compression"], empty=True)
         check_options(run, "crypto", given["crypto"], empty=True)
-        crypto = {"cipher": "none", "hash": "none", **_sections(tree)["crypto"], **given["crypto"]}
+        crypto = {"cipher": "none", "hash": "none", **_group_options(tree)["crypto"], **given["crypto"]}
         check_crypto(run, crypto["cipher"], crypto["hash"])
         return
     check_options(run, "udp/udpu transport", given["transport"], empty=True)
@@ -242,43 +252,43 @@ def _check(run: Run, tree: Section, given: Mapping[str, Options]) -> None:
             run.error(f"The udp/udpu transport does not support '{name}' options, use 'knet' transport")
 
 
-def push(run: Run, tree: Section, *, stopped: bool = False, nodes: Sequence[str] | None = None) -> None:
+def push(run: Invocation, tree: ConfSection, *, stopped: bool = False, nodes: Sequence[str] | None = None) -> None:
     """Write the changed configuration to the file that `--corosync_conf` names, or to all nodes.
 
     With `stopped`, an error ends the run if Corosync runs on one of them.
     """
     named = run.options.get("--corosync_conf")
     if named is not None:
-        run.context.files.write(run.context.path(named), text_of(tree))
+        run.context.files.write(run.context.resolve_path(named), format_conf(tree))
         return
-    chosen = nodes if nodes is not None else [node_name(each) for each in nodes_of(tree)]
+    chosen = nodes if nodes is not None else [get_node_name(each) for each in list_node_sections(tree)]
     if stopped:
         _check_stopped(run, chosen)
-    run.say("Sending updated corosync.conf to nodes...")
-    run.context.files.write("/tmp/pcs-corosync.conf", text_of(tree))
+    run.err("Sending updated corosync.conf to nodes...")
+    run.context.files.write("/tmp/pcs-corosync.conf", format_conf(tree))
     for name in chosen:
         copy = ("cp", "/tmp/pcs-corosync.conf", PATH) if name == run.context.node else ()
-        code, text = run.program(*(copy or ("scp", "/tmp/pcs-corosync.conf", f"{name}:{PATH}")))
+        code, text = run.run_program(*(copy or ("scp", "/tmp/pcs-corosync.conf", f"{name}:{PATH}")))
         if code:
             run.error(f"{name}: {text.strip()}")
         else:
-            run.say(f"{name}: Succeeded")
+            run.err(f"{name}: Succeeded")
     run.context.files.remove("/tmp/pcs-corosync.conf")
-    run.check()
+    run.raise_if_failed()
     if not stopped:
         _reload(run, chosen)
 
 
-def _check_stopped(run: Run, nodes: Sequence[str]) -> None:
-    run.say("Checking corosync is not running on nodes...")
+def _check_stopped(run: Invocation, nodes: Sequence[str]) -> None:
+    run.err("Checking corosync is not running on nodes...")
     for name in nodes:
-        if on_node(run, name, "systemctl", "is-active", "corosync")[0] == 0:
+        if run_on_node(run, name, "systemctl", "is-active", "corosync")[0] == 0:
             run.error(f"{name}: corosync is running")
         else:
-            run.say(f"{name}: corosync is not running")
-    run.check()
+            run.err(f"{name}: corosync is not running")
+    run.raise_if_failed()
 
 
-def _reload(run: Run, nodes: Sequence[str]) -> None:
+def _reload(run: Invocation, nodes: Sequence[str]) -> None:
     for name in nodes:
         run.warn(f"{name}: Corosync is not running, therefore reload of the corosync configuration is not possible")

@@ -2,22 +2,22 @@
 
 from __future__ import annotations
 
-from hasim.pacemaker.corosync.conf import ConfError, Section, parse
-from hasim.tools.pcs.cib_edits import value_of
-from hasim.tools.pcs.errors import Failure
-from hasim.tools.pcs.invocation import Run
+from hasim.pacemaker.corosync.conf import ConfError, ConfSection, parse
+from hasim.tools.pcs.cib_edits import get_value
+from hasim.tools.pcs.errors import PcsError
+from hasim.tools.pcs.invocation import Invocation
 
-__all__ = ["PATH", "cluster_name", "conf", "corosync_nodes"]
+__all__ = ["PATH", "get_cluster_name", "list_corosync_nodes", "load_corosync_conf"]
 
 PATH = "/etc/corosync/corosync.conf"
 
 
-def conf(run: Run) -> Section | None:
+def load_corosync_conf(run: Invocation) -> ConfSection | None:
     """The parsed configuration file of this node, or the one that `--corosync_conf` names; None if this node has none.
 
     Raises Failure if the named file does not exist, or if the file cannot be parsed.
     """
-    path = run.context.path(run.options.get("--corosync_conf", PATH))
+    path = run.context.resolve_path(run.options.get("--corosync_conf", PATH))
     if run.on_file and "--corosync_conf" not in run.options:
         return None
     try:
@@ -25,25 +25,25 @@ def conf(run: Run) -> Section | None:
     except OSError as error:
         if "--corosync_conf" in run.options:
             name = run.options["--corosync_conf"]
-            raise Failure(f"Unable to read {name}: No such file or directory") from error
+            raise PcsError(f"Unable to read {name}: No such file or directory") from error
         return None
     except ConfError as error:
-        raise Failure(f"Unable to parse corosync config: {error}") from error
+        raise PcsError(f"Unable to parse corosync config: {error}") from error
 
 
-def corosync_nodes(run: Run) -> list[str]:
+def list_corosync_nodes(run: Invocation) -> list[str]:
     """The names of the nodes in the file, in its order; none if it cannot be read."""
     try:
-        found = conf(run)
-    except Failure:
+        found = load_corosync_conf(run)
+    except PcsError:
         return []
     if found is None:
         return []
     return [each.keys.get("name") or each.keys.get("ring0_addr", "") for each in found.first("nodelist").all("node")]
 
 
-def cluster_name(run: Run) -> str:
+def get_cluster_name(run: Invocation) -> str:
     """The cluster's name in the file, or else in the cluster properties."""
-    found = conf(run)
+    found = load_corosync_conf(run)
     name = found.first("totem").keys.get("cluster_name", "") if found is not None else ""
-    return name or value_of(run.cib.crm_config, "cluster_property_set", "cluster-name")
+    return name or get_value(run.cib.crm_config, "cluster_property_set", "cluster-name")

@@ -6,8 +6,8 @@ import ipaddress
 import re
 from collections.abc import Callable, Mapping
 
-from hasim.tools.pcs.error_messages import invalid_options, invalid_value
-from hasim.tools.pcs.invocation import Run, quoted_list
+from hasim.tools.pcs.error_messages import format_invalid_options, format_invalid_value
+from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 
 __all__ = ["KINDS", "check_crypto", "check_options", "check_pings", "check_window"]
 
@@ -15,12 +15,12 @@ Kind = tuple[Callable[[str], bool], str]
 _NUMBER = re.compile(r"\d+")
 
 
-def _choice(*values: str) -> Kind:
+def _make_choice_type(*values: str) -> Kind:
     """A kind of value: one of these."""
-    return (lambda value: value in values), quoted_list(values)
+    return (lambda value: value in values), format_quoted_list(values)
 
 
-def _number(low: int, high: int | None, hint: str) -> Kind:
+def _make_number_type(low: int, high: int | None, hint: str) -> Kind:
     """A kind of value: an integer between these limits."""
 
     def is_valid(value: str) -> bool:
@@ -37,26 +37,26 @@ def _is_address(value: str) -> bool:
     return True
 
 
-_ANY = _number(0, None, "a non-negative integer")
-_POSITIVE = _number(1, None, "a positive integer")
-_PORT = _number(1, 65535, "a port number (1..65535)")
-_BYTE = _number(0, 255, "an integer in range 0..255")
-_FLAG = _choice("0", "1")
+_ANY = _make_number_type(0, None, "a non-negative integer")
+_POSITIVE = _make_number_type(1, None, "a positive integer")
+_PORT = _make_number_type(1, 65535, "a port number (1..65535)")
+_BYTE = _make_number_type(0, 255, "an integer in range 0..255")
+_FLAG = _make_choice_type("0", "1")
 _ADDRESS: Kind = (_is_address, "an IP address")
-_VERSIONS = _choice("ipv4", "ipv6", "ipv4-6", "ipv6-4")
+_VERSIONS = _make_choice_type("ipv4", "ipv6", "ipv4-6", "ipv6-4")
 _TIMES = (
     *("consensus", "downcheck", "fail_recv_const", "heartbeat_failures_allowed", "hold", "join", "max_messages"),
     *("max_network_delay", "merge", "miss_count_const", "send_join", "seqno_unchanged_const", "token"),
     *("token_coefficient", "token_retransmit", "token_retransmits_before_loss_const", "window_size"),
 )
 _PINGS = dict.fromkeys(("ping_interval", "ping_precision", "ping_timeout", "pong_count"), _ANY)
-_LINK = {"link_priority": _BYTE, "mcastport": _PORT, **_PINGS, "transport": _choice("sctp", "udp")}
+_LINK = {"link_priority": _BYTE, "mcastport": _PORT, **_PINGS, "transport": _make_choice_type("sctp", "udp")}
 KINDS: dict[str, dict[str, Kind]] = {
-    "totem": {"block_unlisted_ips": _choice("yes", "no"), **dict.fromkeys(_TIMES, _ANY)},
+    "totem": {"block_unlisted_ips": _make_choice_type("yes", "no"), **dict.fromkeys(_TIMES, _ANY)},
     "knet transport": {
         "ip_version": _VERSIONS,
         "knet_pmtud_interval": _ANY,
-        "link_mode": _choice("active", "passive", "rr"),
+        "link_mode": _make_choice_type("active", "passive", "rr"),
     },
     "udp/udpu transport": {"ip_version": _VERSIONS, "netmtu": _POSITIVE},
     "compression": {
@@ -65,9 +65,9 @@ KINDS: dict[str, dict[str, Kind]] = {
         "threshold": _ANY,
     },
     "crypto": {
-        "cipher": _choice("none", "aes256", "aes192", "aes128"),
-        "hash": _choice("none", "md5", "sha1", "sha256", "sha384", "sha512"),
-        "model": _choice("nss", "openssl"),
+        "cipher": _make_choice_type("none", "aes256", "aes192", "aes128"),
+        "hash": _make_choice_type("none", "md5", "sha1", "sha256", "sha384", "sha512"),
+        "model": _make_choice_type("nss", "openssl"),
     },
     "quorum": {
         "auto_tie_breaker": _FLAG,
@@ -75,7 +75,7 @@ KINDS: dict[str, dict[str, Kind]] = {
         "last_man_standing_window": _POSITIVE,
         "wait_for_all": _FLAG,
     },
-    "link": {**_LINK, "linknumber": _number(0, 7, "an integer in range 0..7")},
+    "link": {**_LINK, "linknumber": _make_number_type(0, 7, "an integer in range 0..7")},
     "present link": _LINK,
     "udp link": {
         "bindnetaddr": _ADDRESS,
@@ -88,27 +88,27 @@ KINDS: dict[str, dict[str, Kind]] = {
 """Section -> option -> whether a value is valid, and a description of the valid ones."""
 
 
-def check_options(run: Run, kind: str, given: Mapping[str, str], *, empty: bool = False) -> None:
+def check_options(run: Invocation, kind: str, given: Mapping[str, str], *, empty: bool = False) -> None:
     """Report unknown names and invalid values; with `empty`, empty values are allowed and delete an option."""
     known = KINDS[kind]
     label = "link" if kind.endswith("link") else kind
     unknown = [name for name in given if name not in known]
     if unknown:
-        run.error(invalid_options(unknown, known, label))
+        run.error(format_invalid_options(unknown, known, label))
     for name, (is_valid, hint) in known.items():
         value = given.get(name)
         if value is None or (empty and not value) or is_valid(value):
             continue
-        run.error(f"{name} cannot be empty, use {hint}" if not value else invalid_value(name, value, hint))
+        run.error(f"{name} cannot be empty, use {hint}" if not value else format_invalid_value(name, value, hint))
 
 
-def check_crypto(run: Run, cipher: str, hash: str) -> None:
+def check_crypto(run: Invocation, cipher: str, hash: str) -> None:
     """Report an error if there is a cipher but no hash."""
     if cipher not in ("none", "") and hash in ("none", ""):
         run.error("If crypto option 'cipher' is enabled, crypto option 'hash' must be enabled as well")
 
 
-def check_window(run: Run, given: Mapping[str, str], standing: str) -> None:
+def check_window(run: Invocation, given: Mapping[str, str], standing: str) -> None:
     """Report an error if `last_man_standing_window` is set without `last_man_standing`."""
     if given.get("last_man_standing_window", "0") != "0" and given.get("last_man_standing", standing) == "0":
         run.error(
@@ -117,7 +117,7 @@ def check_window(run: Run, given: Mapping[str, str], standing: str) -> None:
         )
 
 
-def check_pings(run: Run, options: Mapping[str, str]) -> None:
+def check_pings(run: Invocation, options: Mapping[str, str]) -> None:
     """Report an error if only one of a link's `ping_interval` and `ping_timeout` is set."""
     for name, other in (("ping_interval", "ping_timeout"), ("ping_timeout", "ping_interval")):
         if name in options and other not in options:

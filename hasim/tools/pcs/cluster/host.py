@@ -2,28 +2,28 @@
 
 from __future__ import annotations
 
-from hasim.tools.pcs.cluster.state import need_machine, on_node
-from hasim.tools.pcs.command_registry import command, refused
-from hasim.tools.pcs.errors import UsageFault
-from hasim.tools.pcs.invocation import Run
+from hasim.tools.pcs.cluster.state import require_node, run_on_node
+from hasim.tools.pcs.command_registry import command, register_unsupported
+from hasim.tools.pcs.errors import PcsUsageError
+from hasim.tools.pcs.invocation import Invocation
 
 
 @command(
     "host auth", "(<host> [addr=<address>])... [-u <user>] [-p <password>]", options="-u -p --token --request-timeout"
 )
-def auth(run: Run, words: list[str]) -> None:
+def auth(run: Invocation, words: list[str]) -> None:
     """Make hosts known to pcs. User and password are not checked."""
-    need_machine(run)
+    require_node(run)
     if not words:
-        raise UsageFault("No host specified")
+        raise PcsUsageError("No host specified")
     hosts = [word for word in words if not word.startswith("addr=")]
     for host in hosts:
-        code, _ = on_node(run, host, "true")
+        code, _ = run_on_node(run, host, "true")
         if code:
             run.error(f"Unable to communicate with {host}")
             continue
-        run.say(f"{host}: Authorized")
-    run.end_if_failed()
+        run.err(f"{host}: Authorized")
+    run.exit_if_failed()
 
 
-refused("host deauth", "forget hosts")
+register_unsupported("host deauth", "forget hosts")

@@ -3,102 +3,102 @@
 from __future__ import annotations
 
 from hasim.cib import Unsupported
-from hasim.tools.pcs.arguments import assignments
+from hasim.tools.pcs.arguments import parse_assignments
 from hasim.tools.pcs.cluster.config import push, read_conf
-from hasim.tools.pcs.cluster.corosync_conf import with_section_options, with_two_node, without_empty
-from hasim.tools.pcs.cluster.corosync_reader import conf
+from hasim.tools.pcs.cluster.corosync_conf import remove_empty_sections, set_section_options, update_two_node
+from hasim.tools.pcs.cluster.corosync_reader import load_corosync_conf
 from hasim.tools.pcs.cluster.corosync_validation import check_options, check_window
-from hasim.tools.pcs.command_registry import command, refused
-from hasim.tools.pcs.config_text import indented
-from hasim.tools.pcs.errors import Failure, UsageFault
-from hasim.tools.pcs.invocation import Run, quoted_list
+from hasim.tools.pcs.command_registry import command, register_unsupported
+from hasim.tools.pcs.config_text import indent_lines
+from hasim.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 
-__all__ = ["quorum_lines", "status"]
+__all__ = ["format_quorum", "show_status"]
 
 _STANDING = "last_man_standing"
 _OPTIONS = ("auto_tie_breaker", "last_man_standing", "last_man_standing_window", "wait_for_all")
 
 
 @command("quorum status", "")
-def status(run: Run, words: list[str]) -> None:
+def show_status(run: Invocation, words: list[str]) -> None:
     """Show votes and quorum."""
     if words:
-        raise UsageFault
+        raise PcsUsageError
     if run.on_file:
-        raise Failure("Specified option '-f' is not supported in this command")
-    code, text = run.program("corosync-quorumtool", "-p")
+        raise PcsError("Specified option '-f' is not supported in this command")
+    code, text = run.run_program("corosync-quorumtool", "-p")
     if code not in (0, 2):
-        raise Failure(f"Unable to get quorum status: {text.strip()}")
+        raise PcsError(f"Unable to get quorum status: {text.strip()}")
     run.out(text.rstrip("\n"))
 
 
-def quorum_lines(run: Run) -> list[str]:
+def format_quorum(run: Invocation) -> list[str]:
     """The quorum options and the quorum device as lines; raises Failure if there is no configuration file."""
-    found = conf(run)
+    found = load_corosync_conf(run)
     if found is None:
-        raise Failure("Unable to read Corosync configuration '/etc/corosync/corosync.conf': No such file or directory")
+        raise PcsError("Unable to read Corosync configuration '/etc/corosync/corosync.conf': No such file or directory")
     quorum = found.first("quorum")
     options = {name: value for name, value in sorted(quorum.keys.items()) if name in _OPTIONS}
-    lines = ["Options:", *indented(f"{name}: {value}" for name, value in options.items())]
+    lines = ["Options:", *indent_lines(f"{name}: {value}" for name, value in options.items())]
     for device in quorum.all("device"):
         generic = {name: value for name, value in sorted(device.keys.items()) if name not in ("model", "votes")}
         model = device.keys.get("model", "")
         inner = dict(sorted(device.first(model).keys.items()))
-        lines += ["Device:", *indented(f"{name}: {value}" for name, value in generic.items())]
-        lines += [f"  Model: {model}", *indented((f"{name}: {value}" for name, value in inner.items()), 4)]
+        lines += ["Device:", *indent_lines(f"{name}: {value}" for name, value in generic.items())]
+        lines += [f"  Model: {model}", *indent_lines((f"{name}: {value}" for name, value in inner.items()), 4)]
     return lines
 
 
 @command("quorum config", "", options="--corosync_conf", default_of="quorum")
-def config(run: Run, words: list[str]) -> None:
+def show_config(run: Invocation, words: list[str]) -> None:
     """Show how quorum is configured."""
     if words:
-        raise UsageFault
-    run.out("\n".join(quorum_lines(run)))
+        raise PcsUsageError
+    run.out("\n".join(format_quorum(run)))
 
 
 @command("quorum expected-votes", "<votes>")
-def expected_votes(run: Run, words: list[str]) -> None:
+def set_expected_votes(run: Invocation, words: list[str]) -> None:
     """Set the number of expected votes, until the next restart."""
     if len(words) != 1:
-        raise UsageFault
-    code, text = run.program("corosync-quorumtool", "-e", words[0])
+        raise PcsUsageError
+    code, text = run.run_program("corosync-quorumtool", "-e", words[0])
     if code:
-        raise Failure(f"Unable to set expected votes: {text.strip()}")
+        raise PcsError(f"Unable to set expected votes: {text.strip()}")
 
 
 @command("quorum update", "<option>=<value>...", options="--corosync_conf --force --skip-offline --request-timeout")
-def update(run: Run, words: list[str]) -> None:
+def update(run: Invocation, words: list[str]) -> None:
     """Change the options of quorum; an empty value takes one away. The cluster has to be stopped for it."""
-    given = assignments(words)
+    given = parse_assignments(words)
     if not given:
-        raise UsageFault
+        raise PcsUsageError
     tree = read_conf(run)
     check_options(run, "quorum", given, empty=True)
     quorum = tree.all("quorum")
     device = any(each.all("device") for each in quorum)
     strange = [name for name in given if device and name != "wait_for_all"]
     if strange:
-        run.error(f"These options cannot be set when the cluster uses a quorum device: {quoted_list(strange)}")
+        run.error(f"These options cannot be set when the cluster uses a quorum device: {format_quoted_list(strange)}")
     check_window(run, given, next((each.keys[_STANDING] for each in quorum if _STANDING in each.keys), "0"))
-    run.check()
-    push(run, without_empty(with_two_node(with_section_options(tree, "quorum", given))), stopped=True)
+    run.raise_if_failed()
+    push(run, remove_empty_sections(update_two_node(set_section_options(tree, "quorum", given))), stopped=True)
 
 
 @command("quorum unblock", "", options="--force")
-def unblock(run: Run, words: list[str]) -> None:
+def unblock(run: Invocation, words: list[str]) -> None:
     """Let the cluster go on without waiting for nodes that are off for sure."""
     if words:
-        raise UsageFault
+        raise PcsUsageError
     if run.on_file:
-        raise Failure("Specified option '-f' is not supported in this command")
-    code, text = run.program("corosync-cmapctl", "-g", "runtime.votequorum.wait_for_all_status")
+        raise PcsError("Specified option '-f' is not supported in this command")
+    code, text = run.run_program("corosync-cmapctl", "-g", "runtime.votequorum.wait_for_all_status")
     if "CS_ERR_NOT_EXIST" in text or (code == 0 and text.rsplit("=", 1)[-1].strip() != "1"):
-        raise Failure("cluster is not waiting for nodes to establish quorum")
+        raise PcsError("cluster is not waiting for nodes to establish quorum")
     if code:
-        raise Failure("unable to check quorum status")
+        raise PcsError("unable to check quorum status")
     raise Unsupported("pcs quorum unblock: cancelling the wait for all nodes")
 
 
-refused("quorum device add|delete|remove|status|update", "the quorum device")
-refused("quorum device heuristics delete|remove", "what a node tries before it asks the quorum device")
+register_unsupported("quorum device add|delete|remove|status|update", "the quorum device")
+register_unsupported("quorum device heuristics delete|remove", "what a node tries before it asks the quorum device")

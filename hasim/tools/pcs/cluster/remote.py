@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from hasim.cib import Element
-from hasim.pacemaker.primitives import primitives
+from hasim.pacemaker.primitives import list_primitives
 from hasim.pacemaker.scheduler.remote import is_connection
-from hasim.tools.pcs.arguments import assignments, groups, operations
-from hasim.tools.pcs.cib_edits import value_of, with_values
-from hasim.tools.pcs.cluster.state import on_node
+from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments, parse_operations
+from hasim.tools.pcs.cib_edits import get_value, set_values
+from hasim.tools.pcs.cluster.state import run_on_node
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.error_messages import invalid_options
-from hasim.tools.pcs.errors import Failure, UsageFault
-from hasim.tools.pcs.invocation import Run, quoted_list
-from hasim.tools.pcs.lookup import resource
+from hasim.tools.pcs.error_messages import format_invalid_options
+from hasim.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.tools.pcs.invocation import Invocation, format_quoted_list
+from hasim.tools.pcs.lookup import find_resource
 from hasim.tools.pcs.resource.agent_metadata import find_agent
 from hasim.tools.pcs.resource.delete import delete_resource
 from hasim.tools.pcs.resource.primitive import make_primitive
@@ -34,30 +34,30 @@ _UNREACHABLE = "pcs is unable to connect to the node(s)"
     "[meta <name>=<value>...]",
     options="--wait --force --skip-offline --request-timeout --no-default-ops -f",
 )
-def add_remote(run: Run, words: list[str]) -> None:
+def add_remote(run: Invocation, words: list[str]) -> None:
     """Make a machine a remote node: it gets the common key, pacemaker_remote is started there, and the cluster connects
     to it."""
     if not words:
-        raise UsageFault
+        raise PcsUsageError
     name, rest = words[0], words[1:]
     address = rest.pop(0) if rest and "=" not in rest[0] and rest[0] not in ("op", "meta") else ""
-    found = groups(rest, ("op", "meta"))
+    found = group_by_keyword(rest, ("op", "meta"))
     flat = {keyword: [word for each in lists for word in each] for keyword, lists in found.items()}
-    parameters = assignments(flat.get("", []))
-    reached = _begin(run, name)
-    address = address or _default_address(run, name)
-    _check_free(run, {name, address})
+    parameters = parse_assignments(flat.get("", []))
+    reached = _check_reachable(run, name)
+    address = address or _get_default_address(run, name)
+    _check_unused(run, {name, address})
     strange = [each for each in parameters if each not in _REMOTE_OPTIONS]
     if strange:
-        text = invalid_options(strange, _REMOTE_OPTIONS, "resource")
-        run.error(text) if "server" in strange else run.forceable(text)
-    run.check()
+        text = format_invalid_options(strange, _REMOTE_OPTIONS, "resource")
+        run.error(text) if "server" in strange else run.error_unless_forced(text)
+    run.raise_if_failed()
     agent = find_agent(run, "ocf:pacemaker:remote")
     given = dict(sorted({**parameters, "server": address}.items()))
     default = "--no-default-ops" not in run.options
-    described = operations(found.get("op", []))
+    described = parse_operations(found.get("op", []))
     made = make_primitive(
-        run, name, agent, given, described, assignments(flat.get("meta", [])), default_operations=default
+        run, name, agent, given, described, parse_assignments(flat.get("meta", [])), default_operations=default
     )
     _prepare(run, name, reached)
     cib = run.cib
@@ -70,98 +70,100 @@ def add_remote(run: Run, words: list[str]) -> None:
     "<node name> <resource id> [remote-addr=<address>] [remote-port=<port>] [remote-connect-timeout=<time>]",
     options="--wait --force --skip-offline --request-timeout -f",
 )
-def add_guest(run: Run, words: list[str]) -> None:
+def add_guest(run: Invocation, words: list[str]) -> None:
     """Make the virtual machine that a resource runs a guest node, in which resources can run."""
     if len(words) < 2:
-        raise UsageFault
-    name, id, options = words[0], words[1], assignments(words[2:])
-    reached = _begin(run, name)
+        raise PcsUsageError
+    name, id, options = words[0], words[1], parse_assignments(words[2:])
+    reached = _check_reachable(run, name)
     options.setdefault("remote-addr", "")
-    options["remote-addr"] = options["remote-addr"] or _default_address(run, name)
+    options["remote-addr"] = options["remote-addr"] or _get_default_address(run, name)
     strange = [each for each in options if each not in GUEST_OPTIONS]
     if strange:
-        run.error(invalid_options(strange, GUEST_OPTIONS, "guest"))
-    _check_free(run, [name, options["remote-addr"]])
-    found = resource(run.cib, id, "primitive")
+        run.error(format_invalid_options(strange, GUEST_OPTIONS, "guest"))
+    _check_unused(run, [name, options["remote-addr"]])
+    found = find_resource(run.cib, id, "primitive")
     if found is None:
         run.error(f"resource '{id}' does not exist")
-    elif value_of(found, "meta_attributes", "remote-node"):
+    elif get_value(found, "meta_attributes", "remote-node"):
         run.error(f"the resource '{id}' is already a guest node")
-    run.check()
+    run.raise_if_failed()
     assert found is not None
     _prepare(run, name, reached)
     pairs = sorted({**options, "remote-node": name}.items())
-    run.store(with_values(run.cib, found, "meta_attributes", pairs))
+    run.store(set_values(run.cib, found, "meta_attributes", pairs))
     wait_for(run, id)
 
 
-def _begin(run: Run, name: str) -> bool:
+def _check_reachable(run: Invocation, name: str) -> bool:
     """Whether the new node can be reached; without `--skip-offline` it has to be."""
     if run.on_file:
-        run.say(f"Unable to check if there is a conflict with nodes set in corosync because {_FILE}")
+        run.err(f"Unable to check if there is a conflict with nodes set in corosync because {_FILE}")
         return False
-    reached = on_node(run, name, "true")[0] == 0
+    reached = run_on_node(run, name, "true")[0] == 0
     if not reached and "--skip-offline" not in run.options:
         run.error(
             f"Host '{name}' is not known to pcs, try to authenticate the host using 'pcs host auth {name}' command"
         )
-        run.check()
+        run.raise_if_failed()
     return reached
 
 
-def _default_address(run: Run, name: str) -> str:
-    run.say(f"No addresses specified for host '{name}', using '{name}'")
+def _get_default_address(run: Invocation, name: str) -> str:
+    run.err(f"No addresses specified for host '{name}', using '{name}'")
     return name
 
 
-def _check_free(run: Run, names: Iterable[str]) -> None:
+def _check_unused(run: Invocation, names: Iterable[str]) -> None:
     """Report names and addresses that another node has."""
     taken = {one.get("uname") or "" for one in run.cib.nodes.all("node")} if not run.on_file else set()
-    for one in primitives(run.cib):
+    for one in list_primitives(run.cib):
         if is_connection(one):
-            taken |= {one.id, value_of(one, "instance_attributes", "server")}
-        taken |= {value_of(one, "meta_attributes", each) for each in ("remote-node", "remote-addr")}
+            taken |= {one.id, get_value(one, "instance_attributes", "server")}
+        taken |= {get_value(one, "meta_attributes", each) for each in ("remote-node", "remote-addr")}
     for each in sorted(names):
         if each in taken:
             run.error(f"'{each}' already exists")
 
 
-def _prepare(run: Run, name: str, reached: bool) -> None:
+def _prepare(run: Invocation, name: str, reached: bool) -> None:
     """Give the node the common key and start pacemaker_remote there; without a way to it, say what is left to do."""
     if not reached:
         why = _FILE if run.on_file else _UNREACHABLE
-        _skipped(run, f"Distribution of 'pacemaker authkey' to '{name}'", why, "distribute the file(s)")
-        _skipped(run, f"Running action(s) '{SERVICE} enable', '{SERVICE} start' on '{name}'", why, "run the action(s)")
+        _report_skipped(run, f"Distribution of 'pacemaker authkey' to '{name}'", why, "distribute the file(s)")
+        _report_skipped(
+            run, f"Running action(s) '{SERVICE} enable', '{SERVICE} start' on '{name}'", why, "run the action(s)"
+        )
         return
     active = [
         each
         for each in ("corosync", "pacemaker", SERVICE)
-        if not on_node(run, name, "systemctl", "-q", "is-active", each)[0]
+        if not run_on_node(run, name, "systemctl", "-q", "is-active", each)[0]
     ]
     if active:
         plural = len(active) > 1
         run.error(
             f"{name}: The host seems to be in a cluster already as the following service{'s' * plural} "
-            f"{'are' if plural else 'is'} found to be running: {quoted_list(active)}. If the host is not part of a "
+            f"{'are' if plural else 'is'} found to be running: {format_quoted_list(active)}. If the host is not part of a "
             f"cluster, stop the service{'s' * plural} and retry"
         )
-        run.check()
-    run.say(f"Sending 'pacemaker authkey' to '{name}'")
-    run.program("scp", KEY, f"{name}:{KEY}")
-    run.say(f"{name}: successful distribution of the file 'pacemaker authkey'")
-    _service(run, name, "enable", "start")
+        run.raise_if_failed()
+    run.err(f"Sending 'pacemaker authkey' to '{name}'")
+    run.run_program("scp", KEY, f"{name}:{KEY}")
+    run.err(f"{name}: successful distribution of the file 'pacemaker authkey'")
+    _control_service(run, name, "enable", "start")
 
 
-def _skipped(run: Run, what: str, why: str, instead: str) -> None:
-    run.say(f"{what} was skipped because {why}. Please, {instead} manually.")
+def _report_skipped(run: Invocation, what: str, why: str, instead: str) -> None:
+    run.err(f"{what} was skipped because {why}. Please, {instead} manually.")
 
 
-def _service(run: Run, name: str, *verbs: str) -> None:
-    listed = quoted_list([f"{SERVICE} {verb}" for verb in verbs])
-    run.say(f"Requesting {listed} on '{name}'")
+def _control_service(run: Invocation, name: str, *verbs: str) -> None:
+    listed = format_quoted_list([f"{SERVICE} {verb}" for verb in verbs])
+    run.err(f"Requesting {listed} on '{name}'")
     for verb in verbs:
-        on_node(run, name, "systemctl", verb, SERVICE)
-        run.say(f"{name}: successful run of '{SERVICE} {verb}'")
+        run_on_node(run, name, "systemctl", verb, SERVICE)
+        run.err(f"{name}: successful run of '{SERVICE} {verb}'")
 
 
 @command(
@@ -169,16 +171,16 @@ def _service(run: Run, name: str, *verbs: str) -> None:
     "<node name or address>",
     options="--force --skip-offline --request-timeout -f",
 )
-def remove_remote(run: Run, words: list[str]) -> None:
+def remove_remote(run: Invocation, words: list[str]) -> None:
     """Take a remote node out of the cluster, and stop pacemaker_remote there."""
-    wanted = _only(words)
+    wanted = _require_single(words)
     found = [
         one
-        for one in primitives(run.cib)
-        if is_connection(one) and wanted in (one.id, value_of(one, "instance_attributes", "server"))
+        for one in list_primitives(run.cib)
+        if is_connection(one) and wanted in (one.id, get_value(one, "instance_attributes", "server"))
     ]
     _check_found(run, found, wanted, "remote")
-    _dismantle(run, [one.id for one in found])
+    _tear_down(run, [one.id for one in found])
     for one in found:
         delete_resource(run, one.id)
 
@@ -188,54 +190,56 @@ def remove_remote(run: Run, words: list[str]) -> None:
     "<node name, address or resource id>",
     options="--wait --force --skip-offline --request-timeout -f",
 )
-def remove_guest(run: Run, words: list[str]) -> None:
+def remove_guest(run: Invocation, words: list[str]) -> None:
     """Make a guest node an ordinary virtual machine again."""
-    wanted = _only(words)
+    wanted = _require_single(words)
     found = [
         one
-        for one in primitives(run.cib)
-        if (name := value_of(one, "meta_attributes", "remote-node"))
-        and wanted in (one.id, name, value_of(one, "meta_attributes", "remote-addr"))
+        for one in list_primitives(run.cib)
+        if (name := get_value(one, "meta_attributes", "remote-node"))
+        and wanted in (one.id, name, get_value(one, "meta_attributes", "remote-addr"))
     ]
     _check_found(run, found, wanted, "guest")
-    _dismantle(run, [value_of(one, "meta_attributes", "remote-node") for one in found])
+    _tear_down(run, [get_value(one, "meta_attributes", "remote-node") for one in found])
     cib = run.cib
     for one in found:
-        present = resource(cib, one.id, "primitive")
+        present = find_resource(cib, one.id, "primitive")
         assert present is not None
-        cib = with_values(cib, present, "meta_attributes", [(name, "") for name in ("remote-node", *GUEST_OPTIONS)])
+        cib = set_values(cib, present, "meta_attributes", [(name, "") for name in ("remote-node", *GUEST_OPTIONS)])
     run.store(cib)
 
 
-def _only(words: list[str]) -> str:
+def _require_single(words: list[str]) -> str:
     if len(words) != 1:
-        raise UsageFault
+        raise PcsUsageError
     return words[0]
 
 
-def _check_found(run: Run, found: list[Element], wanted: str, kind: str) -> None:
+def _check_found(run: Invocation, found: list[Element], wanted: str, kind: str) -> None:
     if not found:
-        raise Failure(f"{kind} node '{wanted}' does not appear to exist in configuration")
+        raise PcsError(f"{kind} node '{wanted}' does not appear to exist in configuration")
     if len(found) > 1:
-        run.forceable(f"more than one resource for '{wanted}' found: {quoted_list([one.id for one in found])}")
-        run.check()
+        run.error_unless_forced(
+            f"more than one resource for '{wanted}' found: {format_quoted_list([one.id for one in found])}"
+        )
+        run.raise_if_failed()
 
 
-def _dismantle(run: Run, names: list[str]) -> None:
+def _tear_down(run: Invocation, names: list[str]) -> None:
     """Stop pacemaker_remote on nodes that leave, and take the key from them."""
-    listed = quoted_list(names)
+    listed = format_quoted_list(names)
     if run.on_file:
-        _skipped(
+        _report_skipped(
             run, f"Running action(s) '{SERVICE} disable', '{SERVICE} stop' on {listed}", _FILE, "run the action(s)"
         )
-        _skipped(run, f"Removing 'pacemaker authkey' from {listed}", _FILE, "remove the file(s)")
+        _report_skipped(run, f"Removing 'pacemaker authkey' from {listed}", _FILE, "remove the file(s)")
         return
     for name in names:
-        if on_node(run, name, "true")[0]:
-            run.forceable(f"Unable to connect to {name}")
-            run.check()
+        if run_on_node(run, name, "true")[0]:
+            run.error_unless_forced(f"Unable to connect to {name}")
+            run.raise_if_failed()
             continue
-        _service(run, name, "disable", "stop")
-        run.say(f"Requesting remove 'pacemaker_remote authkey' from '{name}'")
-        on_node(run, name, "rm", "-f", KEY)
-        run.say(f"{name}: successful removal of the file 'pacemaker_remote authkey'")
+        _control_service(run, name, "disable", "stop")
+        run.err(f"Requesting remove 'pacemaker_remote authkey' from '{name}'")
+        run_on_node(run, name, "rm", "-f", KEY)
+        run.err(f"{name}: successful removal of the file 'pacemaker_remote authkey'")

@@ -7,28 +7,37 @@ from collections.abc import Callable, Iterable
 from hasim.cib import Cib, Element
 from hasim.cib.dates import add_period, parse_date
 from hasim.cib.values import is_true
-from hasim.tools.pcs.constraint.rule_text import detailed
-from hasim.tools.pcs.roles import newer_role, shown
+from hasim.tools.pcs.constraint.rule_text import format_rule_details
+from hasim.tools.pcs.roles import format_attribute_value, modernize_role
 
-__all__ = ["colocation_text", "location_lines", "order_text", "plain_lines", "set_text", "ticket_text"]
+__all__ = [
+    "format_colocation",
+    "format_constraints",
+    "format_locations",
+    "format_order",
+    "format_set_constraint",
+    "format_ticket",
+]
 
 _ORDER_OWN = ("first", "then", "first-action", "then-action", "id", "score", "kind", "symmetrical")
 
 
-def _id(element: Element, with_ids: bool) -> list[str]:
+def _format_id(element: Element, with_ids: bool) -> list[str]:
     return [f"(id:{element.id})"] if with_ids else []
 
 
-def colocation_text(element: Element, *, with_ids: bool) -> str:
+def format_colocation(element: Element, *, with_ids: bool) -> str:
     """A colocation of two resources on one line."""
     given = element.attributes
     words = [given.get("rsc", ""), "with", given.get("with-rsc", ""), f"(score:{given.get('score', '')})"]
     own = ("rsc", "with-rsc", "id", "score")
-    words += [f"({name}:{shown(name, value)})" for name, value in sorted(given.items()) if name not in own]
-    return " ".join([*words, *_id(element, with_ids)])
+    words += [
+        f"({name}:{format_attribute_value(name, value)})" for name, value in sorted(given.items()) if name not in own
+    ]
+    return " ".join([*words, *_format_id(element, with_ids)])
 
 
-def order_text(element: Element, *, with_ids: bool) -> str:
+def format_order(element: Element, *, with_ids: bool) -> str:
     """An order of two resources on one line."""
     given = element.attributes
     kind, score = given.get("kind", ""), given.get("score", "")
@@ -39,33 +48,44 @@ def order_text(element: Element, *, with_ids: bool) -> str:
         words.append("(non-symmetrical)")
     more = " ".join(f"{name}={value}" for name, value in given.items() if name not in _ORDER_OWN)
     words += [f"(Options: {more})"] if more else []
-    return " ".join(word for word in [*words, *_id(element, with_ids)] if word)
+    return " ".join(word for word in [*words, *_format_id(element, with_ids)] if word)
 
 
-def ticket_text(element: Element, *, with_ids: bool) -> str:
+def format_ticket(element: Element, *, with_ids: bool) -> str:
     """A ticket constraint of one resource on one line."""
     given = element.attributes
-    role = f"{newer_role(given['rsc-role'])} " if given.get("rsc-role") else ""
+    role = f"{modernize_role(given['rsc-role'])} " if given.get("rsc-role") else ""
     own = ("rsc-role", "rsc", "id")
     options = [f"{name}={value}" for name, value in sorted(given.items()) if name not in own]
-    return role + " ".join([given.get("rsc", ""), *options, *_id(element, with_ids)])
+    return role + " ".join([given.get("rsc", ""), *options, *_format_id(element, with_ids)])
 
 
-def set_text(element: Element, *, with_ids: bool) -> str:
+def format_set_constraint(element: Element, *, with_ids: bool) -> str:
     """A constraint with resource sets on one line."""
     words: list[str] = []
     for each in element.all("resource_set"):
-        words += ["set", *(member.id for member in each.all("resource_ref")), *_options(each), *_id(each, with_ids)]
-    options = _options(element)
+        words += [
+            "set",
+            *(member.id for member in each.all("resource_ref")),
+            *_format_options(each),
+            *_format_id(each, with_ids),
+        ]
+    options = _format_options(element)
     words += ["setoptions", *options] if options else []
-    return " ".join([*words, *_id(element, with_ids)])
+    return " ".join([*words, *_format_id(element, with_ids)])
 
 
-def _options(element: Element) -> list[str]:
-    return [f"{name}={shown(name, value)}" for name, value in sorted(element.attributes.items()) if name != "id"]
+def _format_options(element: Element) -> list[str]:
+    return [
+        f"{name}={format_attribute_value(name, value)}"
+        for name, value in sorted(element.attributes.items())
+        if name != "id"
+    ]
 
 
-def plain_lines(title: str, elements: Iterable[Element], text: Callable[..., str], *, with_ids: bool) -> list[str]:
+def format_constraints(
+    title: str, elements: Iterable[Element], text: Callable[..., str], *, with_ids: bool
+) -> list[str]:
     """The lines for all constraints of one kind: a title, constraints between resources, then those with sets."""
     found = list(elements)
     lines = [title]
@@ -73,11 +93,11 @@ def plain_lines(title: str, elements: Iterable[Element], text: Callable[..., str
     sets = [each for each in found if each.first("resource_set") is not None]
     if sets:
         lines.append("  Resource Sets:")
-        lines += [f"    {set_text(each, with_ids=with_ids)}" for each in sets]
+        lines += [f"    {format_set_constraint(each, with_ids=with_ids)}" for each in sets]
     return lines
 
 
-class Locations:
+class LocationFormatter:
     """Lists the location constraints of a CIB.
 
     Constraints whose rules have all expired are included only if `expired`; without `check` no rule counts as expired.
@@ -88,80 +108,83 @@ class Locations:
         self.now = now
         self.constraints = cib.constraints.all("rsc_location")
 
-    def key(self, element: Element) -> tuple[int, str]:
+    def get_sort_key(self, element: Element) -> tuple[int, str]:
         """The sort key of a constraint's resource: patterns come first, then resources by id."""
         pattern = element.get("rsc-pattern")
         return (0, pattern) if pattern is not None else (1, element.get("rsc") or "")
 
-    def title(self, key: tuple[int, str]) -> str:
+    def format_title(self, key: tuple[int, str]) -> str:
         """The heading for the constraints of a resource."""
         return f"  Resource pattern: {key[1]}" if key[0] == 0 else f"  Resource: {key[1]}"
 
-    def by_resource(self, chosen: set[tuple[str, str]]) -> list[str]:
+    def format_by_resource(self, chosen: set[tuple[str, str]]) -> list[str]:
         """The constraints grouped by resource; only those of the resources in `chosen`, unless it is empty."""
         lines: list[str] = []
-        for key in sorted({self.key(each) for each in self.constraints}):
+        for key in sorted({self.get_sort_key(each) for each in self.constraints}):
             kind = "regexp" if key[0] == 0 else "resource"
-            mine = [each for each in self.constraints if self.key(each) == key]
+            mine = [each for each in self.constraints if self.get_sort_key(each) == key]
             if chosen and (kind, key[1]) not in chosen:
                 continue
-            inner = [*self._groups(mine, "Enabled on:", "Disabled on:", by_node=False), *self._rules(mine)]
+            inner = [
+                *self._format_groups(mine, "Enabled on:", "Disabled on:", by_node=False),
+                *self._format_rules(mine),
+            ]
             if len(inner) > 1:
-                lines += [self.title(key), *inner]
+                lines += [self.format_title(key), *inner]
         return lines
 
-    def by_node(self, chosen: set[str]) -> list[str]:
+    def format_by_node(self, chosen: set[str]) -> list[str]:
         """The constraints grouped by node, then those with rules; only the nodes in `chosen`, unless it is empty."""
         lines: list[str] = []
         for node in sorted({each.get("node") or "" for each in self.constraints}):
             if not chosen or node in chosen:
                 mine = [each for each in self.constraints if (each.get("node") or "") == node]
                 lines.append(f"  Node: {node}")
-                lines += self._groups(mine, "Allowed to run:", "Not allowed to run:", by_node=True)
-        for key in sorted({self.key(each) for each in self.constraints if each.first("rule")}):
-            lines.append(self.title(key))
-            lines += self._rules([each for each in self.constraints if self.key(each) == key])
+                lines += self._format_groups(mine, "Allowed to run:", "Not allowed to run:", by_node=True)
+        for key in sorted({self.get_sort_key(each) for each in self.constraints if each.first("rule")}):
+            lines.append(self.format_title(key))
+            lines += self._format_rules([each for each in self.constraints if self.get_sort_key(each) == key])
         return lines
 
-    def _groups(self, mine: list[Element], good: str, bad: str, *, by_node: bool) -> list[str]:
+    def _format_groups(self, mine: list[Element], good: str, bad: str, *, by_node: bool) -> list[str]:
         lines: list[str] = []
         for label, positive in ((good, True), (bad, False)):
             texts = [
-                self._text(each, by_node)
+                self._format_constraint(each, by_node)
                 for each in mine
                 if (not (each.get("score") or "0").startswith("-")) == positive and (by_node or each.get("node"))
             ]
             lines += [f"    {label}", *texts] if texts else []
         return lines
 
-    def _text(self, element: Element, by_node: bool) -> str:
-        what = self.title(self.key(element)).strip() if by_node else f"Node: {element.get('node')}"
+    def _format_constraint(self, element: Element, by_node: bool) -> str:
+        what = self.format_title(self.get_sort_key(element)).strip() if by_node else f"Node: {element.get('node')}"
         words = [f"      {what}", f"(score:{element.get('score') or '0'})"]
-        role = newer_role((element.get("role") or "").capitalize())
+        role = modernize_role((element.get("role") or "").capitalize())
         words += [f"(role:{role})"] if role else []
         discovery = element.get("resource-discovery")
         words += [f"(resource-discovery={discovery})"] if discovery else []
-        return " ".join([*words, *_id(element, self.with_ids)])
+        return " ".join([*words, *_format_id(element, self.with_ids)])
 
-    def _rules(self, mine: list[Element]) -> list[str]:
+    def _format_rules(self, mine: list[Element]) -> list[str]:
         lines: list[str] = []
         for element in sorted(mine, key=lambda each: each.id):
             rules = element.all("rule")
             if not rules:
                 continue
-            gone = [self.check and _expired(rule, self.now) for rule in rules]
+            gone = [self.check and _is_expired(rule, self.now) for rule in rules]
             if all(gone) and not self.expired:
                 continue
             discovery = element.get("resource-discovery")
             more = f" (resource-discovery={discovery})" if discovery else ""
             lines.append(f"    Constraint{' (expired)' if all(gone) else ''}: {element.id}{more}")
             for rule, over in zip(rules, gone, strict=True):
-                text = detailed(rule, with_ids=self.with_ids, expired=over and self.expired)
+                text = format_rule_details(rule, with_ids=self.with_ids, expired=over and self.expired)
                 lines += [f"      {line}" for line in text]
         return lines
 
 
-def _expired(rule: Element, now: float) -> bool:
+def _is_expired(rule: Element, now: float) -> bool:
     """Whether a rule can never apply again because the end of its only date expression has passed."""
     dates = [each for each in rule.walk() if each.tag == "date_expression"]
     if len(dates) != 1 or rule.all("rule"):
@@ -173,7 +196,7 @@ def _expired(rule: Element, now: float) -> bool:
     return end is not None and end.timestamp() <= now
 
 
-def location_lines(
+def format_locations(
     cib: Cib,
     now: float,
     *,
@@ -184,7 +207,7 @@ def location_lines(
     chosen: set[tuple[str, str]] | None = None,
 ) -> list[str]:
     """The lines for all location constraints, grouped by resource or, with `nodes`, by node."""
-    locations = Locations(cib, now, with_ids=with_ids, expired=expired, check=check)
+    locations = LocationFormatter(cib, now, with_ids=with_ids, expired=expired, check=check)
     if nodes:
-        return ["Location Constraints:", *locations.by_node({name for _, name in chosen or set()})]
-    return ["Location Constraints:", *locations.by_resource(chosen or set())]
+        return ["Location Constraints:", *locations.format_by_node({name for _, name in chosen or set()})]
+    return ["Location Constraints:", *locations.format_by_resource(chosen or set())]

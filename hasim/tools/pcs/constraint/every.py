@@ -3,62 +3,79 @@
 from __future__ import annotations
 
 from hasim.cib import Cib
-from hasim.tools.pcs.command_registry import command, older_name
-from hasim.tools.pcs.constraint.config_text import colocation_text, location_lines, order_text, plain_lines, ticket_text
-from hasim.tools.pcs.errors import Stop, UsageFault
-from hasim.tools.pcs.invocation import Run
-from hasim.tools.pcs.references import about
+from hasim.tools.pcs.command_registry import command, register_deprecated
+from hasim.tools.pcs.constraint.config_text import (
+    format_colocation,
+    format_constraints,
+    format_locations,
+    format_order,
+    format_ticket,
+)
+from hasim.tools.pcs.errors import PcsExit, PcsUsageError
+from hasim.tools.pcs.invocation import Invocation
+from hasim.tools.pcs.references import find_referring_constraints
 
-__all__ = ["colocations", "orders", "tickets"]
+__all__ = ["format_colocations", "format_orders", "format_tickets"]
 
 
-def orders(cib: Cib, *, with_ids: bool) -> list[str]:
+def format_orders(cib: Cib, *, with_ids: bool) -> list[str]:
     """The lines that list all order constraints."""
-    return plain_lines("Ordering Constraints:", cib.constraints.all("rsc_order"), order_text, with_ids=with_ids)
-
-
-def colocations(cib: Cib, *, with_ids: bool) -> list[str]:
-    """The lines that list all colocation constraints."""
-    found = cib.constraints.all("rsc_colocation")
-    return plain_lines("Colocation Constraints:", found, colocation_text, with_ids=with_ids)
-
-
-def tickets(cib: Cib, *, with_ids: bool) -> list[str]:
-    """The lines that list all ticket constraints."""
-    return plain_lines("Ticket Constraints:", cib.constraints.all("rsc_ticket"), ticket_text, with_ids=with_ids)
-
-
-@command("constraint config", "[--full] [--all]", options="--all -f --full", default_of="constraint")
-def config(run: Run, words: list[str]) -> None:
-    """Show all constraints."""
-    ids, cib = "--full" in run.options, run.cib
-    lines = location_lines(cib, run.context.now, with_ids=ids, expired="--all" in run.options)
-    run.out(
-        "\n".join([*lines, *orders(cib, with_ids=ids), *colocations(cib, with_ids=ids), *tickets(cib, with_ids=ids)])
+    return format_constraints(
+        "Ordering Constraints:", cib.constraints.all("rsc_order"), format_order, with_ids=with_ids
     )
 
 
-older_name("constraint list|show", "constraint config")
+def format_colocations(cib: Cib, *, with_ids: bool) -> list[str]:
+    """The lines that list all colocation constraints."""
+    found = cib.constraints.all("rsc_colocation")
+    return format_constraints("Colocation Constraints:", found, format_colocation, with_ids=with_ids)
+
+
+def format_tickets(cib: Cib, *, with_ids: bool) -> list[str]:
+    """The lines that list all ticket constraints."""
+    return format_constraints(
+        "Ticket Constraints:", cib.constraints.all("rsc_ticket"), format_ticket, with_ids=with_ids
+    )
+
+
+@command("constraint config", "[--full] [--all]", options="--all -f --full", default_of="constraint")
+def show_config(run: Invocation, words: list[str]) -> None:
+    """Show all constraints."""
+    ids, cib = "--full" in run.options, run.cib
+    lines = format_locations(cib, run.context.now, with_ids=ids, expired="--all" in run.options)
+    run.out(
+        "\n".join(
+            [
+                *lines,
+                *format_orders(cib, with_ids=ids),
+                *format_colocations(cib, with_ids=ids),
+                *format_tickets(cib, with_ids=ids),
+            ]
+        )
+    )
+
+
+register_deprecated("constraint list|show", "constraint config")
 
 
 @command("constraint delete|remove", "<constraint or rule id>...", options="-f")
-def delete(run: Run, words: list[str]) -> None:
+def delete(run: Invocation, words: list[str]) -> None:
     """Remove constraints, or rules of constraints, by their ids."""
     if not words:
-        raise UsageFault
+        raise PcsUsageError
     missing = False
     for id in words:
-        cib = _without(run.cib, id)
+        cib = _remove_by_id(run.cib, id)
         if cib is None:
-            run.say(f"Error: Unable to find constraint - '{id}'")
+            run.err(f"Error: Unable to find constraint - '{id}'")
             missing = True
         else:
             run.store(cib)
     if missing:
-        raise Stop
+        raise PcsExit
 
 
-def _without(cib: Cib, id: str) -> Cib | None:
+def _remove_by_id(cib: Cib, id: str) -> Cib | None:
     """The CIB without the constraint or rule with this id; None if there is none."""
     found = next((each for each in cib.constraints.children if each.id == id and each.tag != "#comment"), None)
     if found is not None:
@@ -71,10 +88,10 @@ def _without(cib: Cib, id: str) -> Cib | None:
 
 
 @command("constraint ref", "<resource id>...", options="-f")
-def ref(run: Run, words: list[str]) -> None:
+def show_references(run: Invocation, words: list[str]) -> None:
     """Say which constraints are about resources."""
     if not words:
-        raise UsageFault
+        raise PcsUsageError
     for id in words:
-        plain, sets = about(run.cib, id)
+        plain, sets = find_referring_constraints(run.cib, id)
         run.out("\n".join([f"Resource: {id}", *(f"  {each}" for each in [*plain, *sorted(sets)] or ["No Matches."])]))

@@ -4,34 +4,34 @@ from __future__ import annotations
 
 from hasim.cib import Cib, Element
 from hasim.tools.pcs.arguments import split_option
-from hasim.tools.pcs.command_registry import command, older_name
-from hasim.tools.pcs.constraint.config_text import colocation_text, order_text
-from hasim.tools.pcs.constraint.every import colocations, orders
+from hasim.tools.pcs.command_registry import command, register_deprecated
+from hasim.tools.pcs.constraint.config_text import format_colocation, format_order
+from hasim.tools.pcs.constraint.every import format_colocations, format_orders
 from hasim.tools.pcs.constraint.validation import (
-    add,
+    add_constraint,
     check_new_id,
     check_resource,
     is_score,
-    named_options,
-    refuse_duplicates,
+    parse_options,
+    reject_duplicates,
 )
-from hasim.tools.pcs.errors import Failure, UsageFault
-from hasim.tools.pcs.ids import free_id, used_ids
-from hasim.tools.pcs.invocation import Run, quoted_list
-from hasim.tools.pcs.lookup import parent, resource
-from hasim.tools.pcs.roles import ROLES, newer_role, stored_role
+from hasim.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.tools.pcs.ids import collect_used_ids, make_unique_id
+from hasim.tools.pcs.invocation import Invocation, format_quoted_list
+from hasim.tools.pcs.lookup import find_parent, find_resource
+from hasim.tools.pcs.roles import ROLES, get_schema_role, modernize_role
 
 _ACTIONS = ("demote", "promote", "start", "stop")
 
 
-def _role(run: Run, text: str) -> str:
+def _parse_role(run: Invocation, text: str) -> str:
     role = text.lower().capitalize()
     if role not in ROLES:
-        raise Failure(f"invalid role value '{text}', allowed values are: {quoted_list(ROLES)}")
-    newer = newer_role(role)
+        raise PcsError(f"invalid role value '{text}', allowed values are: {format_quoted_list(ROLES)}")
+    newer = modernize_role(role)
     if newer != role:
-        run.deprecated(f"Role value '{text}' is deprecated and should not be used, use '{newer}' instead")
-    return stored_role(run.cib, role)
+        run.warn_deprecated(f"Role value '{text}' is deprecated and should not be used, use '{newer}' instead")
+    return get_schema_role(run.cib, role)
 
 
 @command(
@@ -39,36 +39,36 @@ def _role(run: Run, text: str) -> str:
     "[<role>] <resource> with [<role>] <resource> [<score>] [<option>=<value>...] [id=<id>]",
     options="-f --force",
 )
-def colocation_add(run: Run, words: list[str]) -> None:
+def add_colocation(run: Invocation, words: list[str]) -> None:
     """Let one resource run where another runs, or nowhere near it for a negative score."""
     if len(words) < 3:
-        raise UsageFault
+        raise PcsUsageError
     rest, role, other_role = list(words), "", ""
     if words[2] == "with":
-        role = _role(run, rest.pop(0))
+        role = _parse_role(run, rest.pop(0))
     elif words[1] != "with":
-        raise UsageFault
+        raise PcsUsageError
     one = rest.pop(0)
     rest.pop(0)
     if "with" in rest:
-        raise UsageFault(
+        raise PcsUsageError(
             "Multiple 'with's cannot be specified.",
             "Use the 'pcs constraint colocation set' command if you want to create a constraint for more than two "
             "resources.",
             both=True,
         )
     if not rest:
-        raise UsageFault
+        raise PcsUsageError
     if len(rest) > 1 and not is_score(rest[1]) and "=" not in rest[1]:
-        other_role = _role(run, rest.pop(0))
+        other_role = _parse_role(run, rest.pop(0))
     other = rest.pop(0)
     score = rest.pop(0) if rest and "=" not in rest[0] else "INFINITY"
-    options = named_options(rest)
+    options = parse_options(rest)
     _add_colocation(run, (role, one), (other_role, other), score, options)
 
 
 def _add_colocation(
-    run: Run, first: tuple[str, str], second: tuple[str, str], score: str, options: list[tuple[str, str]]
+    run: Invocation, first: tuple[str, str], second: tuple[str, str], score: str, options: list[tuple[str, str]]
 ) -> None:
     cib, (role, one), (other_role, other) = run.cib, first, second
     check_resource(run, cib, one)
@@ -82,25 +82,25 @@ def _add_colocation(
     attributes |= {"rsc-role": role, "with-rsc-role": other_role} if role else {}
     attributes |= dict(options)
     if "id" not in attributes:
-        attributes["id"] = free_id(f"colocation-{one}-{other}-{score}", used_ids(cib))
+        attributes["id"] = make_unique_id(f"colocation-{one}-{other}-{score}", collect_used_ids(cib))
     element = Element("rsc_colocation", attributes)
     others = [each for each in cib.constraints.all("rsc_colocation") if each.first("resource_set") is None]
-    same = [each for each in others if _colocated(each) == _colocated(element)]
-    refuse_duplicates(run, {each.id: colocation_text(each, with_ids=True) for each in same})
-    run.store(add(cib, element))
+    same = [each for each in others if _get_colocation_key(each) == _get_colocation_key(element)]
+    reject_duplicates(run, {each.id: format_colocation(each, with_ids=True) for each in same})
+    run.store(add_constraint(cib, element))
 
 
-def _colocated(element: Element) -> tuple[str | None, ...]:
+def _get_colocation_key(element: Element) -> tuple[str | None, ...]:
     """The resources and roles of a colocation; equal for duplicates."""
-    roles = (newer_role((element.get(name) or "Started").capitalize()) for name in ("rsc-role", "with-rsc-role"))
+    roles = (modernize_role((element.get(name) or "Started").capitalize()) for name in ("rsc-role", "with-rsc-role"))
     return element.get("rsc"), element.get("with-rsc"), *roles
 
 
 @command("constraint colocation delete|remove", "<resource> <resource>", options="-f")
-def colocation_delete(run: Run, words: list[str]) -> None:
+def delete_colocation(run: Invocation, words: list[str]) -> None:
     """Remove the colocations of two resources."""
     if len(words) < 2:
-        raise UsageFault
+        raise PcsUsageError
     cib = run.cib
     found = [
         each
@@ -108,21 +108,21 @@ def colocation_delete(run: Run, words: list[str]) -> None:
         if (each.get("rsc"), each.get("with-rsc")) in ((words[0], words[1]), (words[1], words[0]))
     ]
     if not found:
-        raise Failure("No matching resources found in ordering list")
+        raise PcsError("No matching resources found in ordering list")
     for each in found:
         cib = cib.edit(each, None)
     run.store(cib)
 
 
 @command("constraint colocation config", "", options="-f --full", default_of="constraint colocation")
-def colocation_config(run: Run, words: list[str]) -> None:
+def show_colocations(run: Invocation, words: list[str]) -> None:
     """Show colocations."""
     if words:
-        raise UsageFault
-    run.out("\n".join(colocations(run.cib, with_ids="--full" in run.options)))
+        raise PcsUsageError
+    run.out("\n".join(format_colocations(run.cib, with_ids="--full" in run.options)))
 
 
-older_name("constraint colocation show", "constraint colocation config")
+register_deprecated("constraint colocation show", "constraint colocation config")
 
 
 @command(
@@ -131,21 +131,21 @@ older_name("constraint colocation show", "constraint colocation config")
     "[id=<id>]",
     options="-f --force",
 )
-def order(run: Run, words: list[str]) -> None:
+def add_order(run: Invocation, words: list[str]) -> None:
     """Order two resources: the action of the first (by default start) happens before that of the second."""
     if len(words) < 3:
-        raise UsageFault
+        raise PcsUsageError
     rest = list(words)
     first = rest.pop(0) if rest[0] in _ACTIONS else "start"
     one = rest.pop(0)
     if not rest or rest.pop(0) != "then" or not rest:
-        raise UsageFault
+        raise PcsUsageError
     then = rest.pop(0) if rest[0] in _ACTIONS else "start"
     if not rest:
-        raise UsageFault
+        raise PcsUsageError
     other = rest.pop(0)
     if "then" in rest:
-        raise UsageFault(
+        raise PcsUsageError(
             "Multiple 'then's cannot be specified.",
             "Use the 'pcs constraint order set' command if you want to create a constraint for more than two "
             "resources.",
@@ -154,33 +154,33 @@ def order(run: Run, words: list[str]) -> None:
     _add_order(run, one, other, [*rest, f"first-action={first}", f"then-action={then}"])
 
 
-def _add_order(run: Run, one: str, other: str, words: list[str]) -> None:
+def _add_order(run: Invocation, one: str, other: str, words: list[str]) -> None:
     cib = run.cib
     check_resource(run, cib, one)
     check_resource(run, cib, other)
-    if _in_one_group(cib, one, other):
-        raise Failure("Cannot create an order constraint for resources in the same group")
-    options = _order_options(cib, words)
+    if _is_in_same_group(cib, one, other):
+        raise PcsError("Cannot create an order constraint for resources in the same group")
+    options = _parse_order_options(cib, words)
     strength = next(((name, value) for name, value in options if name in ("score", "kind")), ("kind", ""))
     shown = " ".join(f"{name}={value}" for name, value in options if name not in ("kind", "score"))
     if not any(name == "id" for name, _ in options):
         suffix = strength[1] or "mandatory"
-        options.append(("id", free_id(f"order-{one}-{other}-{suffix}", used_ids(cib))))
+        options.append(("id", make_unique_id(f"order-{one}-{other}-{suffix}", collect_used_ids(cib))))
     element = Element("rsc_order", {"first": one, "then": other, **dict(options)})
     others = [each for each in cib.constraints.all("rsc_order") if each.first("resource_set") is None]
-    same = [each for each in others if _ordered(each) == _ordered(element)]
-    refuse_duplicates(run, {each.id: order_text(each, with_ids=True) for each in same})
-    run.say(f"Adding {one} {other} ({strength[0]}: {strength[1] or 'Mandatory'}) (Options: {shown})")
-    run.store(add(cib, element))
+    same = [each for each in others if _get_order_key(each) == _get_order_key(element)]
+    reject_duplicates(run, {each.id: format_order(each, with_ids=True) for each in same})
+    run.err(f"Adding {one} {other} ({strength[0]}: {strength[1] or 'Mandatory'}) (Options: {shown})")
+    run.store(add_constraint(cib, element))
 
 
-def _in_one_group(cib: Cib, one: str, other: str) -> bool:
-    found = [resource(cib, each, "primitive") for each in (one, other)]
-    groups = [parent(cib, each) if each is not None else None for each in found]
+def _is_in_same_group(cib: Cib, one: str, other: str) -> bool:
+    found = [find_resource(cib, each, "primitive") for each in (one, other)]
+    groups = [find_parent(cib, each) if each is not None else None for each in found]
     return groups[0] is not None and groups[0] is groups[1] and groups[0].tag == "group"
 
 
-def _order_options(cib: Cib, words: list[str]) -> list[tuple[str, str]]:
+def _parse_order_options(cib: Cib, words: list[str]) -> list[tuple[str, str]]:
     options: list[tuple[str, str]] = []
     symmetrical = ""
     for word in words:
@@ -192,24 +192,24 @@ def _order_options(cib: Cib, words: list[str]) -> list[tuple[str, str]]:
             check_new_id(cib, value)
         if name == "symmetrical":
             if value.lower() not in ("true", "false"):
-                raise Failure(f"invalid symmetrical value '{value}', allowed values are: true, false")
+                raise PcsError(f"invalid symmetrical value '{value}', allowed values are: true, false")
             symmetrical = value.lower()
         else:
             options.append((name, value))
     return [*options, *([("symmetrical", symmetrical)] if symmetrical else [])]
 
 
-def _ordered(element: Element) -> tuple[str | None, ...]:
+def _get_order_key(element: Element) -> tuple[str | None, ...]:
     """The resources and actions of an order; equal for duplicates."""
     actions = ((element.get(name) or "start").lower() for name in ("first-action", "then-action"))
     return element.get("first"), element.get("then"), *actions
 
 
 @command("constraint order delete|remove", "<resource>...", options="-f")
-def order_delete(run: Run, words: list[str]) -> None:
+def delete_order(run: Invocation, words: list[str]) -> None:
     """Remove resources from all orders."""
     if not words:
-        raise UsageFault
+        raise PcsUsageError
     cib, found = run.cib, False
     for id in words:
         for each in cib.constraints.all("rsc_order"):
@@ -218,13 +218,13 @@ def order_delete(run: Run, words: list[str]) -> None:
     for id in words:
         for each in cib.constraints.children:
             if any(ref.tag == "resource_ref" and ref.id == id for ref in each.walk()):
-                cib, found = cib.edit(each, _without_member(each, id)), True
+                cib, found = cib.edit(each, _remove_member(each, id)), True
     if not found:
-        raise Failure("No matching resources found in ordering list")
+        raise PcsError("No matching resources found in ordering list")
     run.store(cib)
 
 
-def _without_member(constraint: Element, id: str) -> Element | None:
+def _remove_member(constraint: Element, id: str) -> Element | None:
     """The constraint without a resource in its sets; None if no set is left."""
     children: list[Element] = []
     for child in constraint.children:
@@ -237,11 +237,11 @@ def _without_member(constraint: Element, id: str) -> Element | None:
 
 
 @command("constraint order config", "", options="-f --full", default_of="constraint order")
-def order_config(run: Run, words: list[str]) -> None:
+def show_orders(run: Invocation, words: list[str]) -> None:
     """Show orders."""
     if words:
-        raise UsageFault
-    run.out("\n".join(orders(run.cib, with_ids="--full" in run.options)))
+        raise PcsUsageError
+    run.out("\n".join(format_orders(run.cib, with_ids="--full" in run.options)))
 
 
-older_name("constraint order show", "constraint order config")
+register_deprecated("constraint order show", "constraint order config")

@@ -8,10 +8,10 @@ from dataclasses import dataclass, field
 
 from hasim.cib import Element
 from hasim.cib.dates import parse_date
-from hasim.tools.pcs.errors import Failure
-from hasim.tools.pcs.ids import free_id
+from hasim.tools.pcs.errors import PcsError
+from hasim.tools.pcs.ids import make_unique_id
 
-__all__ = ["rule_element"]
+__all__ = ["build_rule_element"]
 
 _COMPARISONS = ("eq", "ne", "lt", "gt", "lte", "gte")
 _PREFIXES = ("defined", "not_defined")
@@ -27,12 +27,12 @@ _LIMITS = {"hours": (0, 23), "monthdays": (0, 31), "weekdays": (1, 7), "yeardays
 _LIMITS |= {"weeks": (1, 53), "weekyears": (1, 53), "moon": (0, 7)}
 
 
-class _Fault(Exception):
+class _RuleSyntaxError(Exception):
     """The rule is wrong; the message says why."""
 
 
 @dataclass(frozen=True, slots=True)
-class _Tree:
+class _RuleNode:
     """A node of a parsed rule.
 
     `kind` is an operator (`and`, `or`), a type of expression, or `literal` for a word that is no complete expression.
@@ -40,12 +40,12 @@ class _Tree:
 
     kind: str
     words: tuple[str, ...] = ()
-    parts: tuple[_Tree, ...] = ()
+    parts: tuple[_RuleNode, ...] = ()
     values: tuple[tuple[str, str], ...] = ()
 
 
 @dataclass(slots=True)
-class _Reader:
+class _RuleParser:
     """A recursive-descent parser for the words of a rule; its methods raise _Fault."""
 
     words: list[str]
@@ -55,130 +55,130 @@ class _Reader:
     def peek(self) -> str:
         return self.words[self.at] if self.at < len(self.words) else ""
 
-    def done(self) -> bool:
+    def is_done(self) -> bool:
         return self.at >= len(self.words)
 
     def take(self) -> str:
-        if self.done():
-            raise _Fault("unexpected end of rule")
+        if self.is_done():
+            raise _RuleSyntaxError("unexpected end of rule")
         self.at += 1
         return self.words[self.at - 1]
 
-    def whole(self) -> _Tree:
+    def parse(self) -> _RuleNode:
         """Parse the whole rule."""
-        tree = self.joined()
-        if not self.done():
-            raise _Fault(f"unexpected '{self.peek()}'")
+        tree = self.parse_boolean()
+        if not self.is_done():
+            raise _RuleSyntaxError(f"unexpected '{self.peek()}'")
         if tree.kind == "literal":
             known = [*_COMPARISONS, "in_range", *_PREFIXES, "date-spec"]
             listed = "', '".join(known)
-            raise _Fault(f"missing one of '{listed}'")
+            raise _RuleSyntaxError(f"missing one of '{listed}'")
         return tree
 
-    def joined(self) -> _Tree:
+    def parse_boolean(self) -> _RuleNode:
         """Parse expressions joined by `and` and `or`, which have the same precedence and associate to the left."""
-        left = self.single()
+        left = self.parse_term()
         while self.peek() in ("and", "or"):
             operator = self.take()
             if left.kind == "literal":
-                raise _Fault(f"unexpected '{left.words[0]}' before '{operator}'")
-            right = self.single()
+                raise _RuleSyntaxError(f"unexpected '{left.words[0]}' before '{operator}'")
+            right = self.parse_term()
             if right.kind == "literal":
-                raise _Fault(f"unexpected '{right.words[0]}' after '{operator}'")
-            left = _Tree(operator, parts=(left, right))
+                raise _RuleSyntaxError(f"unexpected '{right.words[0]}' after '{operator}'")
+            left = _RuleNode(operator, parts=(left, right))
         return left
 
-    def single(self) -> _Tree:
+    def parse_term(self) -> _RuleNode:
         """Parse one expression, or a rule in parentheses."""
         word = self.take()
         if word == "(":
-            inner = self.joined()
-            if self.done():
-                raise _Fault("missing ')'")
+            inner = self.parse_boolean()
+            if self.is_done():
+                raise _RuleSyntaxError("missing ')'")
             closing = self.take()
             if closing != ")":
-                raise _Fault(f"expecting ')', got '{closing}'")
+                raise _RuleSyntaxError(f"expecting ')', got '{closing}'")
             return inner
         if word in _PREFIXES:
-            return _Tree(word, (self.literal(word),))
+            return _RuleNode(word, (self.parse_literal(word),))
         if word == "date-spec":
-            return _Tree(word, values=_date_parts(self.date_words(), word))
+            return _RuleNode(word, values=_parse_date_parts(self.parse_date_words(), word))
         if word in _KEYWORDS:
-            raise _Fault(f"unexpected '{word}'")
+            raise _RuleSyntaxError(f"unexpected '{word}'")
         if self.peek() == "in_range":
-            return self.range(word)
+            return self.parse_range(word)
         if self.peek() in _COMPARISONS:
-            return self.comparison(word)
-        return _Tree("literal", (word,))
+            return self.parse_comparison(word)
+        return _RuleNode("literal", (word,))
 
-    def literal(self, after: str) -> str:
+    def parse_literal(self, after: str) -> str:
         word = self.take()
         if word in _KEYWORDS:
-            raise _Fault(f"unexpected '{word}'" + (f" after '{after}'" if after in _PREFIXES else ""))
+            raise _RuleSyntaxError(f"unexpected '{word}'" + (f" after '{after}'" if after in _PREFIXES else ""))
         return word
 
-    def comparison(self, left: str) -> _Tree:
+    def parse_comparison(self, left: str) -> _RuleNode:
         operator = self.take()
         type_ = self.take() if self.peek() in _TYPES else ""
-        value = self.take() if type_ else self.literal(operator)
+        value = self.take() if type_ else self.parse_literal(operator)
         if type_ and not _TYPES[type_].match(value):
-            raise _Fault(f"invalid {type_} value '{value}'")
+            raise _RuleSyntaxError(f"invalid {type_} value '{value}'")
         if left == "date" and operator in ("gt", "lt") and not type_:
             if parse_date(value) is None:
-                raise _Fault(f"'{value}' is not an ISO 8601 date")
-            return _Tree("date", (operator, value))
-        return _Tree("comparison", (left, operator, type_, value))
+                raise _RuleSyntaxError(f"'{value}' is not an ISO 8601 date")
+            return _RuleNode("date", (operator, value))
+        return _RuleNode("comparison", (left, operator, type_, value))
 
-    def range(self, left: str) -> _Tree:
+    def parse_range(self, left: str) -> _RuleNode:
         self.take()
         if left != "date":
-            raise _Fault(f"unexpected '{left}' before 'in_range'")
-        start = self.literal("in_range")
-        if self.done():
-            raise _Fault("missing 'to'")
+            raise _RuleSyntaxError(f"unexpected '{left}' before 'in_range'")
+        start = self.parse_literal("in_range")
+        if self.is_done():
+            raise _RuleSyntaxError("missing 'to'")
         word = self.take()
         if word != "to":
-            raise _Fault(f"expecting 'to', got '{word}'")
+            raise _RuleSyntaxError(f"expecting 'to', got '{word}'")
         if self.peek() == "duration":
             self.take()
-            parts = _date_parts(self.date_words(), "duration")
+            parts = _parse_date_parts(self.parse_date_words(), "duration")
             self.check_date(start)
-            return _Tree("range", (start,), values=parts)
-        end = self.literal("to")
+            return _RuleNode("range", (start,), values=parts)
+        end = self.parse_literal("to")
         self.check_date(start)
         self.check_date(end)
-        return _Tree("range", (start, end))
+        return _RuleNode("range", (start, end))
 
     def check_date(self, text: str) -> None:
         if parse_date(text) is None:
-            raise _Fault(f"invalid date '{text}' in 'in_range ... to'")
+            raise _RuleSyntaxError(f"invalid date '{text}' in 'in_range ... to'")
 
-    def date_words(self) -> list[str]:
+    def parse_date_words(self) -> list[str]:
         found: list[str] = []
-        if self.done():
-            raise _Fault("unexpected end of rule")
-        while not self.done() and self.peek().split("=")[0] in _DATE_PARTS:
+        if self.is_done():
+            raise _RuleSyntaxError("unexpected end of rule")
+        while not self.is_done() and self.peek().split("=")[0] in _DATE_PARTS:
             found.append(self.take())
         return found
 
 
-def _date_parts(words: Sequence[str], keyword: str) -> tuple[tuple[str, str], ...]:
+def _parse_date_parts(words: Sequence[str], keyword: str) -> tuple[tuple[str, str], ...]:
     """The `name=value` options of a date specification or duration; raises _Fault if one is invalid."""
     found: dict[str, str] = {}
     for word in words:
         name, sign, value = word.partition("=")
         if not sign:
-            raise _Fault(f"missing =value after '{word}' in {keyword}")
+            raise _RuleSyntaxError(f"missing =value after '{word}' in {keyword}")
         if not value:
-            raise _Fault(f"missing value after '{word}' in {keyword}")
+            raise _RuleSyntaxError(f"missing value after '{word}' in {keyword}")
         found[name] = value
     if not found:
         listed = "=', '".join(_DATE_PARTS)
-        raise _Fault(f"missing one of '{listed}=' in {keyword}")
+        raise _RuleSyntaxError(f"missing one of '{listed}=' in {keyword}")
     for name, value in found.items():
         valid = value.isdigit() if keyword == "duration" else _is_spec(name, value)
         if not valid:
-            raise _Fault(f"invalid {name} '{value}' in '{keyword}'")
+            raise _RuleSyntaxError(f"invalid {name} '{value}' in '{keyword}'")
     return tuple(found.items())
 
 
@@ -192,7 +192,7 @@ def _is_spec(name: str, value: str) -> bool:
     return match[2] is None or int(match[1]) < int(match[2])
 
 
-def _tokens(words: Sequence[str]) -> list[str]:
+def _tokenize(words: Sequence[str]) -> list[str]:
     """The words with parentheses split off as words of their own."""
     found: list[str] = []
     for word in words:
@@ -200,51 +200,51 @@ def _tokens(words: Sequence[str]) -> list[str]:
     return found
 
 
-def rule_element(words: Sequence[str], holder_id: str, id: str, used: set[str]) -> Element:
+def build_rule_element(words: Sequence[str], holder_id: str, id: str, used: set[str]) -> Element:
     """The rule that the words describe, as an element without a score; raises Failure if they are wrong.
 
     The ids of all its elements are added to `used`.
     """
     typed = " ".join(words)
     if not words:
-        raise Failure("no rule expression was specified")
+        raise PcsError("no rule expression was specified")
     try:
-        tree = _Reader(_tokens(words)).whole()
-    except _Fault as fault:
-        raise Failure(f"'{typed}' is not a valid rule expression: {fault}") from fault
-    return _rule(tree, id or _new(f"{holder_id}-rule", used), used)
+        tree = _RuleParser(_tokenize(words)).parse()
+    except _RuleSyntaxError as fault:
+        raise PcsError(f"'{typed}' is not a valid rule expression: {fault}") from fault
+    return _build_rule(tree, id or _reserve_id(f"{holder_id}-rule", used), used)
 
 
-def _new(wanted: str, used: set[str]) -> str:
+def _reserve_id(wanted: str, used: set[str]) -> str:
     """A free id, which is added to `used`."""
-    id = free_id(wanted, used)
+    id = make_unique_id(wanted, used)
     used.add(id)
     return id
 
 
-def _rule(tree: _Tree, id: str, used: set[str]) -> Element:
+def _build_rule(tree: _RuleNode, id: str, used: set[str]) -> Element:
     used.add(id)
     if tree.kind not in ("and", "or"):
-        return Element("rule", {"id": id}, (_expression(tree, id, used),))
-    return Element("rule", {"id": id, "boolean-op": tree.kind}, tuple(_joined(tree, tree.kind, id, used)))
+        return Element("rule", {"id": id}, (_build_expression(tree, id, used),))
+    return Element("rule", {"id": id, "boolean-op": tree.kind}, tuple(_build_children(tree, tree.kind, id, used)))
 
 
-def _joined(tree: _Tree, operator: str, id: str, used: set[str]) -> list[Element]:
+def _build_children(tree: _RuleNode, operator: str, id: str, used: set[str]) -> list[Element]:
     """The child elements for the parts of a rule; parts with the same operator are merged into it."""
     found: list[Element] = []
     for part in tree.parts:
         if part.kind == operator:
-            found += _joined(part, operator, id, used)
+            found += _build_children(part, operator, id, used)
         elif part.kind in ("and", "or"):
-            inner = _rule(part, _new(f"{id}-rule", used), used)
+            inner = _build_rule(part, _reserve_id(f"{id}-rule", used), used)
             found.append(inner.with_attributes({"score": "0"}))
         else:
-            found.append(_expression(part, id, used))
+            found.append(_build_expression(part, id, used))
     return found
 
 
-def _expression(tree: _Tree, id: str, used: set[str]) -> Element:
-    own = _new(f"{id}-expr", used)
+def _build_expression(tree: _RuleNode, id: str, used: set[str]) -> Element:
+    own = _reserve_id(f"{id}-expr", used)
     if tree.kind in _PREFIXES:
         return Element("expression", {"id": own, "operation": tree.kind, "attribute": tree.words[0]})
     if tree.kind == "comparison":
@@ -257,10 +257,10 @@ def _expression(tree: _Tree, id: str, used: set[str]) -> Element:
         end = {"start" if tree.words[0] == "gt" else "end": tree.words[1]}
         return Element("date_expression", {"id": own, "operation": tree.words[0], **end})
     if tree.kind == "date-spec":
-        spec = Element("date_spec", {"id": _new(f"{own}-datespec", used), **dict(tree.values)})
+        spec = Element("date_spec", {"id": _reserve_id(f"{own}-datespec", used), **dict(tree.values)})
         return Element("date_expression", {"id": own, "operation": "date_spec"}, (spec,))
     attributes = {"id": own, "operation": "in_range", "start": tree.words[0]}
     if len(tree.words) > 1:
         return Element("date_expression", {**attributes, "end": tree.words[1]})
-    duration = Element("duration", {"id": _new(f"{own}-duration", used), **dict(tree.values)})
+    duration = Element("duration", {"id": _reserve_id(f"{own}-duration", used), **dict(tree.values)})
     return Element("date_expression", attributes, (duration,))

@@ -6,13 +6,22 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from hasim.cib import Element
-from hasim.tools.crmsh.agents import Action, Agent, agent, agent_names
-from hasim.tools.pcs.cib_edits import value_of
-from hasim.tools.pcs.error_messages import invalid_options, missing_options
-from hasim.tools.pcs.errors import UsageFault
-from hasim.tools.pcs.invocation import Run, quoted_list
+from hasim.tools.crmsh.agents import AgentAction, AgentMetadata, get_agent, list_agent_names
+from hasim.tools.pcs.cib_edits import get_value
+from hasim.tools.pcs.error_messages import format_invalid_options, format_missing_options
+from hasim.tools.pcs.errors import PcsUsageError
+from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 
-__all__ = ["AgentName", "Known", "agent_named", "agent_of", "check_changed", "check_new", "find_agent", "known"]
+__all__ = [
+    "AgentName",
+    "ResolvedAgent",
+    "check_changed",
+    "check_new",
+    "find_agent",
+    "resolve_agent",
+    "resolve_agent_name",
+    "resolve_resource_agent",
+]
 
 _TRACING = ("trace_file", "trace_ra")
 """Parameters that the OCF shell functions read for every agent."""
@@ -31,11 +40,11 @@ class AgentName:
 
 
 @dataclass(frozen=True, slots=True)
-class Known:
-    """An agent's name and its metadata; `agent` is None if it is not installed."""
+class ResolvedAgent:
+    """An agent's name and its metadata; `get_agent` is None if it is not installed."""
 
     name: AgentName
-    agent: Agent | None
+    agent: AgentMetadata | None
 
     @property
     def allowed(self) -> list[str]:
@@ -56,7 +65,7 @@ class Known:
         return [each.name for each in self.agent.parameters.values() if each.unique] if self.agent else []
 
     @property
-    def actions(self) -> tuple[Action, ...]:
+    def actions(self) -> tuple[AgentAction, ...]:
         """Its actions."""
         return self.agent.actions if self.agent is not None else ()
 
@@ -68,20 +77,22 @@ def split_name(text: str) -> AgentName:
         return AgentName(*parts)
     if parts[0] in ("lsb", "service", "stonith", "systemd", "upstart") and len(parts) == 2 and parts[1]:
         return AgentName(parts[0], "", parts[1])
-    raise UsageFault(text)
+    raise PcsUsageError(text)
 
 
-def known(name: AgentName) -> Known:
+def resolve_agent(name: AgentName) -> ResolvedAgent:
     """The agent with this name, with its metadata."""
-    return Known(name, agent(str(name)))
+    return ResolvedAgent(name, get_agent(str(name)))
 
 
-def agent_of(resource: Element) -> Known:
+def resolve_resource_agent(resource: Element) -> ResolvedAgent:
     """The agent of a resource, with its metadata."""
-    return known(AgentName(resource.get("class") or "", resource.get("provider") or "", resource.get("type") or ""))
+    return resolve_agent(
+        AgentName(resource.get("class") or "", resource.get("provider") or "", resource.get("type") or "")
+    )
 
 
-def missing(name: AgentName) -> str:
+def format_missing_agent(name: AgentName) -> str:
     """The message for an agent that is not installed."""
     query = f"crm_resource: Metadata query for {name} failed: No such device or address"
     return (
@@ -90,43 +101,43 @@ def missing(name: AgentName) -> str:
     )
 
 
-def agent_named(run: Run, text: str) -> AgentName:
+def resolve_agent_name(run: Invocation, text: str) -> AgentName:
     """The agent that a full name, or a type alone, stands for; an error ends the run if none or several match."""
     if ":" in text:
         try:
             return split_name(text)
-        except UsageFault:
+        except PcsUsageError:
             run.error(
                 f"Invalid resource agent name '{text}'. Use standard:provider:type when standard is 'ocf' or "
                 "standard:type otherwise. List of standards and providers can be obtained by using commands 'pcs "
                 "resource standards' and 'pcs resource providers'."
             )
-            run.check()
+            run.raise_if_failed()
     matching = [
-        name for name in agent_names() if name.startswith("ocf:") and name.split(":")[2].lower() == text.lower()
+        name for name in list_agent_names() if name.startswith("ocf:") and name.split(":")[2].lower() == text.lower()
     ]
-    if not matching and run.elsewhere:
+    if not matching and run.is_tolerant:
         return AgentName("ocf", "heartbeat", text)
     if len(matching) > 1:
         listed = " or ".join(f"'{name}'" for name in sorted(matching))
         run.error(f"Multiple agents match '{text}', please specify full name: {listed}")
     elif not matching:
         run.error(f"Unable to find agent '{text}', try specifying its full name")
-    run.check()
-    run.say(f"Assumed agent name '{matching[0]}' (deduced from '{text}')")
+    run.raise_if_failed()
+    run.err(f"Assumed agent name '{matching[0]}' (deduced from '{text}')")
     return split_name(matching[0])
 
 
-def find_agent(run: Run, text: str) -> Known:
+def find_agent(run: Invocation, text: str) -> ResolvedAgent:
     """The agent that the text stands for; an error ends the run if it is not installed, unless forced."""
-    found = known(agent_named(run, text))
+    found = resolve_agent(resolve_agent_name(run, text))
     if found.agent is None:
-        run.unknown(missing(found.name))
-        run.check()
+        run.report_unknown(format_missing_agent(found.name))
+        run.raise_if_failed()
     return found
 
 
-def check_new(run: Run, found: Known, given: Mapping[str, str], kind: str) -> None:
+def check_new(run: Invocation, found: ResolvedAgent, given: Mapping[str, str], kind: str) -> None:
     """Report what is wrong with the parameters of a new resource."""
     for name in given:
         if not given[name]:
@@ -135,12 +146,14 @@ def check_new(run: Run, found: Known, given: Mapping[str, str], kind: str) -> No
         _check_names(run, found, list(given), kind)
         lacking = [name for name in found.required if name not in given]
         if lacking:
-            run.unknown(missing_options(lacking, kind))
+            run.report_unknown(format_missing_options(lacking, kind))
     _check_fence_action(run, found, given)
     _check_unique(run, found, given, "")
 
 
-def check_changed(run: Run, found: Known, given: Mapping[str, str], resource: Element, kind: str) -> None:
+def check_changed(
+    run: Invocation, found: ResolvedAgent, given: Mapping[str, str], resource: Element, kind: str
+) -> None:
     """Report what is wrong with changed parameters; unknown ones that the resource already has are accepted."""
     present = resource.first("instance_attributes")
     now = {pair.get("name") or "": pair.get("value") or "" for pair in (present.all("nvpair") if present else [])}
@@ -150,24 +163,24 @@ def check_changed(run: Run, found: Known, given: Mapping[str, str], resource: El
         asked = [name for name in found.required if name in given or not given]
         lacking = [name for name in asked if not given.get(name, now.get(name, ""))]
         if lacking:
-            run.unknown(missing_options(lacking, kind))
+            run.report_unknown(format_missing_options(lacking, kind))
     _check_fence_action(run, found, given)
     _check_unique(run, found, given, resource.id)
 
 
-def _check_names(run: Run, found: Known, names: Sequence[str], kind: str) -> None:
+def _check_names(run: Invocation, found: ResolvedAgent, names: Sequence[str], kind: str) -> None:
     unknown = [name for name in names if name not in found.allowed]
     if unknown:
-        run.unknown(invalid_options(unknown, found.allowed, kind))
+        run.report_unknown(format_invalid_options(unknown, found.allowed, kind))
 
 
-def _check_fence_action(run: Run, found: Known, given: Mapping[str, str]) -> None:
+def _check_fence_action(run: Invocation, found: ResolvedAgent, given: Mapping[str, str]) -> None:
     if found.name.standard == "stonith" and given.get("action"):
         instead = "should not be used, use 'pcmk_off_action', 'pcmk_reboot_action' instead"
-        run.unknown(f"stonith option 'action' is deprecated and {instead}")
+        run.report_unknown(f"stonith option 'action' is deprecated and {instead}")
 
 
-def _check_unique(run: Run, found: Known, given: Mapping[str, str], own: str) -> None:
+def _check_unique(run: Invocation, found: ResolvedAgent, given: Mapping[str, str], own: str) -> None:
     """Report parameters that must be unique and have the same value in another resource of this agent."""
     for name in found.unique:
         value = given.get(name)
@@ -177,10 +190,10 @@ def _check_unique(run: Run, found: Known, given: Mapping[str, str], own: str) ->
             if each.tag == "primitive"
             and each.id != own
             and AgentName(each.get("class") or "", each.get("provider") or "", each.get("type") or "") == found.name
-            and value_of(each, "instance_attributes", name) == value
+            and get_value(each, "instance_attributes", name) == value
         ]
         if value and same:
-            run.unknown(
+            run.report_unknown(
                 f"Value '{value}' of option '{name}' is not unique across '{found.name}' resources. Following "
-                f"resources are configured with the same value of the instance attribute: {quoted_list(same)}"
+                f"resources are configured with the same value of the instance attribute: {format_quoted_list(same)}"
             )

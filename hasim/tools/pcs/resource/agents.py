@@ -1,58 +1,58 @@
-"""`pcs resource list`, `standards`, `providers` and `agents`: which resource agents there are."""
+"""`pcs resource list`, `list_standards`, `list_providers` and `list_provider_agents`: which resource agents there are."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 
-from hasim.tools.crmsh.agents import agent_names
-from hasim.tools.pcs.command_registry import command, refused
-from hasim.tools.pcs.errors import Failure, UsageFault
-from hasim.tools.pcs.invocation import Run
+from hasim.tools.crmsh.agents import list_agent_names
+from hasim.tools.pcs.command_registry import command, register_unsupported
+from hasim.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.tools.pcs.invocation import Invocation
 
 _STANDARDS = ("lsb", "ocf", "service", "systemd")
 
 
 @command("resource list", "[<text in the name>]", options="--nodesc")
-def list_agents(run: Run, words: list[str]) -> None:
+def list_agents(run: Invocation, words: list[str]) -> None:
     """List the agents that are there. Descriptions of agents are not modelled, only their names are shown."""
     if len(words) > 1:
-        raise UsageFault
-    names = [name for name in agent_names() if not name.startswith("stonith:")]
+        raise PcsUsageError
+    names = [name for name in list_agent_names() if not name.startswith("stonith:")]
     chosen = [name for name in names if not words or words[0].lower() in name.lower()]
     if not chosen:
-        raise Failure("No resource agents matching the filter.")
+        raise PcsError("No resource agents matching the filter.")
     run.out("\n".join(chosen))
 
 
 @command("resource standards")
-def standards(run: Run, words: list[str]) -> None:
+def list_standards(run: Invocation, words: list[str]) -> None:
     """List the standards that agents follow."""
     _list(run, words, _STANDARDS)
 
 
 @command("resource providers")
-def providers(run: Run, words: list[str]) -> None:
+def list_providers(run: Invocation, words: list[str]) -> None:
     """List the providers of OCF agents."""
-    _list(run, words, sorted({name.split(":")[1] for name in agent_names() if name.startswith("ocf:")}))
+    _list(run, words, sorted({name.split(":")[1] for name in list_agent_names() if name.startswith("ocf:")}))
 
 
-def _list(run: Run, words: Sequence[str], found: Sequence[str]) -> None:
+def _list(run: Invocation, words: Sequence[str], found: Sequence[str]) -> None:
     if words:
-        raise UsageFault
+        raise PcsUsageError
     run.out("\n".join(found))
 
 
 @command("resource agents", "[<standard>[:<provider>]]")
-def agents(run: Run, words: list[str]) -> None:
+def list_provider_agents(run: Invocation, words: list[str]) -> None:
     """List the agents of a standard and provider."""
     if len(words) > 1:
-        raise UsageFault
+        raise PcsUsageError
     prefix = f"{words[0]}:" if words else ""
-    names = [name for name in agent_names() if not name.startswith("stonith:")]
+    names = [name for name in list_agent_names() if not name.startswith("stonith:")]
     found = sorted({name.split(":")[-1] for name in names if name.startswith(prefix)})
     if not found:
-        raise Failure(f"No agents found for {words[0]}" if words else "No agents found")
+        raise PcsError(f"No agents found for {words[0]}" if words else "No agents found")
     run.out("\n".join(found))
 
 
-refused("resource describe", "show what an agent says of itself", "--full")
+register_unsupported("resource describe", "show what an agent says of itself", "--full")

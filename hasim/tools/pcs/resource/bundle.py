@@ -6,27 +6,27 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 from hasim.cib import Cib, Element
-from hasim.tools.pcs.arguments import assignments, groups
-from hasim.tools.pcs.cib_edits import new_set, with_values_first
+from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments
+from hasim.tools.pcs.cib_edits import make_nvset, set_values_in_first_set
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.element_types import not_found
-from hasim.tools.pcs.error_messages import invalid_value
-from hasim.tools.pcs.errors import UsageFault
-from hasim.tools.pcs.ids import free_id, id_problem, safe_id, used_ids
-from hasim.tools.pcs.invocation import Run, quoted_list
-from hasim.tools.pcs.lookup import members, resource
-from hasim.tools.pcs.resource.bundle_text import container_of
+from hasim.tools.pcs.element_types import format_not_found
+from hasim.tools.pcs.error_messages import format_invalid_value
+from hasim.tools.pcs.errors import PcsUsageError
+from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id, sanitize_id
+from hasim.tools.pcs.invocation import Invocation, format_quoted_list
+from hasim.tools.pcs.lookup import find_resource, list_members
+from hasim.tools.pcs.resource.bundle_text import find_container
 from hasim.tools.pcs.resource.bundle_validation import (
     check_container,
     check_container_change,
     check_network,
     check_ports,
     check_storage,
-    unsupported,
+    format_unsupported_container,
 )
 from hasim.tools.pcs.resource.wait import wait_for
 
-__all__ = ["check_accessible", "find_bundle", "in_bundle"]
+__all__ = ["add_to_bundle", "check_accessible", "find_bundle"]
 
 _TYPES = ("docker", "podman", "rkt")
 _MAPS = ("port-map", "storage-map")
@@ -39,7 +39,7 @@ Options = dict[str, str]
 
 
 @dataclass(slots=True)
-class _Wanted:
+class _BundleOptions:
     """The options that a command gives for a bundle, by section.
 
     `ports` and `storage` are mappings to add, `gone_ports` and `gone_storage` the ids of mappings to remove.
@@ -54,24 +54,24 @@ class _Wanted:
     gone_storage: list[str] = field(default_factory=list)
 
 
-def _grouped(words: list[str]) -> dict[str, list[list[str]]]:
+def _group_arguments(words: list[str]) -> dict[str, list[list[str]]]:
     """The words by keyword; UsageFault if a word has no keyword, or a keyword no words."""
-    found = groups(words, _KEYWORDS)
+    found = group_by_keyword(words, _KEYWORDS)
     if "" in found:
-        raise UsageFault
+        raise PcsUsageError
     for keyword in _KEYWORDS:
         lists = found.get(keyword, [])
         if keyword not in _MAPS and lists:
             found[keyword] = lists = [[word for each in lists for word in each]]
         if any(not each for each in lists):
-            raise UsageFault(f"No {keyword} options specified")
+            raise PcsUsageError(f"No {keyword} options specified")
     return found
 
 
-def _wanted(found: dict[str, list[list[str]]]) -> _Wanted:
-    container, network = (assignments(found.get(keyword, [[]])[0]) for keyword in ("container", "network"))
-    ports, storage = ([assignments(each) for each in found.get(keyword, [])] for keyword in _MAPS)
-    return _Wanted(container, network, assignments(found.get("meta", [[]])[0]), ports, storage)
+def _parse_options(found: dict[str, list[list[str]]]) -> _BundleOptions:
+    container, network = (parse_assignments(found.get(keyword, [[]])[0]) for keyword in ("container", "network"))
+    ports, storage = ([parse_assignments(each) for each in found.get(keyword, [])] for keyword in _MAPS)
+    return _BundleOptions(container, network, parse_assignments(found.get("meta", [[]])[0]), ports, storage)
 
 
 @command(
@@ -79,71 +79,71 @@ def _wanted(found: dict[str, list[list[str]]]) -> _Wanted:
     f"<bundle id> container <type> <option>=<value>... {_ARGUMENTS}",
     options="--force --disabled --wait -f",
 )
-def create(run: Run, words: list[str]) -> None:
+def create(run: Invocation, words: list[str]) -> None:
     """Make a bundle, without a resource in it at first."""
     if not words:
-        raise UsageFault
-    id, found = words[0], _grouped(words[1:])
+        raise PcsUsageError
+    id, found = words[0], _group_arguments(words[1:])
     kind = ""
     if "container" in found and "=" not in found["container"][0][0]:
         kind = found["container"][0].pop(0)
-    wanted = _wanted(found)
-    cib, used = run.cib, used_ids(run.cib)
-    problem = id_problem(id, "bundle name") or (f"'{id}' already exists" if id in used else "")
+    wanted = _parse_options(found)
+    cib, used = run.cib, collect_used_ids(run.cib)
+    problem = find_id_error(id, "bundle name") or (f"'{id}' already exists" if id in used else "")
     if problem:
         run.error(problem)
     used.add(id)
     if kind not in _TYPES:
-        run.error(invalid_value("container type", kind, quoted_list(_TYPES)))
+        run.error(format_invalid_value("container type", kind, format_quoted_list(_TYPES)))
     else:
         check_container(run, wanted.container)
     check_network(run, wanted.network)
     _check_maps(run, wanted, used)
-    run.check()
-    bundle = Element("bundle", {"id": id}, (Element(kind).with_attributes(_set(wanted.container)),))
-    bundle = _changed(bundle, wanted, used_ids(cib) | {id})
+    run.raise_if_failed()
+    bundle = Element("bundle", {"id": id}, (Element(kind).with_attributes(_to_attribute_changes(wanted.container)),))
+    bundle = _apply_options(bundle, wanted, collect_used_ids(cib) | {id})
     if wanted.meta:
-        bundle = bundle.with_child(new_set("meta_attributes", bundle, wanted.meta.items(), used))
-    run.store(_stopped(run, cib.with_section(cib.resources.with_child(bundle)), id))
+        bundle = bundle.with_child(make_nvset("meta_attributes", bundle, wanted.meta.items(), used))
+    run.store(_apply_disabled(run, cib.with_section(cib.resources.with_child(bundle)), id))
     _wait(run, id, wanted)
 
 
-def _check_maps(run: Run, wanted: _Wanted, used: set[str]) -> None:
+def _check_maps(run: Invocation, wanted: _BundleOptions, used: set[str]) -> None:
     check_ports(run, wanted.ports, used)
     check_storage(run, wanted.storage, used)
 
 
-def _set(options: Mapping[str, str]) -> dict[str, str | None]:
+def _to_attribute_changes(options: Mapping[str, str]) -> dict[str, str | None]:
     """The options as changes of attributes: an empty value deletes the attribute."""
     return {name: value or None for name, value in options.items()}
 
 
-def _changed(bundle: Element, wanted: _Wanted, used: set[str]) -> Element:
+def _apply_options(bundle: Element, wanted: _BundleOptions, used: set[str]) -> Element:
     """The bundle with the wanted network options and mappings."""
     used -= {*wanted.gone_ports, *wanted.gone_storage}
     network = bundle.first("network") or Element("network")
     ports = [each for each in network.all("port-mapping") if each.id not in wanted.gone_ports]
     for options in wanted.ports:
         number = options.get("port") or options.get("range", "")
-        wish = safe_id(f"{bundle.id}-port-map-{number}")
-        ports.append(_mapping("port-mapping", options, wish, used))
+        wish = sanitize_id(f"{bundle.id}-port-map-{number}")
+        ports.append(_build_mapping("port-mapping", options, wish, used))
     others = [each for each in network.children if each.tag != "port-mapping"]
-    network = network.with_attributes(_set(wanted.network)).with_children((*others, *ports))
-    bundle = _with_part(bundle, network)
+    network = network.with_attributes(_to_attribute_changes(wanted.network)).with_children((*others, *ports))
+    bundle = _replace_part(bundle, network)
     storage = bundle.first("storage") or Element("storage")
     kept = [each for each in storage.children if each.id not in wanted.gone_storage]
     for options in wanted.storage:
-        kept.append(_mapping("storage-mapping", options, f"{bundle.id}-storage-map", used))
-    return _with_part(bundle, storage.with_children(kept))
+        kept.append(_build_mapping("storage-mapping", options, f"{bundle.id}-storage-map", used))
+    return _replace_part(bundle, storage.with_children(kept))
 
 
-def _mapping(tag: str, options: Options, wish: str, used: set[str]) -> Element:
-    given = {**options} if "id" in options else {**options, "id": free_id(wish, used)}
+def _build_mapping(tag: str, options: Options, wish: str, used: set[str]) -> Element:
+    given = {**options} if "id" in options else {**options, "id": make_unique_id(wish, used)}
     used.add(given["id"])
-    return Element(tag).with_attributes(_set(given))
+    return Element(tag).with_attributes(_to_attribute_changes(given))
 
 
-def _with_part(bundle: Element, part: Element) -> Element:
+def _replace_part(bundle: Element, part: Element) -> Element:
     """The bundle with this element in the place of its present one; a new one is added unless it is empty."""
     present = bundle.first(part.tag)
     if present is not None:
@@ -151,24 +151,24 @@ def _with_part(bundle: Element, part: Element) -> Element:
     return bundle.with_child(part) if part.attributes or part.children else bundle
 
 
-def _stopped(run: Run, cib: Cib, id: str) -> Cib:
+def _apply_disabled(run: Invocation, cib: Cib, id: str) -> Cib:
     """The CIB with the bundle's target-role set to Stopped if `--disabled` was given."""
     if "--disabled" not in run.options:
         return cib
-    bundle = resource(cib, id, "bundle")
+    bundle = find_resource(cib, id, "bundle")
     assert bundle is not None
-    return with_values_first(cib, bundle, "meta_attributes", [("target-role", "Stopped")])
+    return set_values_in_first_set(cib, bundle, "meta_attributes", [("target-role", "Stopped")])
 
 
-def _wait(run: Run, id: str, wanted: _Wanted) -> None:
+def _wait(run: Invocation, id: str, wanted: _BundleOptions) -> None:
     wait_for(run, id, running="--disabled" not in run.options and wanted.meta.get("target-role") != "Stopped")
 
 
-def find_bundle(run: Run, id: str) -> Element:
+def find_bundle(run: Invocation, id: str) -> Element:
     """The bundle with this id; an error ends the run if there is none."""
-    found = resource(run.cib, id, "bundle")
+    found = find_resource(run.cib, id, "bundle")
     if found is None:
-        run.plain_error(not_found(run.cib, id, ("bundle",)))
+        run.abort(format_not_found(run.cib, id, ("bundle",)))
     return found
 
 
@@ -177,26 +177,26 @@ def find_bundle(run: Run, id: str) -> Element:
     f"<bundle id> [container <option>=<value>...] {_ARGUMENTS}",
     options="--force --disabled --wait -f",
 )
-def reset(run: Run, words: list[str]) -> None:
+def reset(run: Invocation, words: list[str]) -> None:
     """Give a bundle other options, and forget all that it had before; the resource in it stays."""
     if not words:
-        raise UsageFault
-    wanted = _wanted(_grouped(words[1:]))
+        raise PcsUsageError
+    wanted = _parse_options(_group_arguments(words[1:]))
     bundle, cib = find_bundle(run, words[0]), run.cib
-    if container_of(bundle) is None:
-        run.error(unsupported(bundle.id))
-        run.check()
-    bare = bundle.with_children(_bare(each) for each in bundle.children)
-    used = used_ids(cib.edit(bundle, bare))
+    if find_container(bundle) is None:
+        run.error(format_unsupported_container(bundle.id))
+        run.raise_if_failed()
+    bare = bundle.with_children(_strip_options(each) for each in bundle.children)
+    used = collect_used_ids(cib.edit(bundle, bare))
     check_container(run, wanted.container)
     check_network(run, wanted.network)
     _check_maps(run, wanted, set(used))
-    run.check()
+    run.raise_if_failed()
     _replace(run, bundle, bare, wanted, used)
     _wait(run, bundle.id, wanted)
 
 
-def _bare(part: Element) -> Element:
+def _strip_options(part: Element) -> Element:
     """A part of the bundle without its options, as `reset` starts from it; the container keeps its image."""
     kept = {"meta_attributes": ("id",), "network": (), "storage": (), **dict.fromkeys(_TYPES, ("image",))}
     if part.tag not in kept:
@@ -204,17 +204,17 @@ def _bare(part: Element) -> Element:
     return Element(part.tag, {name: value for name, value in part.attributes.items() if name in kept[part.tag]})
 
 
-def _replace(run: Run, bundle: Element, base: Element, wanted: _Wanted, used: set[str]) -> None:
+def _replace(run: Invocation, bundle: Element, base: Element, wanted: _BundleOptions, used: set[str]) -> None:
     """Store the bundle with the wanted options, based on `base`."""
-    container = container_of(base)
+    container = find_container(base)
     if container is not None:
-        base = _with_part(base, container.with_attributes(_set(wanted.container)))
-    cib = run.cib.edit(bundle, _changed(base, wanted, used))
+        base = _replace_part(base, container.with_attributes(_to_attribute_changes(wanted.container)))
+    cib = run.cib.edit(bundle, _apply_options(base, wanted, used))
     if wanted.meta:
-        now = resource(cib, bundle.id, "bundle")
+        now = find_resource(cib, bundle.id, "bundle")
         assert now is not None
-        cib = with_values_first(cib, now, "meta_attributes", wanted.meta.items())
-    run.store(_stopped(run, cib, bundle.id))
+        cib = set_values_in_first_set(cib, now, "meta_attributes", wanted.meta.items())
+    run.store(_apply_disabled(run, cib, bundle.id))
 
 
 @command(
@@ -224,16 +224,16 @@ def _replace(run: Run, bundle: Element, base: Element, wanted: _Wanted, used: se
     "[storage-map (add <option>=<value>...) | (delete|remove <id>...)]... [meta <name>=<value>...]",
     options="--force --wait -f",
 )
-def update(run: Run, words: list[str]) -> None:
+def update(run: Invocation, words: list[str]) -> None:
     """Change a bundle; an empty value takes an option away."""
     if not words:
-        raise UsageFault
-    found = _grouped(words[1:])
-    ports, gone_ports = _map_changes(found.pop("port-map", []), "port-map")
-    storage, gone_storage = _map_changes(found.pop("storage-map", []), "storage-map")
-    wanted = _wanted(found)
+        raise PcsUsageError
+    found = _group_arguments(words[1:])
+    ports, gone_ports = _parse_map_changes(found.pop("port-map", []), "port-map")
+    storage, gone_storage = _parse_map_changes(found.pop("storage-map", []), "storage-map")
+    wanted = _parse_options(found)
     wanted.ports, wanted.gone_ports, wanted.storage, wanted.gone_storage = ports, gone_ports, storage, gone_storage
-    bundle, used = find_bundle(run, words[0]), used_ids(run.cib)
+    bundle, used = find_bundle(run, words[0]), collect_used_ids(run.cib)
     if wanted.container:
         check_container_change(run, bundle, wanted.container)
     check_network(run, wanted.network, bundle)
@@ -244,29 +244,29 @@ def update(run: Run, words: list[str]) -> None:
     ):
         for id in ids:
             _check_mapping(run, bundle, tag, label, id)
-    run.check()
+    run.raise_if_failed()
     _replace(run, bundle, bundle, wanted, used)
     wait_for(run, bundle.id)
 
 
-def _map_changes(found: Sequence[list[str]], name: str) -> tuple[list[Options], list[str]]:
+def _parse_map_changes(found: Sequence[list[str]], name: str) -> tuple[list[Options], list[str]]:
     """Parse `add <options>` and `delete <ids>` into new mappings and ids of mappings to remove."""
     new: list[Options] = []
     gone: list[str] = []
     for words in found:
         if len(words) > 1 and words[0] == "add":
-            new.append(assignments(words[1:]))
+            new.append(parse_assignments(words[1:]))
         elif len(words) > 1 and words[0] in ("delete", "remove"):
             gone += words[1:]
         else:
-            raise UsageFault(
+            raise PcsUsageError(
                 f"When using '{name}' you must specify either 'add' and options or either of 'delete' or 'remove' and "
                 "id(s)"
             )
     return new, gone
 
 
-def _check_mapping(run: Run, bundle: Element, tag: str, label: str, id: str) -> None:
+def _check_mapping(run: Invocation, bundle: Element, tag: str, label: str, id: str) -> None:
     everywhere = [each for each in run.cib.configuration.walk() if each.id == id]
     if any(each.tag == tag and each.id == id for each in bundle.walk()):
         return
@@ -278,24 +278,24 @@ def _check_mapping(run: Run, bundle: Element, tag: str, label: str, id: str) -> 
         run.error(f"'{id}' is not a {label}")
 
 
-def check_accessible(run: Run, bundle: Element, id: str) -> None:
+def check_accessible(run: Invocation, bundle: Element, id: str) -> None:
     """Report an error, unless forced, if the cluster could not reach a resource inside the bundle."""
     network = bundle.first("network")
     if network is None or not (network.get("control-port") or network.get("ip-range-start")):
-        run.forceable(
+        run.error_unless_forced(
             f"Resource '{id}' will not be accessible by the cluster inside bundle '{bundle.id}', at least one of "
             "bundle options 'control-port' or 'ip-range-start' has to be specified"
         )
 
 
-def in_bundle(run: Run, cib: Cib, primitive: Element, id: str) -> Cib:
+def add_to_bundle(run: Invocation, cib: Cib, primitive: Element, id: str) -> Cib:
     """The CIB with a new primitive inside the bundle; an error ends the run if it already contains one."""
     bundle = find_bundle(run, id)
     check_accessible(run, bundle, primitive.id)
-    run.check()
-    if members(bundle):
-        run.plain_error(
-            f"bundle '{id}' already contains resource '{members(bundle)[0].id}', a bundle may contain at most one "
+    run.raise_if_failed()
+    if list_members(bundle):
+        run.abort(
+            f"bundle '{id}' already contains resource '{list_members(bundle)[0].id}', a bundle may contain at most one "
             "resource"
         )
     return cib.edit(bundle, bundle.with_child(primitive))

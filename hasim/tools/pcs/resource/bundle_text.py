@@ -7,7 +7,14 @@ from collections.abc import Callable, Iterable, Sequence
 from hasim.cib import Element
 from hasim.cib.values import is_true
 
-__all__ = ["bundle_lines", "container_of", "container_pairs", "network_pairs", "port_pairs", "storage_pairs"]
+__all__ = [
+    "find_container",
+    "format_bundle",
+    "get_container_pairs",
+    "get_network_pairs",
+    "get_port_pairs",
+    "get_storage_pairs",
+]
 
 _CONTAINERS = ("docker", "podman", "rkt")
 _CONTAINER = ("image", "replicas", "replicas-per-host", "promoted-max", "run-command", "network", "options")
@@ -19,12 +26,12 @@ Pairs = list[tuple[str, str]]
 Texts = Callable[[Iterable[tuple[str, str]]], list[str]]
 
 
-def container_of(bundle: Element) -> Element | None:
+def find_container(bundle: Element) -> Element | None:
     """The element with the container options (docker, podman or rkt); None for another container type."""
     return next(iter(bundle.all(*_CONTAINERS)), None)
 
 
-def _pairs(element: Element, names: Sequence[str]) -> Pairs:
+def _get_pairs(element: Element, names: Sequence[str]) -> Pairs:
     """The options of these names that the element has, as (name, value) pairs."""
     found: Pairs = []
     for name in names:
@@ -37,42 +44,44 @@ def _pairs(element: Element, names: Sequence[str]) -> Pairs:
     return found
 
 
-def container_pairs(element: Element) -> Pairs:
+def get_container_pairs(element: Element) -> Pairs:
     """The container options as (name, value) pairs."""
-    return _pairs(element, _CONTAINER)
+    return _get_pairs(element, _CONTAINER)
 
 
-def network_pairs(element: Element) -> Pairs:
+def get_network_pairs(element: Element) -> Pairs:
     """The network options as (name, value) pairs."""
-    return _pairs(element, _NETWORK)
+    return _get_pairs(element, _NETWORK)
 
 
-def port_pairs(element: Element) -> Pairs:
+def get_port_pairs(element: Element) -> Pairs:
     """The options of a port mapping as (name, value) pairs."""
-    return _pairs(element, _PORT)
+    return _get_pairs(element, _PORT)
 
 
-def storage_pairs(element: Element) -> Pairs:
+def get_storage_pairs(element: Element) -> Pairs:
     """The options of a storage mapping as (name, value) pairs."""
-    return _pairs(element, _STORAGE)
+    return _get_pairs(element, _STORAGE)
 
 
-def bundle_lines(element: Element, texts: Texts) -> list[str]:
+def format_bundle(element: Element, texts: Texts) -> list[str]:
     """The lines for the container, network, ports and storage of a bundle; `texts` formats the pairs."""
     lines: list[str] = []
-    container = container_of(element)
+    container = find_container(element)
     if container is not None:
-        lines.append(" ".join([f"{container.tag.capitalize()}:", *texts(container_pairs(container))]))
+        lines.append(" ".join([f"{container.tag.capitalize()}:", *texts(get_container_pairs(container))]))
     network, storage = element.first("network"), element.first("storage")
     if network is not None:
-        pairs = network_pairs(network)
+        pairs = get_network_pairs(network)
         lines += [" ".join(["Network:", *texts(pairs)])] if pairs else []
-        lines += _mappings("Port Mapping:", network.all("port-mapping"), port_pairs, texts)
+        lines += _format_mappings("Port Mapping:", network.all("port-mapping"), get_port_pairs, texts)
     if storage is not None:
-        lines += _mappings("Storage Mapping:", storage.all("storage-mapping"), storage_pairs, texts)
+        lines += _format_mappings("Storage Mapping:", storage.all("storage-mapping"), get_storage_pairs, texts)
     return lines
 
 
-def _mappings(title: str, elements: Sequence[Element], pairs: Callable[[Element], Pairs], texts: Texts) -> list[str]:
+def _format_mappings(
+    title: str, elements: Sequence[Element], pairs: Callable[[Element], Pairs], texts: Texts
+) -> list[str]:
     lines = [f"  {' '.join([*texts(pairs(each)), f'({each.id})'])}" for each in elements]
     return [title, *lines] if lines else []

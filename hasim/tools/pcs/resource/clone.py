@@ -1,4 +1,4 @@
-"""`pcs resource clone`, `promotable` and `unclone`."""
+"""`pcs resource clone`, `make_promotable` and `unclone`."""
 
 from __future__ import annotations
 
@@ -6,15 +6,15 @@ from collections.abc import Mapping
 
 from hasim.cib import Cib, Element
 from hasim.cib.values import is_true
-from hasim.tools.pcs.arguments import assignments
-from hasim.tools.pcs.cib_edits import with_values
+from hasim.tools.pcs.arguments import parse_assignments
+from hasim.tools.pcs.cib_edits import set_values
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.errors import Failure, UsageFault
-from hasim.tools.pcs.ids import free_id, id_problem, used_ids
-from hasim.tools.pcs.invocation import FORCE, Run
-from hasim.tools.pcs.lookup import bundle_around, clone_around, members, parent, resource
-from hasim.tools.pcs.references import without_references
-from hasim.tools.pcs.resource.agent_metadata import Known, agent_of, missing
+from hasim.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id
+from hasim.tools.pcs.invocation import FORCE, Invocation
+from hasim.tools.pcs.lookup import find_parent, find_parent_bundle, find_parent_clone, find_resource, list_members
+from hasim.tools.pcs.references import remove_references
+from hasim.tools.pcs.resource.agent_metadata import ResolvedAgent, format_missing_agent, resolve_resource_agent
 from hasim.tools.pcs.resource.wait import wait_for
 
 __all__ = ["check_promotable", "is_promotable_agent"]
@@ -25,7 +25,7 @@ _ENDS = ("rsc", "first", "then", "with-rsc")
 @command(
     "resource clone", "<resource or group id> [<clone id>] [[meta] <name>=<value>...]", options="-f --force --wait"
 )
-def clone(run: Run, words: list[str]) -> None:
+def clone(run: Invocation, words: list[str]) -> None:
     """Let a resource or group run on several nodes."""
     _clone(run, words, promotable=False)
 
@@ -33,41 +33,41 @@ def clone(run: Run, words: list[str]) -> None:
 @command(
     "resource promotable", "<resource or group id> [<clone id>] [[meta] <name>=<value>...]", options="-f --force --wait"
 )
-def promotable(run: Run, words: list[str]) -> None:
+def make_promotable(run: Invocation, words: list[str]) -> None:
     """Let a resource or group run on several nodes, promoted on some of them."""
     _clone(run, words, promotable=True)
 
 
-def _clone(run: Run, words: list[str], *, promotable: bool) -> None:
+def _clone(run: Invocation, words: list[str], *, promotable: bool) -> None:
     if not words:
-        raise UsageFault
+        raise PcsUsageError
     cib, name = run.cib, words[0]
-    element = resource(cib, name, "primitive", "group")
+    element = find_resource(cib, name, "primitive", "group")
     _warn_about_stonith(run, element)
     if element is None:
-        raise Failure(f"unable to find group or resource: {name}")
-    if bundle_around(cib, element) is not None:
-        raise Failure("cannot clone bundle resource")
-    if clone_around(cib, element) is not None:
+        raise PcsError(f"unable to find group or resource: {name}")
+    if find_parent_bundle(cib, element) is not None:
+        raise PcsError("cannot clone bundle resource")
+    if find_parent_clone(cib, element) is not None:
         group = element.tag == "group"
-        raise Failure(
+        raise PcsError(
             "cannot clone a group that has already been cloned" if group else f"{name} is already a clone resource"
         )
     if element.get("class") == "stonith":
-        run.forceable_now(useless(name))
-    clone_id, meta = _words(words[1:], promotable)
+        run.abort_unless_forced(format_stonith_clone_message(name))
+    clone_id, meta = _parse_arguments(words[1:], promotable)
     check_promotable(run, element, meta)
-    run.end_if_failed()
-    cib = _without_empty_group(cib, element)
-    found = Element("clone", {"id": _clone_id(cib, name, clone_id)}, (element,))
+    run.exit_if_failed()
+    cib = _remove_emptied_group(cib, element)
+    found = Element("clone", {"id": _choose_clone_id(cib, name, clone_id)}, (element,))
     cib = cib.edit(element, None)
     cib = cib.with_section(cib.resources.with_child(found))
-    cib = with_values(cib, found, "meta_attributes", sorted(meta.items()))
-    run.store(_about_clone(cib, name, found.id))
+    cib = set_values(cib, found, "meta_attributes", sorted(meta.items()))
+    run.store(_redirect_constraints(cib, name, found.id))
     wait_for(run, found.id)
 
 
-def useless(device: str) -> str:
+def format_stonith_clone_message(device: str) -> str:
     """The message that a fence device needs no clone."""
     return (
         f"No need to clone stonith resource '{device}', any node can use a stonith resource (unless specifically "
@@ -75,47 +75,47 @@ def useless(device: str) -> str:
     )
 
 
-def _warn_about_stonith(run: Run, element: Element | None) -> None:
+def _warn_about_stonith(run: Invocation, element: Element | None) -> None:
     if element is not None and element.get("class") == "stonith":
-        run.deprecated(
+        run.warn_deprecated(
             "Ability of this command to accept stonith resources is deprecated and will be removed in a future release."
         )
 
 
-def _words(words: list[str], promotable: bool) -> tuple[str, dict[str, str]]:
+def _parse_arguments(words: list[str], promotable: bool) -> tuple[str, dict[str, str]]:
     rest = list(words)
     clone_id = rest.pop(0) if rest and rest[0] not in ("op", "meta") and "=" not in rest[0] else ""
     if "op" in rest:
-        raise UsageFault("op settings must be changed on base resource, not the clone")
-    meta = assignments([word for word in rest if word != "meta"])
+        raise PcsUsageError("op settings must be changed on base resource, not the clone")
+    meta = parse_assignments([word for word in rest if word != "meta"])
     if promotable:
         if "promotable" in meta:
-            raise UsageFault("you cannot specify both promotable option and promotable keyword")
+            raise PcsUsageError("you cannot specify both promotable option and promotable keyword")
         meta["promotable"] = "true"
     return clone_id, meta
 
 
-def _clone_id(cib: Cib, name: str, wanted: str) -> str:
-    used = used_ids(cib)
+def _choose_clone_id(cib: Cib, name: str, wanted: str) -> str:
+    used = collect_used_ids(cib)
     if not wanted:
-        return free_id(f"{name}-clone", used)
-    if id_problem(wanted):
-        raise UsageFault(f"invalid id '{wanted}'")
+        return make_unique_id(f"{name}-clone", used)
+    if find_id_error(wanted):
+        raise PcsUsageError(f"invalid id '{wanted}'")
     if wanted in used:
-        raise UsageFault(f"id '{wanted}' already exists")
+        raise PcsUsageError(f"id '{wanted}' already exists")
     return wanted
 
 
-def _without_empty_group(cib: Cib, element: Element) -> Cib:
+def _remove_emptied_group(cib: Cib, element: Element) -> Cib:
     """The CIB in which the element has left its group, if it was the only member, and the group is deleted."""
-    group = parent(cib, element)
-    if group is None or group.tag != "group" or len(members(group)) > 1:
+    group = find_parent(cib, element)
+    if group is None or group.tag != "group" or len(list_members(group)) > 1:
         return cib
     cib = cib.edit(group, None)
     return cib.with_section(cib.resources.with_child(element))
 
 
-def _about_clone(cib: Cib, name: str, clone_id: str) -> Cib:
+def _redirect_constraints(cib: Cib, name: str, clone_id: str) -> Cib:
     """The CIB in which constraints that referred to the resource refer to its clone."""
     for each in cib.constraints.all("rsc_location", "rsc_order", "rsc_colocation"):
         changes: dict[str, str | None] = {end: clone_id for end in _ENDS if each.get(end) == name}
@@ -124,20 +124,20 @@ def _about_clone(cib: Cib, name: str, clone_id: str) -> Cib:
     return cib
 
 
-def check_promotable(run: Run, child: Element, meta: Mapping[str, str]) -> None:
+def check_promotable(run: Invocation, child: Element, meta: Mapping[str, str]) -> None:
     """Report clone options that the agent of the cloned resource does not support."""
-    inside = [child] if child.tag == "primitive" else members(child)
+    inside = [child] if child.tag == "primitive" else list_members(child)
 
     def report(text: str) -> None:
         """For a single resource pcs ignores `--force`, although its message mentions it."""
-        if child.tag == "primitive" and not run.elsewhere:
+        if child.tag == "primitive" and not run.is_tolerant:
             run.error(text + FORCE)
         else:
-            run.unknown(text)
+            run.report_unknown(text)
 
     group = f" in group '{child.id}'" if child.tag == "group" else ""
     for primitive in inside:
-        agent = agent_of(primitive)
+        agent = resolve_resource_agent(primitive)
         where = f" of resource '{primitive.id}'"
         if agent.name.standard != "ocf":
             for option in ("globally-unique", "promotable"):
@@ -147,12 +147,12 @@ def check_promotable(run: Run, child: Element, meta: Mapping[str, str]) -> None:
                     )
                     break
         elif agent.agent is None:
-            report(missing(agent.name))
+            report(format_missing_agent(agent.name))
         elif is_true(meta.get("promotable", "0")) and not is_promotable_agent(agent):
             report(f"Clone option 'promotable' is not compatible with '{agent.name}' resource agent{where}{group}")
 
 
-def is_promotable_agent(agent: Known) -> bool:
+def is_promotable_agent(agent: ResolvedAgent) -> bool:
     """Whether an agent can be promoted, as far as its metadata says so.
 
     Only agents that follow OCF 1.1 declare it, here those of the provider `pacemaker`. All others, and agents that are
@@ -163,27 +163,27 @@ def is_promotable_agent(agent: Known) -> bool:
 
 
 @command("resource unclone", "<clone, resource or group id>", options="-f --wait")
-def unclone(run: Run, words: list[str]) -> None:
+def unclone(run: Invocation, words: list[str]) -> None:
     """Remove the clone around a resource or group, which then runs on one node only."""
     if len(words) != 1:
-        raise UsageFault
+        raise PcsUsageError
     cib, name = run.cib, words[0]
-    found = resource(cib, name, "primitive", "group")
+    found = find_resource(cib, name, "primitive", "group")
     if found is None:
-        outer = resource(cib, name, "clone", "master")
-        found = members(outer)[0] if outer is not None and members(outer) else None
+        outer = find_resource(cib, name, "clone", "master")
+        found = list_members(outer)[0] if outer is not None and list_members(outer) else None
     if found is None:
-        raise Failure(f"could not find resource: {name}")
-    around = clone_around(cib, found)
+        raise PcsError(f"could not find resource: {name}")
+    around = find_parent_clone(cib, found)
     if around is None:
-        raise Failure(
+        raise PcsError(
             f"'{found.id}' is not a clone resource" if name == found.id else f"'{name}' is not a clone resource"
         )
-    child = members(around)[0]
-    if child.tag == "group" and found.tag != "group" and len(members(child)) > 1:
+    child = list_members(around)[0]
+    if child.tag == "group" and found.tag != "group" and len(list_members(child)) > 1:
         cib = cib.edit(found, None)
     else:
-        cib = without_references(run, cib, around.id)
+        cib = remove_references(run, cib, around.id)
         cib = cib.edit(around, None)
     cib = cib.with_section(cib.resources.with_child(found))
     run.store(cib)

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from hasim.cib import Cib, Element
 from hasim.cib.values import is_true
-from hasim.tools.pcs.arguments import assignments, groups, operations
-from hasim.tools.pcs.cib_edits import new_set, replaced, set_with
+from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments, parse_operations
+from hasim.tools.pcs.cib_edits import make_nvset, replace_child, update_nvset
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.errors import Failure, UsageFault
-from hasim.tools.pcs.ids import free_id, id_problem, used_ids
-from hasim.tools.pcs.invocation import Run
-from hasim.tools.pcs.lookup import any_resource, members
+from hasim.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id
+from hasim.tools.pcs.invocation import Invocation
+from hasim.tools.pcs.lookup import find_any_resource, list_members
 from hasim.tools.pcs.resource.agent_metadata import find_agent
-from hasim.tools.pcs.resource.bundle import in_bundle
+from hasim.tools.pcs.resource.bundle import add_to_bundle
 from hasim.tools.pcs.resource.clone import is_promotable_agent
 from hasim.tools.pcs.resource.primitive import make_primitive
 from hasim.tools.pcs.resource.wait import wait_for
@@ -26,127 +26,129 @@ _KEYWORDS = ("op", "meta", "clone", "promotable", "bundle")
     "[meta <name>=<value>...] [clone [<clone id>] [<name>=<value>...] | promotable [<clone id>] [<name>=<value>...]]",
     options="--agent-validation --before --after --group --force --disabled --no-default-ops --wait -f",
 )
-def create(run: Run, words: list[str]) -> None:
+def create(run: Invocation, words: list[str]) -> None:
     """Create a resource, as a clone or in a group if that is said. Operations for which nothing is said are
     those that its agent advises."""
     if len(words) < 2:
-        raise UsageFault
+        raise PcsUsageError
     id, name = words[:2]
-    found = groups(words[2:], _KEYWORDS)
+    found = group_by_keyword(words[2:], _KEYWORDS)
     flat = {keyword: [word for each in lists for word in each] for keyword, lists in found.items()}
-    meta = assignments(flat.get("meta", []))
-    parameters = assignments(flat.get("", []))
-    described = operations(found.get("op", []))
+    meta = parse_assignments(flat.get("meta", []))
+    parameters = parse_assignments(flat.get("", []))
+    described = parse_operations(found.get("op", []))
     container = next((keyword for keyword in ("clone", "promotable", "bundle") if keyword in found), "")
-    _check_places(run, found.keys() & {"clone", "promotable", "bundle"}, flat.get("bundle"))
-    clone_id, clone_meta = _clone_words(flat.get(container, [])) if container in ("clone", "promotable") else ("", {})
+    _check_placement_options(run, found.keys() & {"clone", "promotable", "bundle"}, flat.get("bundle"))
+    clone_id, clone_meta = (
+        _parse_clone_arguments(flat.get(container, [])) if container in ("clone", "promotable") else ("", {})
+    )
     if container == "promotable":
         if "promotable" in clone_meta:
-            raise Failure("you cannot specify both promotable option and promotable keyword")
+            raise PcsError("you cannot specify both promotable option and promotable keyword")
         clone_meta["promotable"] = "true"
     agent = find_agent(run, name)
     if container and not is_promotable_agent(agent) and is_true(clone_meta.get("promotable", "0")):
-        run.unknown(f"Clone option 'promotable' is not compatible with '{agent.name}' resource agent")
-    run.check()
+        run.report_unknown(f"Clone option 'promotable' is not compatible with '{agent.name}' resource agent")
+    run.raise_if_failed()
     primitive = make_primitive(
         run, id, agent, parameters, described, meta, default_operations="--no-default-ops" not in run.options
     )
     cib = run.cib
     if "--disabled" in run.options:
-        primitive = stopped(cib, primitive)
+        primitive = mark_stopped(cib, primitive)
     if container == "bundle":
-        cib = in_bundle(run, cib, primitive, flat["bundle"][0])
+        cib = add_to_bundle(run, cib, primitive, flat["bundle"][0])
     elif container:
-        cib = _with_clone(run, cib, primitive, clone_id, clone_meta)
+        cib = _add_as_clone(run, cib, primitive, clone_id, clone_meta)
     elif "--group" in run.options:
-        cib = _in_group(run, cib, primitive)
+        cib = _add_to_group(run, cib, primitive)
     else:
         cib = cib.with_section(cib.resources.with_child(primitive))
     run.store(cib)
     wait_for(run, id, running="--disabled" not in run.options and meta.get("target-role") != "Stopped")
 
 
-def stopped(cib: Cib, primitive: Element) -> Element:
+def mark_stopped(cib: Cib, primitive: Element) -> Element:
     """The new resource with its target-role set to Stopped."""
-    used = used_ids(cib) | {each.id for each in primitive.walk()}
+    used = collect_used_ids(cib) | {each.id for each in primitive.walk()}
     present = primitive.first("meta_attributes")
     if present is None:
-        meta = new_set("meta_attributes", primitive, [("target-role", "Stopped")], used)
+        meta = make_nvset("meta_attributes", primitive, [("target-role", "Stopped")], used)
         return primitive.with_children((meta, *primitive.children))
-    return replaced(primitive, present, set_with(present, [("target-role", "Stopped")], used))
+    return replace_child(primitive, present, update_nvset(present, [("target-role", "Stopped")], used))
 
 
-def _clone_words(words: list[str]) -> tuple[str, dict[str, str]]:
+def _parse_clone_arguments(words: list[str]) -> tuple[str, dict[str, str]]:
     """The id of the clone (empty if none is given) and its options."""
     named = bool(words) and "=" not in words[0]
-    return (words[0] if named else ""), assignments(words[1:] if named else words)
+    return (words[0] if named else ""), parse_assignments(words[1:] if named else words)
 
 
-def _check_places(run: Run, containers: set[str], bundle: list[str] | None) -> None:
+def _check_placement_options(run: Invocation, containers: set[str], bundle: list[str] | None) -> None:
     """Raise Failure if the options contradict each other about what the new resource goes into."""
     group = "--group" in run.options
     before, after = "--before" in run.options, "--after" in run.options
     if len(containers) + group > 1:
-        raise Failure("you can specify only one of clone, promotable, bundle or --group")
+        raise PcsError("you can specify only one of clone, promotable, bundle or --group")
     if bundle is not None and len(bundle) != 1:
-        raise Failure("you have to specify exactly one bundle")
+        raise PcsError("you have to specify exactly one bundle")
     if before and after:
         more = "" if group else " and you have to specify --group"
-        raise Failure(f"you cannot specify both --before and --after{more}")
+        raise PcsError(f"you cannot specify both --before and --after{more}")
     if not group and (before or after):
-        raise Failure(f"you cannot use {'--before' if before else '--after'} without --group")
+        raise PcsError(f"you cannot use {'--before' if before else '--after'} without --group")
 
 
-def _with_clone(run: Run, cib: Cib, primitive: Element, clone_id: str, meta: dict[str, str]) -> Cib:
+def _add_as_clone(run: Invocation, cib: Cib, primitive: Element, clone_id: str, meta: dict[str, str]) -> Cib:
     """The CIB with the new primitive inside a new clone."""
-    used = used_ids(cib) | {each.id for each in primitive.walk() if each.id}
+    used = collect_used_ids(cib) | {each.id for each in primitive.walk() if each.id}
     if clone_id:
-        if id_problem(clone_id):
-            raise Failure(id_problem(clone_id))
+        if find_id_error(clone_id):
+            raise PcsError(find_id_error(clone_id))
         if clone_id in used:
-            raise Failure(f"'{clone_id}' already exists")
-    clone = Element("clone", {"id": clone_id or free_id(f"{primitive.id}-clone", used)}, (primitive,))
+            raise PcsError(f"'{clone_id}' already exists")
+    clone = Element("clone", {"id": clone_id or make_unique_id(f"{primitive.id}-clone", used)}, (primitive,))
     used.add(clone.id)
     if meta:
-        clone = clone.with_child(new_set("meta_attributes", clone, meta.items(), used))
+        clone = clone.with_child(make_nvset("meta_attributes", clone, meta.items(), used))
     return cib.with_section(cib.resources.with_child(clone))
 
 
-def _in_group(run: Run, cib: Cib, primitive: Element) -> Cib:
+def _add_to_group(run: Invocation, cib: Cib, primitive: Element) -> Cib:
     """The CIB with the new primitive in the group that `--group` names, which is created if it does not exist."""
     id = run.options["--group"]
-    group = any_resource(cib, id)
+    group = find_any_resource(cib, id)
     if group is None:
-        used = used_ids(cib) | {primitive.id}
-        problem = id_problem(id, "group name") or (f"'{id}' already exists" if id in used else "")
+        used = collect_used_ids(cib) | {primitive.id}
+        problem = find_id_error(id, "group name") or (f"'{id}' already exists" if id in used else "")
         if problem:
-            raise Failure(problem)
+            raise PcsError(problem)
         neighbour = run.options.get("--after") or run.options.get("--before")
         if neighbour:
-            run.error(_not_in(cib, neighbour, id))
-            run.check()
+            run.error(_format_not_in_group(cib, neighbour, id))
+            run.raise_if_failed()
         return cib.with_section(cib.resources.with_child(Element("group", {"id": id}, (primitive,))))
     if group.tag != "group":
         run.error(f"'{id}' is not a group")
-        run.check()
-    return cib.edit(group, placed(run, cib, group, [primitive]))
+        run.raise_if_failed()
+    return cib.edit(group, insert_members(run, cib, group, [primitive]))
 
 
-def _not_in(cib: Cib, id: str, group: str) -> str:
-    if any_resource(cib, id) is None:
+def _format_not_in_group(cib: Cib, id: str, group: str) -> str:
+    if find_any_resource(cib, id) is None:
         return f"'{id}' does not exist"
     return f"There is no resource '{id}' in the group '{group}', cannot add resources next to it"
 
 
-def placed(run: Run, cib: Cib, group: Element, new: list[Element]) -> Element:
+def insert_members(run: Invocation, cib: Cib, group: Element, new: list[Element]) -> Element:
     """The group with new members after or before the one that `--after` or `--before` names, else at the end."""
     after, before = run.options.get("--after"), run.options.get("--before")
     neighbour = after or before
     if not neighbour:
         return group.with_children((*group.children, *new))
-    present = next((each for each in members(group) if each.id == neighbour), None)
+    present = next((each for each in list_members(group) if each.id == neighbour), None)
     if present is None:
-        run.error(_not_in(cib, neighbour, group.id))
-        run.check()
+        run.error(_format_not_in_group(cib, neighbour, group.id))
+        run.raise_if_failed()
     at = next(index for index, each in enumerate(group.children) if each is present) + (1 if after else 0)
     return group.with_children((*group.children[:at], *new, *group.children[at:]))

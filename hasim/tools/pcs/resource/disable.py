@@ -6,11 +6,11 @@ from collections import Counter
 
 from hasim.cib import Cib, Element
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.errors import Failure, UsageFault
-from hasim.tools.pcs.invocation import Run, quoted_list
-from hasim.tools.pcs.resource.state import all_ids, named, warn_unmanaged, with_meta
+from hasim.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.tools.pcs.invocation import Invocation, format_quoted_list
+from hasim.tools.pcs.resource.state import list_unique_ids, resolve_resources, set_meta_for_all, warn_unmanaged
 from hasim.tools.pcs.resource.wait import wait_for
-from hasim.tools.pcs.simulation import Operation, Rehearsal, rehearse
+from hasim.tools.pcs.simulation import SimulatedOperation, SimulationResult, simulate_transition
 from hasim.tools.pcs.stonith_deprecation import warn_about_stonith
 
 __all__ = ["disable"]
@@ -19,62 +19,62 @@ _NONE = "You must specify resource(s) to disable"
 
 
 @command("resource disable", "<resource or tag id>...", options="--wait --brief --safe --simulate --no-strict -f")
-def disable_resources(run: Run, words: list[str]) -> None:
+def disable_resources(run: Invocation, words: list[str]) -> None:
     """Stop resources and keep them stopped. --safe only if nothing else is affected (with --no-strict: stopped or
     demoted) by that; --simulate only shows what would happen, with --brief what else is affected."""
     if not words:
-        raise UsageFault(_NONE)
+        raise PcsUsageError(_NONE)
     warn_about_stonith(run, words, "pcs stonith disable")
     disable(run, words)
 
 
-def disable(run: Run, words: list[str]) -> None:
+def disable(run: Invocation, words: list[str]) -> None:
     """Stop resources or fence devices and keep them stopped."""
     if not words:
-        raise UsageFault(_NONE)
+        raise PcsUsageError(_NONE)
     _check_options(run)
     _disable(run, words, safe=bool({"--safe", "--no-strict"} & set(run.options)))
 
 
-def _check_options(run: Run) -> None:
+def _check_options(run: Invocation) -> None:
     given = set(run.options)
     together = sorted({"-f", "--simulate", "--wait"} & given, key=lambda name: name.strip("-"), reverse=True)
     if len(together) > 1:
-        raise UsageFault(f"Only one of {quoted_list(together)} can be used")
+        raise PcsUsageError(f"Only one of {format_quoted_list(together)} can be used")
     for option, others in (("--simulate", ("-f", "--safe", "--wait")), ("--safe", ("-f",)), ("--no-strict", ("-f",))):
         strange = [name for name in others if name in given]
         if option in given and strange:
-            raise UsageFault(f"'{option}' cannot be used with {quoted_list(strange)}")
+            raise PcsUsageError(f"'{option}' cannot be used with {format_quoted_list(strange)}")
     if "--brief" in given and not given & {"--simulate", "--safe", "--no-strict"}:
-        raise UsageFault("'--brief' cannot be used without '--simulate' or '--safe'")
+        raise PcsUsageError("'--brief' cannot be used without '--simulate' or '--safe'")
 
 
 @command("resource safe-disable", "<resource or tag id>...", options="--brief --force --no-strict --simulate --wait")
-def safe_disable(run: Run, words: list[str]) -> None:
+def safe_disable(run: Invocation, words: list[str]) -> None:
     """Stop resources and keep them stopped, if nothing else is affected by that; --force does it all the same."""
     if run.on_file:
-        raise Failure("Specified option '-f' is not supported in this command")
+        raise PcsError("Specified option '-f' is not supported in this command")
     strange = [name for name in ("--no-strict", "--simulate") if name in run.options]
     if run.force and strange:
-        raise UsageFault(f"'--force' cannot be used with {quoted_list(strange)}")
+        raise PcsUsageError(f"'--force' cannot be used with {format_quoted_list(strange)}")
     if run.force:
         run.warn("option '--force' is specified therefore checks for disabling resource safely will be skipped")
     if not words:
-        raise UsageFault(_NONE)
+        raise PcsUsageError(_NONE)
     warn_about_stonith(run, words, "pcs stonith disable")
     _disable(run, words, safe=not run.force)
 
 
-def _disable(run: Run, words: list[str], *, safe: bool) -> None:
-    found = named(run, words)
-    ids = all_ids(found)
+def _disable(run: Invocation, words: list[str], *, safe: bool) -> None:
+    found = resolve_resources(run, words)
+    ids = list_unique_ids(found)
     warn_unmanaged(run, ids)
-    run.check()
-    cib = with_meta(run.cib, ids, "target-role", "Stopped")
+    run.raise_if_failed()
+    cib = set_meta_for_all(run.cib, ids, "target-role", "Stopped")
     if "--simulate" in run.options:
         return _simulate(run, cib, found)
     if safe:
-        played = rehearse(run, cib)
+        played = simulate_transition(run, cib)
         _check_others(run, played, found)
     run.store(cib)
     for id in words:
@@ -82,7 +82,7 @@ def _disable(run: Run, words: list[str], *, safe: bool) -> None:
     return None
 
 
-def _affected(run: Run, operations: tuple[Operation, ...], found: list[Element]) -> list[str]:
+def _find_affected(run: Invocation, operations: tuple[SimulatedOperation, ...], found: list[Element]) -> list[str]:
     """Other resources that the simulated transition affects; with `--no-strict`, only those left stopped or demoted."""
     inside = {inner.id for each in found for inner in each.walk()}
     others = [each for each in operations if each.resource not in inside]
@@ -97,26 +97,26 @@ def _affected(run: Run, operations: tuple[Operation, ...], found: list[Element])
     return sorted(left)
 
 
-def _simulate(run: Run, cib: Cib, found: list[Element]) -> None:
+def _simulate(run: Invocation, cib: Cib, found: list[Element]) -> None:
     """Print the simulated transition, or with `--brief` only the other resources that it affects."""
-    played = rehearse(run, cib)
+    played = simulate_transition(run, cib)
     if "--brief" not in run.options:
         run.out(played.text)
         return
-    others = _affected(run, played.operations, found)
+    others = _find_affected(run, played.operations, found)
     if others:
         run.out("\n".join(others))
 
 
-def _check_others(run: Run, played: Rehearsal, found: list[Element]) -> None:
+def _check_others(run: Invocation, played: SimulationResult, found: list[Element]) -> None:
     """End the run with an error if disabling the resources would affect others."""
-    others, ids = _affected(run, played.operations, found), all_ids(found)
+    others, ids = _find_affected(run, played.operations, found), list_unique_ids(found)
     if not others:
         return
     run.error(
         f"Disabling specified resource{'s' * (len(ids) > 1)} would have an effect on "
-        f"{'these resources' if len(others) > 1 else 'this resource'}: {quoted_list(others)}"
+        f"{'these resources' if len(others) > 1 else 'this resource'}: {format_quoted_list(others)}"
     )
     if "--brief" not in run.options:
-        run.say(f"\nSimulation result:\n{played.text}")
-    run.check()
+        run.err(f"\nSimulation result:\n{played.text}")
+    run.raise_if_failed()

@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, Element
-from hasim.cib.schema.integrity import problems
+from hasim.cib.schema.integrity import find_schema_violations
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.element_types import described, known_element
-from hasim.tools.pcs.errors import Failure, UsageFault
-from hasim.tools.pcs.ids import id_problem
-from hasim.tools.pcs.invocation import Run, quoted_list
-from hasim.tools.pcs.lookup import any_resource, members, parent, resource
-from hasim.tools.pcs.references import without_references
+from hasim.tools.pcs.element_types import describe_tag, find_defining_element
+from hasim.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.tools.pcs.ids import find_id_error
+from hasim.tools.pcs.invocation import Invocation, format_quoted_list
+from hasim.tools.pcs.lookup import find_any_resource, find_parent, find_resource, list_members
+from hasim.tools.pcs.references import remove_references
 from hasim.tools.pcs.resource.wait import wait_for, wait_until_idle
 
-__all__ = ["out_of_group"]
+__all__ = ["move_out_of_group"]
 
 
 @command(
@@ -21,67 +21,67 @@ __all__ = ["out_of_group"]
     "<group id> <resource id>... [--before <resource id> | --after <resource id>]",
     options="--wait -f --after --before",
 )
-def group_add(run: Run, words: list[str]) -> None:
+def add_to_group(run: Invocation, words: list[str]) -> None:
     """Put resources into a group, which is made if it is not there."""
     if len(words) < 2:
-        raise UsageFault
+        raise PcsUsageError
     if "--after" in run.options and "--before" in run.options:
-        raise UsageFault("you cannot specify both --before and --after")
+        raise PcsUsageError("you cannot specify both --before and --after")
     cib = run.cib
     neighbour = run.options.get("--after") or run.options.get("--before") or ""
-    if neighbour and known_element(cib, neighbour) is None:
+    if neighbour and find_defining_element(cib, neighbour) is None:
         run.error(f"'{neighbour}' does not exist")
-        run.check()
-    group = known_element(cib, words[0])
-    if group is None and id_problem(words[0], "group name"):
-        run.error(id_problem(words[0], "group name"))
-    elements = [known_element(cib, each) for each in words[1:]]
+        run.raise_if_failed()
+    group = find_defining_element(cib, words[0])
+    if group is None and find_id_error(words[0], "group name"):
+        run.error(find_id_error(words[0], "group name"))
+    elements = [find_defining_element(cib, each) for each in words[1:]]
     for id, element in zip(words[1:], elements, strict=True):
         if element is None:
             run.error(f"'{id}' does not exist")
     found = [each for each in elements if each is not None]
     if any(each.get("class") == "stonith" for each in found):
-        run.deprecated(
+        run.warn_deprecated(
             "Ability of this command to accept stonith resource is deprecated and will be removed in a future release."
         )
     group = group or Element("group", {"id": words[0]})
     _check_members(run, cib, group, found, neighbour)
-    run.check()
-    changed = _moved(cib, group, found, neighbour, after="--after" in run.options)
-    run.store(_without_emptied(run, changed))
+    run.raise_if_failed()
+    changed = _move_into_group(cib, group, found, neighbour, after="--after" in run.options)
+    run.store(_remove_emptied_groups(run, changed))
     wait_for(run, words[0])
 
 
-def _without_emptied(run: Run, changed: Cib) -> Cib:
+def _remove_emptied_groups(run: Invocation, changed: Cib) -> Cib:
     """The CIB without groups that lost their last member; an error ends the run if anything still refers to one."""
-    emptied = [each for each in changed.resources.walk() if each.tag == "group" and not members(each)]
+    emptied = [each for each in changed.resources.walk() if each.tag == "group" and not list_members(each)]
     for each in emptied:
-        changed = changed.edit(parent(changed, each) or each, None)
-    if emptied and problems(changed):
+        changed = changed.edit(find_parent(changed, each) or each, None)
+    if emptied and find_schema_violations(changed):
         for each in emptied:
-            before = any_resource(run.cib, each.id)
-            inside = [member.id for member in members(before)] if before is not None else []
+            before = find_any_resource(run.cib, each.id)
+            inside = [member.id for member in list_members(before)] if before is not None else []
             plural = "s" if len(inside) > 1 else ""
             run.error(
-                f"Unable to move resource{plural} {quoted_list(inside)} as it would leave group '{each.id}' empty. "
+                f"Unable to move resource{plural} {format_quoted_list(inside)} as it would leave group '{each.id}' empty. "
                 f"Please, use the 'pcs resource ungroup {each.id}' command first."
             )
-        run.check()
+        run.raise_if_failed()
     return changed
 
 
-def _check_members(run: Run, cib: Cib, group: Element, found: list[Element], neighbour: str) -> None:
+def _check_members(run: Invocation, cib: Cib, group: Element, found: list[Element], neighbour: str) -> None:
     """Report resources that cannot be put into the group, and an invalid neighbour."""
     for each in found:
         if each.tag not in ("primitive", "group", "clone", "master", "bundle"):
             run.error(f"'{each.id}' is not a resource")
         elif each.tag != "primitive":
-            kind = described(each.tag)
+            kind = describe_tag(each.tag)
             run.error(f"'{each.id}' is {kind} resource, {each.tag} resources cannot be put into a group")
         else:
-            around = parent(cib, each)
+            around = find_parent(cib, each)
             if around is not None and around.tag != "group":
-                kind = described(around.tag)
+                kind = describe_tag(around.tag)
                 run.error(f"'{each.id}' cannot be put into a group because its parent '{around.id}' is {kind} resource")
     if group.tag != "group":
         run.error(f"'{group.id}' is not a group")
@@ -89,10 +89,10 @@ def _check_members(run: Run, cib: Cib, group: Element, found: list[Element], nei
     ids = [each.id for each in found]
     if not ids:
         run.error(f"Cannot modify group '{group.id}', no resources to add or remove specified")
-    inside = [each.id for each in members(group)]
+    inside = [each.id for each in list_members(group)]
     doubled = sorted({id for id in ids if ids.count(id) > 1})
     if doubled:
-        run.error(f"Resources to add or remove must be unique, duplicate resources: {quoted_list(doubled)}")
+        run.error(f"Resources to add or remove must be unique, duplicate resources: {format_quoted_list(doubled)}")
     if neighbour:
         if neighbour not in inside:
             run.error(f"There is no resource '{neighbour}' in the group '{group.id}', cannot add resources next to it")
@@ -105,18 +105,18 @@ def _check_members(run: Run, cib: Cib, group: Element, found: list[Element], nei
         if twice:
             plural = len(twice) > 1
             run.error(
-                f"Cannot add resource{'s' * plural} {quoted_list(twice)}, {'they are' if plural else 'it is'} already "
+                f"Cannot add resource{'s' * plural} {format_quoted_list(twice)}, {'they are' if plural else 'it is'} already "
                 f"present in group '{group.id}'"
             )
 
 
-def _moved(cib: Cib, group: Element, found: list[Element], neighbour: str, *, after: bool) -> Cib:
+def _move_into_group(cib: Cib, group: Element, found: list[Element], neighbour: str, *, after: bool) -> Cib:
     """The CIB with the resources moved into the group, next to `neighbour` or at the end."""
-    if any_resource(cib, group.id) is None:
+    if find_any_resource(cib, group.id) is None:
         cib = cib.with_section(cib.resources.with_child(group))
     for each in found:
         cib = cib.edit(next(old for old in cib.resources.walk() if old is each), None)
-    now = any_resource(cib, group.id)
+    now = find_any_resource(cib, group.id)
     assert now is not None
     at = len(now.children)
     if neighbour:
@@ -125,60 +125,60 @@ def _moved(cib: Cib, group: Element, found: list[Element], neighbour: str, *, af
 
 
 @command("resource group list", options="-f")
-def group_list(run: Run, words: list[str]) -> None:
+def list_groups(run: Invocation, words: list[str]) -> None:
     """List groups and what is in them."""
     if words:
-        raise UsageFault
+        raise PcsUsageError
     for group in (each for each in run.cib.resources.walk() if each.tag == "group"):
         run.out(" ".join([f"{group.id}:", *(each.id for each in group.all("primitive"))]))
 
 
 @command("resource group delete|remove", "<group id> [<resource id>...]", options="--wait -f")
-def group_delete(run: Run, words: list[str]) -> None:
+def delete_from_group(run: Invocation, words: list[str]) -> None:
     """Take resources out of a group, all of them if none is named."""
     _ungroup(run, words)
 
 
 @command("resource ungroup", "<group id> [<resource id>...]", options="--wait -f")
-def ungroup(run: Run, words: list[str]) -> None:
+def ungroup(run: Invocation, words: list[str]) -> None:
     """Take resources out of a group, all of them if none is named."""
     _ungroup(run, words)
 
 
-def _ungroup(run: Run, words: list[str]) -> None:
+def _ungroup(run: Invocation, words: list[str]) -> None:
     if not words:
-        raise UsageFault
-    run.store(out_of_group(run, run.cib, words[0], words[1:]))
+        raise PcsUsageError
+    run.store(move_out_of_group(run, run.cib, words[0], words[1:]))
     wait_until_idle(run)
 
 
-def out_of_group(run: Run, cib: Cib, group_id: str, ids: list[str]) -> Cib:
+def move_out_of_group(run: Invocation, cib: Cib, group_id: str, ids: list[str]) -> Cib:
     """The CIB with these members (all if `ids` is empty) moved out of the group, to the end of the resources.
 
     The group is deleted with its last member. Raises Failure if all of several members would leave a cloned group.
     """
-    group = resource(cib, group_id, "group")
+    group = find_resource(cib, group_id, "group")
     if group is None:
-        raise Failure(f"Group '{group_id}' does not exist")
-    inside = {each.id: each for each in members(group)}
+        raise PcsError(f"Group '{group_id}' does not exist")
+    inside = {each.id: each for each in list_members(group)}
     missing = next((id for id in ids if id not in inside), None)
     if missing is not None:
-        raise Failure(f"Resource '{missing}' does not exist in group '{group_id}'")
+        raise PcsError(f"Resource '{missing}' does not exist in group '{group_id}'")
     moved = [inside[id] for id in (ids or inside)]
-    around = parent(cib, group)
+    around = find_parent(cib, group)
     if around is not None and len(inside) > 1 and len(moved) == len(inside):
-        raise Failure("Cannot remove all resources from a cloned group")
+        raise PcsError("Cannot remove all resources from a cloned group")
     stays = around is not None and len(inside) == 1
     for each in moved:
         cib = cib.edit(each, None)
     if len(moved) == len(inside):
-        emptied = resource(cib, group_id, "group")
+        emptied = find_resource(cib, group_id, "group")
         assert emptied is not None
         cib = cib.edit(emptied, None)
         if stays:
             assert around is not None
-            clone = any_resource(cib, around.id)
+            clone = find_any_resource(cib, around.id)
             assert clone is not None
             cib = cib.edit(clone, clone.with_child(moved[0]))
-        cib = without_references(run, cib, group_id, tell=True)
+        cib = remove_references(run, cib, group_id, tell=True)
     return cib if stays else cib.with_section(cib.resources.with_children((*cib.resources.children, *moved)))

@@ -7,16 +7,15 @@ from dataclasses import replace
 from hasim.cib import Cib, Element
 from hasim.cib.values import is_true
 from hasim.tools.cib_file import CibFile
-from hasim.tools.crm_resource.program import running_on
-from hasim.tools.pcs.cib_edits import value_of
+from hasim.tools.crm_resource.program import find_active_nodes
+from hasim.tools.pcs.cib_edits import get_value
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.element_types import not_found
-from hasim.tools.pcs.errors import Failure, UsageFault
-from hasim.tools.pcs.invocation import Run
-from hasim.tools.pcs.lookup import RESOURCE_TAGS, any_resource, clone_around
-from hasim.tools.pcs.lookup import node as find_node
-from hasim.tools.pcs.resource.wait import wait_for, where
-from hasim.tools.pcs.simulation import rehearse
+from hasim.tools.pcs.element_types import format_not_found
+from hasim.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.tools.pcs.invocation import Invocation
+from hasim.tools.pcs.lookup import RESOURCE_TAGS, find_any_resource, find_node, find_parent_clone
+from hasim.tools.pcs.resource.wait import find_running_nodes, wait_for
+from hasim.tools.pcs.simulation import simulate_transition
 
 _BAN = "using the clear option or by editing the CIB with an appropriate tool"
 _PROMOTED = "when specifying --promoted you must use the promotable clone id"
@@ -25,47 +24,47 @@ _PROMOTED = "when specifying --promoted you must use the promotable clone id"
 @command(
     "resource move-with-constraint", "<resource id> [<node>] [lifetime=<lifetime>]", options="-f --promoted --wait"
 )
-def move_with_constraint(run: Run, words: list[str]) -> None:
+def move_with_constraint(run: Invocation, words: list[str]) -> None:
     """Move a resource by a constraint that stays: to a node, or away from where it is."""
-    id, node, lifetime = _words(words, "move")
-    _check_move(run, _found(run, id), node)
-    _use(run, "move", id, node, lifetime)
+    id, node, lifetime = _parse_arguments(words, "move")
+    _check_move(run, _require_resource(run, id), node)
+    _run_crm_resource(run, "move", id, node, lifetime)
     wait_for(run, id)
 
 
 @command("resource ban", "<resource id> [<node>] [lifetime=<lifetime>]", options="-f --promoted --wait")
-def ban(run: Run, words: list[str]) -> None:
+def ban(run: Invocation, words: list[str]) -> None:
     """Keep a resource off a node, or away from where it is."""
-    id, node, lifetime = _words(words, "ban")
-    _check_promoted(run, _found(run, id), node)
-    _use(run, "ban", id, node, lifetime)
+    id, node, lifetime = _parse_arguments(words, "ban")
+    _check_promoted(run, _require_resource(run, id), node)
+    _run_crm_resource(run, "ban", id, node, lifetime)
     wait_for(run, id)
 
 
 @command("resource clear", "<resource id> [<node>]", options="-f --expired --promoted --wait")
-def clear(run: Run, words: list[str]) -> None:
+def clear(run: Invocation, words: list[str]) -> None:
     """Take away the constraints that moving and banning made."""
     if not words:
-        raise UsageFault("must specify a resource to clear")
+        raise PcsUsageError("must specify a resource to clear")
     if len(words) > 2:
-        raise UsageFault
-    _check_promoted(run, _found(run, words[0]))
+        raise PcsUsageError
+    _check_promoted(run, _require_resource(run, words[0]))
     options = ["--node", words[1]] if len(words) > 1 else []
     options += ["--promoted"] if "--promoted" in run.options else []
     options += ["--expired"] if "--expired" in run.options else []
-    status, text = run.program("crm_resource", "--clear", "--resource", words[0], *options)
+    status, text = run.run_program("crm_resource", "--clear", "--resource", words[0], *options)
     if status:
-        raise Failure(f"cannot clear resource '{words[0]}'\n{text.strip()}")
-    run.say(text.strip())
+        raise PcsError(f"cannot clear resource '{words[0]}'\n{text.strip()}")
+    run.err(text.strip())
     wait_for(run, words[0])
 
 
-def _words(words: list[str], verb: str) -> tuple[str, str, str]:
+def _parse_arguments(words: list[str], verb: str) -> tuple[str, str, str]:
     """The resource, the node and the lifetime that the words name; empty if not given."""
     if not words:
-        raise UsageFault(f"must specify a resource to {verb}")
+        raise PcsUsageError(f"must specify a resource to {verb}")
     if len(words) > 3:
-        raise UsageFault
+        raise PcsUsageError
     node, lifetime = "", ""
     for word in words[1:]:
         if word.startswith("lifetime=") and not lifetime:
@@ -74,36 +73,36 @@ def _words(words: list[str], verb: str) -> tuple[str, str, str]:
         elif not word.startswith("lifetime=") and not node:
             node = word
         else:
-            raise UsageFault
+            raise PcsUsageError
     return words[0], node, lifetime
 
 
-def _found(run: Run, id: str) -> Element | None:
+def _require_resource(run: Invocation, id: str) -> Element | None:
     """The resource with this id; an error is reported if there is none."""
-    found = any_resource(run.cib, id)
+    found = find_any_resource(run.cib, id)
     if found is None:
-        run.error(not_found(run.cib, id, RESOURCE_TAGS))
+        run.error(format_not_found(run.cib, id, RESOURCE_TAGS))
     elif found.get("class") == "stonith":
-        run.deprecated(
+        run.warn_deprecated(
             "Ability of this command to accept stonith device is deprecated and will be removed in a future release."
         )
     return found
 
 
-def _promotable(run: Run, element: Element) -> Element | None:
+def _find_promotable(run: Invocation, element: Element) -> Element | None:
     """The promotable clone that the element is or that contains it; None if there is none."""
-    clone = element if element.tag in ("clone", "master") else clone_around(run.cib, element)
+    clone = element if element.tag in ("clone", "master") else find_parent_clone(run.cib, element)
     if clone is None:
         return None
-    return clone if clone.tag == "master" or is_true(value_of(clone, "meta_attributes", "promotable")) else None
+    return clone if clone.tag == "master" or is_true(get_value(clone, "meta_attributes", "promotable")) else None
 
 
-def _check_move(run: Run, element: Element | None, node: str = "") -> None:
+def _check_move(run: Invocation, element: Element | None, node: str = "") -> None:
     """End the run with an error if the resource cannot be moved."""
     if element is None:
         return _check_promoted(run, None, node)
-    promotable = _promotable(run, element)
-    is_clone = element.tag in ("clone", "master") or clone_around(run.cib, element) is not None
+    promotable = _find_promotable(run, element)
+    is_clone = element.tag in ("clone", "master") or find_parent_clone(run.cib, element) is not None
     if element.tag == "bundle":
         run.error("cannot move bundle resources")
     elif is_clone and promotable is None:
@@ -115,28 +114,28 @@ def _check_move(run: Run, element: Element | None, node: str = "") -> None:
     return _check_promoted(run, None, node)
 
 
-def _check_promoted(run: Run, element: Element | None, node: str = "") -> None:
+def _check_promoted(run: Invocation, element: Element | None, node: str = "") -> None:
     """End the run if an error was reported, if `--promoted` does not fit the resource, or if there is no such node."""
-    promotable = _promotable(run, element) if element is not None else None
+    promotable = _find_promotable(run, element) if element is not None else None
     if element is not None and "--promoted" in run.options and promotable is not element:
         more = f" ({promotable.id})" if promotable is not None else ""
         run.error(_PROMOTED + more)
     if node and find_node(run.cib, node) is None:
         run.error(f"Node '{node}' does not appear to exist in configuration")
-    run.check()
+    run.raise_if_failed()
 
 
-def _use(run: Run, verb: str, id: str, node: str, lifetime: str) -> None:
+def _run_crm_resource(run: Invocation, verb: str, id: str, node: str, lifetime: str) -> None:
     """Move or ban the resource with crm_resource, and print its warnings as pcs does."""
     options = ["--node", node] if node else []
     options += ["--promoted"] if "--promoted" in run.options else []
     options += ["--lifetime", lifetime] if lifetime else []
-    status, text = run.program("crm_resource", f"--{verb}", "--resource", id, *options)
+    status, text = run.run_program("crm_resource", f"--{verb}", "--resource", id, *options)
     if status:
         if "not moved: active in" in text and "specify a node" in text:
-            raise Failure("You must specify a node when moving/banning a stopped resource")
-        raise Failure(f"cannot {verb} resource '{id}'\n{text.strip()}")
-    said = _as_pcs_says(text)
+            raise PcsError("You must specify a node when moving/banning a stopped resource")
+        raise PcsError(f"cannot {verb} resource '{id}'\n{text.strip()}")
+    said = _reword_warning(text)
     if said:
         run.warn(said)
     if verb == "move" and node:
@@ -146,7 +145,7 @@ def _use(run: Run, verb: str, id: str, node: str, lifetime: str) -> None:
         )
 
 
-def _as_pcs_says(text: str) -> str:
+def _reword_warning(text: str) -> str:
     """The warning of crm_resource in pcs's wording."""
     said = text.replace("WARNING: Creating rsc_location constraint", "Creating location constraint")
     lines = [line.replace(f" {_BAN}", "").rstrip() for line in said.split("\n")]
@@ -155,81 +154,81 @@ def _as_pcs_says(text: str) -> str:
 
 
 @command("resource move", "<resource id> [<node>]", options="--autodelete --promoted --strict --wait")
-def move(run: Run, words: list[str]) -> None:
+def move(run: Invocation, words: list[str]) -> None:
     """Move a resource, to a node or away from where it is, and take the constraint away once it has moved."""
     if not words:
-        raise UsageFault("must specify a resource to move")
+        raise PcsUsageError("must specify a resource to move")
     if len(words) > 2:
-        raise UsageFault
+        raise PcsUsageError
     if len(words) > 1 and words[1].startswith("lifetime="):
-        run.deprecated("Option 'lifetime' has been removed. See 'man pcs' -> Changes in pcs-0.11.")
+        run.warn_deprecated("Option 'lifetime' has been removed. See 'man pcs' -> Changes in pcs-0.11.")
     if "--autodelete" in run.options:
-        run.deprecated(
+        run.warn_deprecated(
             "Option '--autodelete' is deprecated. There is no need to use it as its functionality is default now."
         )
     if run.on_file:
-        raise Failure("Specified option '-f' is not supported in this command")
+        raise PcsError("Specified option '-f' is not supported in this command")
     _move(run, words[0], words[1] if len(words) > 1 else "")
 
 
-def _move(run: Run, id: str, node: str) -> None:
-    _check_move(run, _found(run, id), node)
-    before = where(run, id)
+def _move(run: Invocation, id: str, node: str) -> None:
+    _check_move(run, _require_resource(run, id), node)
+    before = find_running_nodes(run, id)
     if not before:
-        raise Failure(f"It is not possible to move resource '{id}' as it is not running at the moment")
-    moved = _rehearsed(run, run.cib, "--move", id, node)
+        raise PcsError(f"It is not possible to move resource '{id}' as it is not running at the moment")
+    moved = _dry_run(run, run.cib, "--move", id, node)
     _check_outcome(run, moved, id, node, before)
     run.store(moved)
-    run.say(f"Location constraint to move resource '{id}' has been created")
-    run.say("Waiting for the cluster to apply configuration changes...")
-    run.program("crm_resource", "--wait")
-    run.store(_rehearsed(run, run.cib, "--clear", id, node))
-    run.say(f"Location constraint created to move resource '{id}' has been removed")
-    run.say("Waiting for the cluster to apply configuration changes...")
-    run.program("crm_resource", "--wait")
-    _tell(run, id, node, before)
+    run.err(f"Location constraint to move resource '{id}' has been created")
+    run.err("Waiting for the cluster to apply configuration changes...")
+    run.run_program("crm_resource", "--wait")
+    run.store(_dry_run(run, run.cib, "--clear", id, node))
+    run.err(f"Location constraint created to move resource '{id}' has been removed")
+    run.err("Waiting for the cluster to apply configuration changes...")
+    run.run_program("crm_resource", "--wait")
+    _report_location(run, id, node, before)
 
 
-def _check_outcome(run: Run, moved: Cib, id: str, node: str, before: list[str]) -> None:
+def _check_outcome(run: Invocation, moved: Cib, id: str, node: str, before: list[str]) -> None:
     """Raise Failure if a simulation shows that the resource would not move, or would not stay there."""
-    played = rehearse(run, moved).after
-    there = _where(run, played, id)
+    played = simulate_transition(run, moved).after
+    there = _get_locations(run, played, id)
     if (node and node not in there) or (not node and there == before):
-        raise Failure(
+        raise PcsError(
             f"Unable to move resource '{id}' using a location constraint. Current location of the resource may be "
             "affected by some other constraint."
         )
-    if _where(run, rehearse(run, _rehearsed(run, played, "--clear", id, node)).after, id) != there:
-        raise Failure(
+    if _get_locations(run, simulate_transition(run, _dry_run(run, played, "--clear", id, node)).after, id) != there:
+        raise PcsError(
             f"Unable to ensure that moved resource '{id}' will stay on the same node after a constraint used for "
             "moving it is removed."
         )
 
 
-def _where(run: Run, cib: Cib, id: str) -> list[str]:
-    return sorted(running_on(cib, id, int(run.context.now), run.dialect))
+def _get_locations(run: Invocation, cib: Cib, id: str) -> list[str]:
+    return sorted(find_active_nodes(cib, id, int(run.context.now), run.dialect))
 
 
-def _rehearsed(run: Run, cib: Cib, action: str, id: str, node: str) -> Cib:
+def _dry_run(run: Invocation, cib: Cib, action: str, id: str, node: str) -> Cib:
     """The CIB as crm_resource would change it with this action."""
     copy = CibFile(cib.text())
-    trial = Run(replace(run.context, cluster=copy), run.options)
+    trial = Invocation(replace(run.context, cluster=copy), run.options)
     options = ["--node", node] if node else []
     options += ["--promoted"] if "--promoted" in run.options else []
-    status, text = trial.program("crm_resource", action, "--resource", id, *options)
+    status, text = trial.run_program("crm_resource", action, "--resource", id, *options)
     if status:
         verb = "move" if action == "--move" else "clear"
-        raise Failure(f"cannot {verb} resource '{id}'\n{text.strip()}")
+        raise PcsError(f"cannot {verb} resource '{id}'\n{text.strip()}")
     return copy.query().with_root_attributes(dict(cib.root.attributes))
 
 
-def _tell(run: Run, id: str, node: str, before: list[str]) -> None:
+def _report_location(run: Invocation, id: str, node: str, before: list[str]) -> None:
     """Print where the resource runs; raises Failure if it has not moved."""
-    now = where(run, id)
+    now = find_running_nodes(run, id)
     if not now:
-        raise Failure(f"resource '{id}' is not running on any node")
+        raise PcsError(f"resource '{id}' is not running on any node")
     listed = ", ".join(f"'{each}'" for each in now)
     text = f"resource '{id}' is running on node{'s' * (len(now) > 1)} {listed}"
     if (node and node not in now) or (not node and now == before):
-        raise Failure(text)
-    run.say(text)
+        raise PcsError(text)
+    run.err(text)

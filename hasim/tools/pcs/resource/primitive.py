@@ -6,15 +6,15 @@ from collections.abc import Mapping, Sequence
 
 from hasim.cib import Cib, Element
 from hasim.cib.duration import read_duration
-from hasim.tools.crmsh.agents import Action
-from hasim.tools.pcs.cib_edits import new_set
-from hasim.tools.pcs.error_messages import invalid_options, invalid_value
-from hasim.tools.pcs.ids import child_id, id_problem, used_ids
-from hasim.tools.pcs.invocation import Run, quoted_list
-from hasim.tools.pcs.resource.agent_metadata import Known, check_new
-from hasim.tools.pcs.roles import ROLES, newer_role, stored_role
+from hasim.tools.crmsh.agents import AgentAction
+from hasim.tools.pcs.cib_edits import make_nvset
+from hasim.tools.pcs.error_messages import format_invalid_options, format_invalid_value
+from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_child_id
+from hasim.tools.pcs.invocation import Invocation, format_quoted_list
+from hasim.tools.pcs.resource.agent_metadata import ResolvedAgent, check_new
+from hasim.tools.pcs.roles import ROLES, get_schema_role, modernize_role
 
-__all__ = ["make_primitive", "operation_element"]
+__all__ = ["build_operation_element", "make_primitive"]
 
 _ATTRIBUTES: tuple[str, ...] = (
     "OCF_CHECK_LEVEL",
@@ -37,15 +37,15 @@ CHECK_LEVEL = "OCF_CHECK_LEVEL"
 Operation = dict[str, str]
 
 
-def default_interval(name: str) -> str:
+def get_default_interval(name: str) -> str:
     """The interval of an operation for which none is given."""
     return "60s" if name == "monitor" else "0s"
 
 
 def make_primitive(
-    run: Run,
+    run: Invocation,
     id: str,
-    found: Known,
+    found: ResolvedAgent,
     parameters: Mapping[str, str],
     operations: Sequence[Operation],
     meta: Mapping[str, str],
@@ -54,81 +54,83 @@ def make_primitive(
     kind: str = "resource",
 ) -> Element:
     """Make a new primitive; errors end the run if anything about it is wrong."""
-    used = used_ids(run.cib)
+    used = collect_used_ids(run.cib)
     if id in used:
-        run.plain_error(f"'{id}' already exists")
-    problem = id_problem(id, f"{kind} name")
+        run.abort(f"'{id}' already exists")
+    problem = find_id_error(id, f"{kind} name")
     if problem:
-        run.plain_error(problem)
-    described = _all_operations(run, found, operations, default_operations)
+        run.abort(problem)
+    described = _collect_operations(run, found, operations, default_operations)
     check_new(run, found, parameters, kind)
-    run.check()
+    run.raise_if_failed()
     attributes = {"id": id, "class": found.name.standard, "type": found.name.type}
     if found.name.provider:
         attributes["provider"] = found.name.provider
     primitive = Element("primitive", attributes)
     used.add(id)
     if parameters:
-        primitive = primitive.with_child(new_set("instance_attributes", primitive, parameters.items(), used))
+        primitive = primitive.with_child(make_nvset("instance_attributes", primitive, parameters.items(), used))
     if meta:
-        primitive = primitive.with_child(new_set("meta_attributes", primitive, meta.items(), used))
+        primitive = primitive.with_child(make_nvset("meta_attributes", primitive, meta.items(), used))
     ordered = sorted(described, key=lambda each: each["name"])
-    elements = [operation_element(run, primitive, each, used) for each in ordered]
+    elements = [build_operation_element(run, primitive, each, used) for each in ordered]
     return primitive.with_child(Element("operations", {}, tuple(elements)))
 
 
-def _all_operations(run: Run, found: Known, given: Sequence[Operation], defaults: bool) -> list[Operation]:
+def _collect_operations(
+    run: Invocation, found: ResolvedAgent, given: Sequence[Operation], defaults: bool
+) -> list[Operation]:
     """The given operations, checked and completed, and those that the agent advises in addition."""
-    normal = [_normal(each) for each in given]
+    normal = [_normalize_operation(each) for each in given]
     for each, typed in zip(normal, given, strict=True):
         _check_operation(run, found, each, typed)
     for each in normal:
         if "role" in each:
-            each["role"] = stored_role(run.cib, each["role"])
+            each["role"] = get_schema_role(run.cib, each["role"])
     _check_intervals(run, normal)
-    run.check()
+    run.raise_if_failed()
     names = {each.get("name") for each in normal}
-    more = [each for each in _advised(run.cib, found, defaults) if each["name"] not in names]
-    _make_intervals_differ(run, more)
-    return [{**each, "interval": each.get("interval") or default_interval(each["name"])} for each in normal] + more
+    more = [each for each in _list_advised_operations(run.cib, found, defaults) if each["name"] not in names]
+    _deduplicate_intervals(run, more)
+    return [{**each, "interval": each.get("interval") or get_default_interval(each["name"])} for each in normal] + more
 
 
-def _normal(operation: Operation) -> Operation:
+def _normalize_operation(operation: Operation) -> Operation:
     """The operation with its values in the spelling that the schema uses."""
     change = {"role": str.capitalize, "on-fail": str.lower, "record-pending": str.lower, "enabled": str.lower}
     return {name: change[name](value) if name in change else value for name, value in operation.items()}
 
 
-def _check_operation(run: Run, found: Known, operation: Operation, typed: Operation) -> None:
+def _check_operation(run: Invocation, found: ResolvedAgent, operation: Operation, typed: Operation) -> None:
     unknown = [name for name in operation if name not in _ATTRIBUTES]
     if unknown:
-        run.error(invalid_options(unknown, _ATTRIBUTES, "resource operation"))
+        run.error(format_invalid_options(unknown, _ATTRIBUTES, "resource operation"))
     usual = _ANYWHERE if found.name.standard == "ocf" and found.agent is not None else ()
     actions = sorted({*(each.name for each in found.actions), *usual})
     if operation["name"] not in actions:
-        run.unknown(invalid_value("operation name", typed["name"], quoted_list(actions)))
+        run.report_unknown(format_invalid_value("operation name", typed["name"], format_quoted_list(actions)))
     allowed = {"role": ROLES, "on-fail": _ON_FAIL, "record-pending": _BOOLEAN, "enabled": _BOOLEAN}
     for name, values in allowed.items():
         if name in operation and operation[name] not in values:
-            run.error(invalid_value(name, typed[name], quoted_list(values)))
-        elif name == "role" and newer_role(operation.get(name, "")) != operation.get(name, ""):
-            newer = newer_role(operation[name])
-            run.deprecated(
+            run.error(format_invalid_value(name, typed[name], format_quoted_list(values)))
+        elif name == "role" and modernize_role(operation.get(name, "")) != operation.get(name, ""):
+            newer = modernize_role(operation[name])
+            run.warn_deprecated(
                 f"Value '{typed[name]}' of option role is deprecated and should not be used, "
                 f"use '{newer}' value instead"
             )
     if "interval-origin" in operation and "start-delay" in operation:
-        both = quoted_list(("interval-origin", "start-delay"), " and ")
+        both = format_quoted_list(("interval-origin", "start-delay"), " and ")
         run.error(f"Only one of resource operation options {both} can be used")
-    if "id" in operation and id_problem(operation["id"], "operation id"):
-        run.error(id_problem(operation["id"], "operation id"))
+    if "id" in operation and find_id_error(operation["id"], "operation id"):
+        run.error(find_id_error(operation["id"], "operation id"))
 
 
-def _check_intervals(run: Run, operations: Sequence[Operation]) -> None:
+def _check_intervals(run: Invocation, operations: Sequence[Operation]) -> None:
     """Report operations with the same name and the same interval."""
     seen: dict[str, dict[int | None, list[str]]] = {}
     for each in operations:
-        interval = each.get("interval", default_interval(each["name"]))
+        interval = each.get("interval", get_default_interval(each["name"]))
         seen.setdefault(each["name"], {}).setdefault(read_duration(interval), []).append(interval)
     doubled = [
         f"{name} with intervals {', '.join(intervals)}"
@@ -141,29 +143,29 @@ def _check_intervals(run: Run, operations: Sequence[Operation]) -> None:
         run.error(f"multiple specification of the same operation with the same interval:\n{lines}")
 
 
-def _advised(cib: Cib, found: Known, defaults: bool) -> list[Operation]:
+def _list_advised_operations(cib: Cib, found: ResolvedAgent, defaults: bool) -> list[Operation]:
     """The operations that the agent's metadata advises; without `defaults` only monitors."""
     if not defaults or found.name.standard == "stonith":
         chosen = [each for each in found.actions if each.name == "monitor"]
     else:
         chosen = [each for each in found.actions if each.name not in _ONCE]
     if not any(each.name == "monitor" for each in chosen):
-        chosen.append(Action("monitor", {}))
-    return [_as_operation(cib, each) for each in chosen]
+        chosen.append(AgentAction("monitor", {}))
+    return [_to_operation(cib, each) for each in chosen]
 
 
-def _as_operation(cib: Cib, action: Action) -> Operation:
+def _to_operation(cib: Cib, action: AgentAction) -> Operation:
     advised = action.advised
-    found = {"name": action.name, "interval": advised.get("interval") or default_interval(action.name)}
+    found = {"name": action.name, "interval": advised.get("interval") or get_default_interval(action.name)}
     for name in ("timeout", "role", "start-delay"):
         if advised.get(name):
-            found[name] = stored_role(cib, advised[name]) if name == "role" else advised[name]
+            found[name] = get_schema_role(cib, advised[name]) if name == "role" else advised[name]
     if advised.get("depth") not in (None, "", "0"):
         found[CHECK_LEVEL] = advised["depth"]
     return found
 
 
-def _make_intervals_differ(run: Run, operations: Sequence[Operation]) -> None:
+def _deduplicate_intervals(run: Invocation, operations: Sequence[Operation]) -> None:
     """Lengthen the interval of operations that have the same name and interval as an earlier one."""
     used: dict[str, set[int]] = {}
     for each in operations:
@@ -182,18 +184,18 @@ def _make_intervals_differ(run: Run, operations: Sequence[Operation]) -> None:
         taken.add(seconds)
 
 
-def operation_element(run: Run, primitive: Element, operation: Operation, used: set[str]) -> Element:
+def build_operation_element(run: Invocation, primitive: Element, operation: Operation, used: set[str]) -> Element:
     """Make the element of an operation; its ids are added to `used`."""
     attributes = {name: value for name, value in operation.items() if name != CHECK_LEVEL}
     id = attributes.get("id")
     if id is None:
-        id = child_id(primitive, f"{operation['name']}-interval-{operation['interval']}", used)
+        id = make_child_id(primitive, f"{operation['name']}-interval-{operation['interval']}", used)
     elif id in used:
-        run.plain_error(f"'{id}' already exists")
+        run.abort(f"'{id}' already exists")
     used.add(id)
     element = Element("op", {**attributes, "id": id})
     if CHECK_LEVEL in operation:
         element = element.with_child(
-            new_set("instance_attributes", element, [(CHECK_LEVEL, operation[CHECK_LEVEL])], used)
+            make_nvset("instance_attributes", element, [(CHECK_LEVEL, operation[CHECK_LEVEL])], used)
         )
     return element

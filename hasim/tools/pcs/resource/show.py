@@ -1,50 +1,50 @@
-"""`pcs resource config` and `status`, and the functions behind the same commands of `pcs stonith`."""
+"""`pcs resource config` and `show_resource_status`, and the functions behind the same commands of `pcs stonith`."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
 from hasim.cib import Cib, Element
-from hasim.tools.pcs.arguments import within
+from hasim.tools.pcs.arguments import parse_allowed_assignments
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.config_text import resource_lines
-from hasim.tools.pcs.errors import Failure, UsageFault
-from hasim.tools.pcs.invocation import Run, quoted_list
-from hasim.tools.pcs.lookup import RESOURCE_TAGS, parent
-from hasim.tools.pcs.resource.bundle_text import container_of
-from hasim.tools.pcs.resource.output_formats import Chosen, as_commands, as_json
+from hasim.tools.pcs.config_text import format_resource
+from hasim.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.tools.pcs.invocation import Invocation, format_quoted_list
+from hasim.tools.pcs.lookup import RESOURCE_TAGS, find_parent
+from hasim.tools.pcs.resource.bundle_text import find_container
+from hasim.tools.pcs.resource.output_formats import ResourceSelection, format_commands, format_json
 
-__all__ = ["config_lines", "show_config", "show_status"]
+__all__ = ["format_config", "show_config", "show_status"]
 
 _LABELS = {True: "stonith device", False: "resource"}
 _FORMATS = ("text", "cmd", "json")
 
 
-def config_lines(run: Run, *, stonith: bool) -> list[str]:
+def format_config(run: Invocation, *, stonith: bool) -> list[str]:
     """The configuration of all resources, or with `stonith` of all fence devices, as lines."""
-    return _lines(_shown(run.cib, stonith), lambda each: stonith or parent(run.cib, each) is None)
+    return _format_selection(_select_all(run.cib, stonith), lambda each: stonith or find_parent(run.cib, each) is None)
 
 
-def _lines(chosen: Chosen, is_told: Callable[[Element], bool]) -> list[str]:
+def _format_selection(chosen: ResourceSelection, is_told: Callable[[Element], bool]) -> list[str]:
     """The lines for those of the chosen resources for which `is_told` is true."""
     everything = (*chosen.primitives, *chosen.groups, *chosen.clones, *chosen.bundles)
-    return [line for each in everything if is_told(each) for line in resource_lines(each)]
+    return [line for each in everything if is_told(each) for line in format_resource(each)]
 
 
-def _shown(cib: Cib, stonith: bool) -> Chosen:
+def _select_all(cib: Cib, stonith: bool) -> ResourceSelection:
     """All resources, or all fence devices, by kind."""
     found = [each for each in cib.resources.walk() if each.tag in RESOURCE_TAGS]
     primitives = [each for each in found if each.tag == "primitive"]
     devices = [each for each in primitives if each.get("class") == "stonith"]
     if stonith:
-        return Chosen(devices, (), (), ())
-    others = [each for each in primitives if each not in devices or parent(cib, each) is not None]
+        return ResourceSelection(devices, (), (), ())
+    others = [each for each in primitives if each not in devices or find_parent(cib, each) is not None]
     clones = [each for tag in ("clone", "master") for each in found if each.tag == tag]
     groups, bundles = ([each for each in found if each.tag == tag] for tag in ("group", "bundle"))
-    return Chosen(others, groups, clones, bundles)
+    return ResourceSelection(others, groups, clones, bundles)
 
 
-def _only(run: Run, chosen: Chosen, ids: Sequence[str], label: str) -> Chosen:
+def _select_by_id(run: Invocation, chosen: ResourceSelection, ids: Sequence[str], label: str) -> ResourceSelection:
     """Those with these ids and their members, sorted by id; warns of unknown ids."""
     everything = {
         each.id: each for kind in (chosen.primitives, chosen.groups, chosen.clones, chosen.bundles) for each in kind
@@ -54,76 +54,78 @@ def _only(run: Run, chosen: Chosen, ids: Sequence[str], label: str) -> Chosen:
             run.warn(f"Unable to find {label} '{id}'")
     wanted = {inner.id for id in ids if id in everything for inner in everything[id].walk()}
     if not wanted:
-        raise UsageFault(f"No {label} found")
+        raise PcsUsageError(f"No {label} found")
     kinds = (chosen.primitives, chosen.groups, chosen.clones, chosen.bundles)
-    return Chosen(*(sorted((each for each in kind if each.id in wanted), key=lambda each: each.id) for kind in kinds))
+    return ResourceSelection(
+        *(sorted((each for each in kind if each.id in wanted), key=lambda each: each.id) for kind in kinds)
+    )
 
 
-def show_config(run: Run, ids: Sequence[str], *, stonith: bool) -> None:
+def show_config(run: Invocation, ids: Sequence[str], *, stonith: bool) -> None:
     """Print the configuration of the resources (or fence devices) with these ids, or of all."""
     form = run.options.get("--output-format", "text")
-    chosen = _shown(run.cib, stonith)
+    chosen = _select_all(run.cib, stonith)
     for each in chosen.bundles:
-        if container_of(each) is None:
+        if find_container(each) is None:
             run.warn(
                 f"Bundle '{each.id}' uses unsupported container type. Supported container types are: 'docker', "
                 "'podman', 'rkt'"
             )
     if ids:
-        chosen = _only(run, chosen, ids, _LABELS[stonith])
+        chosen = _select_by_id(run, chosen, ids, _LABELS[stonith])
     if form not in _FORMATS:
-        raise UsageFault(
-            f"Unknown value '{form}' for '--output-format' option. Supported values are: {quoted_list(_FORMATS)}"
+        raise PcsUsageError(
+            f"Unknown value '{form}' for '--output-format' option. Supported values are: {format_quoted_list(_FORMATS)}"
         )
     if form == "cmd":
         for each in chosen.bundles:
-            if container_of(each) is None:
+            if find_container(each) is None:
                 run.warn(
                     f"Bundle resource '{each.id}' uses unsupported container type, therefore pcs is unable to create "
                     "it. The resource will be omitted."
                 )
-        text = as_commands(chosen)
+        text = format_commands(chosen)
     elif form == "json":
-        text = as_json(chosen)
+        text = format_json(chosen)
     else:
-        tops = {each.id for each in run.cib.resources.walk() if stonith or parent(run.cib, each) is None}
-        text = "\n".join(_lines(chosen, lambda each: each.id in (ids or tops)))
+        tops = {each.id for each in run.cib.resources.walk() if stonith or find_parent(run.cib, each) is None}
+        text = "\n".join(_format_selection(chosen, lambda each: each.id in (ids or tops)))
     if text:
         run.out(text)
 
 
 @command("resource config", "[<resource id>...]", options="-f --output-format")
-def config(run: Run, words: list[str]) -> None:
+def show_resource_config(run: Invocation, words: list[str]) -> None:
     """Show how resources are configured."""
     show_config(run, words, stonith=False)
 
 
 @command("resource status", "[<resource or tag id>] [node=<node>]", options="-f --hide-inactive", default_of="resource")
-def status(run: Run, words: list[str]) -> None:
+def show_resource_status(run: Invocation, words: list[str]) -> None:
     """Show where resources run."""
     show_status(run, words, stonith=False)
 
 
-def show_status(run: Run, words: list[str], *, stonith: bool) -> None:
+def show_status(run: Invocation, words: list[str], *, stonith: bool) -> None:
     """Print the state of resources or fence devices, taken from crm_mon's output."""
     if len(words) > 2:
-        raise UsageFault
+        raise PcsUsageError
     options = ["--one-shot"] + ([] if "--hide-inactive" in run.options else ["--inactive"])
     id = next((word for word in words if "=" not in word), "")
-    node = within([word for word in words if word != id], ("node",)).get("node")
+    node = parse_allowed_assignments([word for word in words if word != id], ("node",)).get("node")
     if node == "":
-        raise Failure("missing value of 'node' option")
+        raise PcsError("missing value of 'node' option")
     if id:
         options += ["--include", "none,resources", "--resource", id]
     options += ["--node", node] if node else []
-    status, text = run.program("crm_mon", *options)
+    status, text = run.run_program("crm_mon", *options)
     if status:
         what = f"status of '{id}'" if id else "cluster status"
-        raise Failure(f"unable to get {what} from crm_mon\n{text.rstrip()}")
-    _tell(run, text.split("\n"), id, node or "", stonith)
+        raise PcsError(f"unable to get {what} from crm_mon\n{text.rstrip()}")
+    _print_status(run, text.split("\n"), id, node or "", stonith)
 
 
-def _tell(run: Run, lines: list[str], id: str, node: str, stonith: bool) -> None:
+def _print_status(run: Invocation, lines: list[str], id: str, node: str, stonith: bool) -> None:
     """Print the part of crm_mon's output that is about resources, or about fence devices."""
     nothing = "NO stonith devices configured" if stonith else "NO resources configured"
     header = inside = told = False
@@ -132,7 +134,7 @@ def _tell(run: Run, lines: list[str], id: str, node: str, stonith: bool) -> None
             return run.out("No active resources")
         if line in ("  * No resources", "No resources"):
             if id and not node:
-                raise Failure(f"resource or tag id '{id}' not found")
+                raise PcsError(f"resource or tag id '{id}' not found")
             return run.out("No active resources" if node else nothing)
         if line in ("Full List of Resources:", "Active Resources:"):
             inside = True
@@ -148,17 +150,17 @@ def _tell(run: Run, lines: list[str], id: str, node: str, stonith: bool) -> None
     return None
 
 
-def _replaced(noun: str) -> None:
+def _register_removed_show(noun: str) -> None:
     """Define the command `<noun> show`, which only says what has replaced it."""
 
-    def run_it(run: Run, words: list[str]) -> None:
+    def run_it(run: Invocation, words: list[str]) -> None:
         told = "config" if words or "--full" in run.options else "status"
         instead = "pcs resource group list" if "--groups" in run.options else f"pcs {noun} {told}"
-        raise UsageFault(f"This command has been replaced with '{instead}'. See 'man pcs' -> Changes in pcs-0.11.")
+        raise PcsUsageError(f"This command has been replaced with '{instead}'. See 'man pcs' -> Changes in pcs-0.11.")
 
     run_it.__doc__ = f"What this once showed, `{noun} status` and `{noun} config` show."
     command(f"{noun} show", "...", options="-f --full --groups --hide-inactive")(run_it)
 
 
-_replaced("resource")
-_replaced("stonith")
+_register_removed_show("resource")
+_register_removed_show("stonith")

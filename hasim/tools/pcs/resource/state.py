@@ -1,61 +1,70 @@
 """Commands that change or show the state of resources.
 
-`pcs resource enable`, `manage`, `unmanage`, `restart`, `cleanup`, `refresh`, `failcount` and `debug-*`.
+`pcs resource enable`, `manage`, `unmanage`, `restart`, `cleanup`, `refresh`, `show_failcounts` and `debug-*`.
 """
 
 from __future__ import annotations
 
 from hasim.cib import Cib, Element
 from hasim.cib.values import is_true
-from hasim.tools.pcs.arguments import within
-from hasim.tools.pcs.cib_edits import value_of, with_values_first
+from hasim.tools.pcs.arguments import parse_allowed_assignments
+from hasim.tools.pcs.cib_edits import get_value, set_values_in_first_set
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.element_types import not_found
-from hasim.tools.pcs.errors import Failure, Stop, UsageFault
-from hasim.tools.pcs.invocation import Run
-from hasim.tools.pcs.lookup import RESOURCE_TAGS, any_resource, clone_around, members, parent
+from hasim.tools.pcs.element_types import format_not_found
+from hasim.tools.pcs.errors import PcsError, PcsExit, PcsUsageError
+from hasim.tools.pcs.invocation import Invocation
+from hasim.tools.pcs.lookup import RESOURCE_TAGS, find_any_resource, find_parent, find_parent_clone, list_members
 from hasim.tools.pcs.resource.wait import wait_for
 from hasim.tools.pcs.stonith_deprecation import warn_about_stonith
 
-__all__ = ["all_ids", "cleanup", "enable", "failcount", "named", "refresh", "warn_unmanaged", "with_meta"]
+__all__ = [
+    "cleanup",
+    "enable",
+    "list_unique_ids",
+    "refresh",
+    "resolve_resources",
+    "set_meta_for_all",
+    "show_failcounts",
+    "warn_unmanaged",
+]
 
 _RERUN = "Re-run with '--monitor' to enable them."
 
 
-def named(run: Run, ids: list[str]) -> list[Element]:
+def resolve_resources(run: Invocation, ids: list[str]) -> list[Element]:
     """The resources with these ids, and those in tags with these ids; reports ids that do not exist."""
     cib, found = run.cib, []
     for id in ids:
-        element = any_resource(cib, id)
+        element = find_any_resource(cib, id)
         tag = next((each for each in cib.section("tags").all("tag") if each.id == id), None)
         if element is not None:
             found.append(element)
         elif tag is not None:
-            inside = (any_resource(cib, each.id) for each in tag.children)
+            inside = (find_any_resource(cib, each.id) for each in tag.children)
             found += [each for each in inside if each is not None]
         else:
-            run.error(not_found(cib, id, (*RESOURCE_TAGS, "tag")))
+            run.error(format_not_found(cib, id, (*RESOURCE_TAGS, "tag")))
     return list({each.id: each for each in found}.values())
 
 
-def all_ids(elements: list[Element]) -> list[str]:
+def list_unique_ids(elements: list[Element]) -> list[str]:
     """The ids of the elements without duplicates."""
     return list(dict.fromkeys(each.id for each in elements))
 
 
-def with_meta(cib: Cib, ids: list[str], name: str, value: str) -> Cib:
+def set_meta_for_all(cib: Cib, ids: list[str], name: str, value: str) -> Cib:
     """The CIB with this meta-attribute set for all these resources; an empty value deletes it."""
     for id in ids:
-        element = any_resource(cib, id)
+        element = find_any_resource(cib, id)
         assert element is not None
-        cib = with_values_first(cib, element, "meta_attributes", [(name, value)])
+        cib = set_values_in_first_set(cib, element, "meta_attributes", [(name, value)])
     return cib
 
 
-def warn_unmanaged(run: Run, ids: list[str]) -> None:
+def warn_unmanaged(run: Invocation, ids: list[str]) -> None:
     """Write a warning for each of these resources that the cluster does not manage."""
     for id in ids:
-        element = any_resource(run.cib, id)
+        element = find_any_resource(run.cib, id)
         assert element is not None
         if not _is_managed(run.cib, element):
             run.warn(f"'{id}' is unmanaged")
@@ -63,103 +72,103 @@ def warn_unmanaged(run: Run, ids: list[str]) -> None:
 
 def _is_managed(cib: Cib, element: Element) -> bool:
     """Whether the cluster manages a resource, according to its configuration, its containers and its members."""
-    if value_of(cib.crm_config, "cluster_property_set", "maintenance-mode") in ("true", "yes", "on", "1", "y"):
+    if get_value(cib.crm_config, "cluster_property_set", "maintenance-mode") in ("true", "yes", "on", "1", "y"):
         return False
     chain = [element]
-    while (outer := parent(cib, chain[-1])) is not None:
+    while (outer := find_parent(cib, chain[-1])) is not None:
         chain.append(outer)
-    if any(is_true(value_of(each, "meta_attributes", "maintenance").lower()) for each in (*chain, *element.walk())):
+    if any(is_true(get_value(each, "meta_attributes", "maintenance").lower()) for each in (*chain, *element.walk())):
         return False
-    said = [text for each in chain if (text := value_of(each, "meta_attributes", "is-managed"))]
+    said = [text for each in chain if (text := get_value(each, "meta_attributes", "is-managed"))]
     inside = [each for each in element.walk() if each.tag == "primitive" and each is not element]
     if said and not is_true(said[0]):
         return False
     return not any(
-        value_of(each, "meta_attributes", "is-managed").lower() in ("false", "no", "off", "0") for each in inside
+        get_value(each, "meta_attributes", "is-managed").lower() in ("false", "no", "off", "0") for each in inside
     )
 
 
 @command("resource enable", "<resource or tag id>...", options="--wait -f")
-def enable_resources(run: Run, words: list[str]) -> None:
+def enable_resources(run: Invocation, words: list[str]) -> None:
     """Let resources be started again."""
     if not words:
-        raise UsageFault("You must specify resource(s) to enable")
+        raise PcsUsageError("You must specify resource(s) to enable")
     warn_about_stonith(run, words, "pcs stonith enable")
     enable(run, words)
 
 
-def enable(run: Run, words: list[str]) -> None:
+def enable(run: Invocation, words: list[str]) -> None:
     """Allow resources or fence devices to be started, by deleting their target-role."""
     if not words:
-        raise UsageFault("You must specify resource(s) to enable")
-    found = named(run, words)
+        raise PcsUsageError("You must specify resource(s) to enable")
+    found = resolve_resources(run, words)
     ids: list[str] = []
     for each in found:
-        around = parent(run.cib, each)
+        around = find_parent(run.cib, each)
         ids.append(each.id)
         if each.tag in ("clone", "master", "bundle"):
-            ids += [inner.id for inner in members(each)[:1]]
+            ids += [inner.id for inner in list_members(each)[:1]]
         elif around is not None and around.tag in ("clone", "master", "bundle"):
             ids.append(around.id)
     ids = list(dict.fromkeys(ids))
     warn_unmanaged(run, ids)
-    run.check()
-    run.store(with_meta(run.cib, ids, "target-role", ""))
+    run.raise_if_failed()
+    run.store(set_meta_for_all(run.cib, ids, "target-role", ""))
     for each in found:
         wait_for(run, each.id)
 
 
 @command("resource unmanage", "<resource or tag id>...", options="-f --monitor")
-def unmanage(run: Run, words: list[str]) -> None:
+def unmanage(run: Invocation, words: list[str]) -> None:
     """Stop managing resources: the cluster neither starts nor stops them."""
     if not words:
-        raise UsageFault("You must specify resource(s) to unmanage")
+        raise PcsUsageError("You must specify resource(s) to unmanage")
     warn_about_stonith(run, words)
-    found = named(run, words)
+    found = resolve_resources(run, words)
     primitives = [inner for each in found for inner in each.walk() if inner.tag == "primitive"]
-    run.check()
+    run.raise_if_failed()
     bundles = [each for each in found if each.tag == "bundle"]
-    cib = with_meta(run.cib, all_ids([*bundles, *primitives]), "is-managed", "false")
-    run.store(_with_monitors(cib, all_ids(primitives), "false") if "--monitor" in run.options else cib)
+    cib = set_meta_for_all(run.cib, list_unique_ids([*bundles, *primitives]), "is-managed", "false")
+    run.store(_set_monitors_enabled(cib, list_unique_ids(primitives), "false") if "--monitor" in run.options else cib)
 
 
 @command("resource manage", "<resource or tag id>...", options="-f --monitor")
-def manage(run: Run, words: list[str]) -> None:
+def manage(run: Invocation, words: list[str]) -> None:
     """Manage resources again."""
     if not words:
-        raise UsageFault("You must specify resource(s) to manage")
+        raise PcsUsageError("You must specify resource(s) to manage")
     warn_about_stonith(run, words)
-    found = named(run, words)
+    found = resolve_resources(run, words)
     chosen: list[Element] = []
     for each in found:
         chosen += [inner for inner in each.walk() if inner.tag in RESOURCE_TAGS]
-        outer = parent(run.cib, each)
+        outer = find_parent(run.cib, each)
         while outer is not None:
             chosen.append(outer)
-            outer = parent(run.cib, outer)
-    ids = all_ids(chosen)
-    cib = with_meta(run.cib, ids, "is-managed", "")
+            outer = find_parent(run.cib, outer)
+    ids = list_unique_ids(chosen)
+    cib = set_meta_for_all(run.cib, ids, "is-managed", "")
     if "--monitor" in run.options:
-        cib = _with_monitors(cib, [each.id for each in chosen if each.tag == "primitive"], None)
+        cib = _set_monitors_enabled(cib, [each.id for each in chosen if each.tag == "primitive"], None)
     for each in sorted(found, key=lambda each: each.id):
         _warn_without_monitors(run, cib, each)
-    run.check()
+    run.raise_if_failed()
     run.store(cib)
 
 
-def _with_monitors(cib: Cib, ids: list[str], enabled: str | None) -> Cib:
+def _set_monitors_enabled(cib: Cib, ids: list[str], enabled: str | None) -> Cib:
     """The CIB with the attribute `enabled` of these resources' monitors set, or deleted if None."""
     for id in ids:
-        element = any_resource(cib, id)
+        element = find_any_resource(cib, id)
         assert element is not None
         for each in [op for op in element.walk() if op.tag == "op" and op.get("name") == "monitor"]:
             cib = cib.edit(each, each.with_attributes({"enabled": enabled}))
     return cib
 
 
-def _warn_without_monitors(run: Run, cib: Cib, element: Element) -> None:
+def _warn_without_monitors(run: Invocation, cib: Cib, element: Element) -> None:
     for inner in (each for each in element.walk() if each.tag == "primitive"):
-        now = any_resource(cib, inner.id)
+        now = find_any_resource(cib, inner.id)
         assert now is not None
         monitors = [op for op in now.walk() if op.tag == "op" and op.get("name") == "monitor"]
         if monitors and not any(is_true(op.get("enabled", "true")) for op in monitors):
@@ -167,30 +176,30 @@ def _warn_without_monitors(run: Run, cib: Cib, element: Element) -> None:
 
 
 @command("resource restart", "<resource id> [<node>]", options="--wait")
-def restart(run: Run, words: list[str]) -> None:
+def restart(run: Invocation, words: list[str]) -> None:
     """Stop a resource, wait, and start it again."""
     if not words:
-        raise Failure("You must specify a resource to restart")
+        raise PcsError("You must specify a resource to restart")
     if run.on_file:
-        raise Failure("Specified option '-f' is not supported in this command")
+        raise PcsError("Specified option '-f' is not supported in this command")
     id = words[0]
     warn_about_stonith(run, [id])
-    element = any_resource(run.cib, id)
-    clone = clone_around(run.cib, element) if element is not None else None
+    element = find_any_resource(run.cib, id)
+    clone = find_parent_clone(run.cib, element) if element is not None else None
     if clone is not None and element is not None and element.tag in ("primitive", "group"):
         run.warn(f"using {clone.id}... (if a resource is a clone or bundle you must use the clone or bundle name)")
         id = clone.id
     options = ["--node", words[1]] if len(words) > 1 else []
     if options and (element is None or element.tag not in ("clone", "master", "bundle")) and clone is None:
-        raise Failure(
+        raise PcsError(
             f"can only restart on a specific node for a clone or bundle, clone or bundle '{id}' does not exist"
         )
     if run.options.get("--wait"):
         options += ["--timeout", run.options["--wait"]]
-    status, text = run.program("crm_resource", "--restart", "--resource", id, *options)
+    status, text = run.run_program("crm_resource", "--restart", "--resource", id, *options)
     if status:
-        raise Failure(text.rstrip())
-    run.say(f"{id} successfully restarted")
+        raise PcsError(text.rstrip())
+    run.err(f"{id} successfully restarted")
 
 
 @command(
@@ -198,40 +207,40 @@ def restart(run: Run, words: list[str]) -> None:
     "[<resource id>] [node=<node>] [operation=<operation> [interval=<interval>]]",
     options="--strict",
 )
-def cleanup(run: Run, words: list[str]) -> None:
+def cleanup(run: Invocation, words: list[str]) -> None:
     """Forget failed operations, of all resources or of one."""
-    id, given = _what(words, ("node", "operation", "interval"))
+    id, given = _parse_cleanup_arguments(words, ("node", "operation", "interval"))
     options = ["--resource", id] if id else []
     for name in ("node", "operation", "interval"):
         options += [f"--{name}", given[name]] if name in given else []
-    _forget(run, "--cleanup", id, options, "Unable to forget failed operations of resource")
+    _clear_history(run, "--cleanup", id, options, "Unable to forget failed operations of resource")
 
 
 @command("resource refresh", "[<resource id>] [node=<node>]", options="--force --full --strict")
-def refresh(run: Run, words: list[str]) -> None:
+def refresh(run: Invocation, words: list[str]) -> None:
     """Forget the whole history and look anew, of all resources or of one."""
-    id, given = _what(words, ("node",))
+    id, given = _parse_cleanup_arguments(words, ("node",))
     options = ["--resource", id] if id else []
     options += ["--node", given["node"]] if "node" in given else []
-    _forget(run, "--refresh", id, options, "Unable to delete history of resource")
+    _clear_history(run, "--refresh", id, options, "Unable to delete history of resource")
 
 
-def _what(words: list[str], names: tuple[str, ...]) -> tuple[str, dict[str, str]]:
+def _parse_cleanup_arguments(words: list[str], names: tuple[str, ...]) -> tuple[str, dict[str, str]]:
     """The resource id (empty if none is given) and the options that the words contain."""
     named = bool(words) and "=" not in words[0]
-    return (words[0] if named else ""), within(words[1:] if named else words, names)
+    return (words[0] if named else ""), parse_allowed_assignments(words[1:] if named else words, names)
 
 
-def _forget(run: Run, action: str, id: str, options: list[str], problem: str) -> None:
+def _clear_history(run: Invocation, action: str, id: str, options: list[str], problem: str) -> None:
     """Run crm_resource with this action (cleanup or refresh)."""
     if run.on_file:
-        raise Failure("Specified option '-f' is not supported in this command")
+        raise PcsError("Specified option '-f' is not supported in this command")
     strict = ["--force"] if "--strict" in run.options else []
-    status, text = run.program("crm_resource", action, *options, *strict)
+    status, text = run.run_program("crm_resource", action, *options, *strict)
     if status:
         what = f": {id}" if id else "s"
-        raise Failure(f"{problem}{what}\n{text.strip()}")
-    run.say(text.strip())
+        raise PcsError(f"{problem}{what}\n{text.strip()}")
+    run.err(text.strip())
 
 
 @command(
@@ -240,58 +249,58 @@ def _forget(run: Run, action: str, id: str, options: list[str], problem: str) ->
     options="--full -f",
     default_of="resource failcount",
 )
-def failcount(run: Run, words: list[str]) -> None:
+def show_failcounts(run: Invocation, words: list[str]) -> None:
     """Show how often resources failed."""
-    from hasim.tools.pcs.resource.failcounts import lines
+    from hasim.tools.pcs.resource.failcounts import format_failcounts
 
-    id, given = _what(words, ("node", "operation", "interval"))
+    id, given = _parse_cleanup_arguments(words, ("node", "operation", "interval"))
     if "interval" in given and "operation" not in given:
-        raise Failure("If option 'interval' is specified, option 'operation' must be specified as well")
-    run.out("\n".join(lines(run.cib, id, given, full="--full" in run.options)))
+        raise PcsError("If option 'interval' is specified, option 'operation' must be specified as well")
+    run.out("\n".join(format_failcounts(run.cib, id, given, full="--full" in run.options)))
 
 
 _FORCED = {"start": "start", "stop": "stop", "promote": "promote", "demote": "demote", "monitor": "check"}
 
 
-def _debug(name: str) -> None:
+def _register_debug_command(name: str) -> None:
     """Define the command `resource debug-<name>`."""
 
-    def run_it(run: Run, words: list[str]) -> None:
-        _by_hand(run, words, name)
+    def run_it(run: Invocation, words: list[str]) -> None:
+        _run_agent(run, words, name)
 
     run_it.__doc__ = f"Run the agent's {name} on this node, past the cluster."
     command(f"resource debug-{name}", "<resource id>", options="--force --full")(run_it)
 
 
 for _name in _FORCED:
-    _debug(_name)
+    _register_debug_command(_name)
 
 
-def _by_hand(run: Run, words: list[str], name: str) -> None:
+def _run_agent(run: Invocation, words: list[str], name: str) -> None:
     """Run an action of the resource's agent on this node, without the cluster."""
     action = f"debug-{name}"
     if run.on_file:
-        raise Failure("Specified option '-f' is not supported in this command")
+        raise PcsError("Specified option '-f' is not supported in this command")
     if not words:
-        raise Failure(f"You must specify a resource to {action}")
+        raise PcsError(f"You must specify a resource to {action}")
     if len(words) > 1:
-        raise UsageFault
+        raise PcsUsageError
     id = words[0]
-    element = any_resource(run.cib, id)
+    element = find_any_resource(run.cib, id)
     if element is None:
-        raise Failure(f"unable to find a resource/clone/group/bundle: {id}")
+        raise PcsError(f"unable to find a resource/clone/group/bundle: {id}")
     warn_about_stonith(run, [id])
-    inner = ",".join(each.id for each in members(element))
+    inner = ",".join(each.id for each in list_members(element))
     if element.tag == "bundle":
-        raise Failure(f"unable to {action} a bundle" + (f", try the bundle's resource: {inner}" if inner else ""))
+        raise PcsError(f"unable to {action} a bundle" + (f", try the bundle's resource: {inner}" if inner else ""))
     if element.tag == "group":
-        raise Failure(f"unable to {action} a group, try one of the group's resource(s) ({inner})")
+        raise PcsError(f"unable to {action} a group, try one of the group's resource(s) ({inner})")
     if element.tag != "primitive":
-        raise Failure(f"unable to {action} a clone, try the clone's resource: {inner}")
+        raise PcsError(f"unable to {action} a clone, try the clone's resource: {inner}")
     options = ["--verbose"] * 2 * ("--full" in run.options) + ["--force"] * run.force
-    status, text = run.program("crm_resource", "-r", id, f"--force-{_FORCED[name]}", *options)
+    status, text = run.run_program("crm_resource", "-r", id, f"--force-{_FORCED[name]}", *options)
     if "doesn't support stonith resources" in text:
-        run.say("Error: stonith devices are not supported")
+        run.err("Error: stonith devices are not supported")
     else:
         run.out(text.rstrip())
-    raise Stop(status)
+    raise PcsExit(status)

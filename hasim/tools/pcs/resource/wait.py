@@ -2,45 +2,45 @@
 
 from __future__ import annotations
 
-from hasim.tools.pcs.errors import Failure
-from hasim.tools.pcs.invocation import Run
+from hasim.tools.pcs.errors import PcsError
+from hasim.tools.pcs.invocation import Invocation
 
 __all__ = ["wait_for", "wait_until_idle"]
 
 
-def wait_until_idle(run: Run) -> None:
+def wait_until_idle(run: Invocation) -> None:
     """With `--wait`, wait until the cluster has nothing left to do; raises Failure after the given time."""
     if "--wait" not in run.options:
         return
     if run.on_file:
-        raise Failure("Cannot use '-f' together with '--wait'")
+        raise PcsError("Cannot use '-f' together with '--wait'")
     limit = run.options["--wait"]
-    status, text = run.program("crm_resource", "--wait", *([f"--timeout={limit}"] if limit else []))
+    status, text = run.run_program("crm_resource", "--wait", *([f"--timeout={limit}"] if limit else []))
     if status == 124:
-        raise Failure(f"waiting timeout\n\n{text}".rstrip())
+        raise PcsError(f"waiting timeout\n\n{text}".rstrip())
     if status:
-        raise Failure(text.rstrip() or "unable to wait")
+        raise PcsError(text.rstrip() or "unable to wait")
 
 
-def wait_for(run: Run, resource: str, *, running: bool = True) -> None:
+def wait_for(run: Invocation, resource: str, *, running: bool = True) -> None:
     """With `--wait`, wait and print where the resource runs; an error ends the run if that contradicts `running`."""
     if "--wait" not in run.options:
         return
     wait_until_idle(run)
-    nodes = where(run, resource)
+    nodes = find_running_nodes(run, resource)
     listed = ", ".join(f"'{node}'" for node in nodes)
     text = f"resource '{resource}' is running on node{'s' * (len(nodes) > 1)} {listed}"
     if not nodes:
         text = f"resource '{resource}' is not running on any node"
     if running == bool(nodes):
-        run.say(text)
+        run.err(text)
     else:
         run.error(text)
-        run.check()
+        run.raise_if_failed()
 
 
-def where(run: Run, resource: str) -> list[str]:
+def find_running_nodes(run: Invocation, resource: str) -> list[str]:
     """The names of the nodes where a resource runs, sorted."""
-    from hasim.tools.crm_resource.program import running_on
+    from hasim.tools.crm_resource.program import find_active_nodes
 
-    return sorted(running_on(run.cib, resource, int(run.context.now), run.dialect))
+    return sorted(find_active_nodes(run.cib, resource, int(run.context.now), run.dialect))

@@ -3,63 +3,77 @@
 from __future__ import annotations
 
 from hasim.cib import Cib
-from hasim.tools.pcs.cluster.corosync_reader import cluster_name, conf
-from hasim.tools.pcs.cluster.quorum import quorum_lines
-from hasim.tools.pcs.command_registry import command, refused
-from hasim.tools.pcs.config_text import indented
-from hasim.tools.pcs.constraint.config_text import location_lines
-from hasim.tools.pcs.constraint.every import colocations, orders, tickets
-from hasim.tools.pcs.errors import Failure, UsageFault
-from hasim.tools.pcs.invocation import Run
-from hasim.tools.pcs.resource.show import config_lines
-from hasim.tools.pcs.settings.alert import alert_lines
-from hasim.tools.pcs.settings.defaults import default_lines
-from hasim.tools.pcs.settings.property import configured
+from hasim.tools.pcs.cluster.corosync_reader import get_cluster_name, load_corosync_conf
+from hasim.tools.pcs.cluster.quorum import format_quorum
+from hasim.tools.pcs.command_registry import command, register_unsupported
+from hasim.tools.pcs.config_text import indent_lines
+from hasim.tools.pcs.constraint.config_text import format_locations
+from hasim.tools.pcs.constraint.every import format_colocations, format_orders, format_tickets
+from hasim.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.tools.pcs.invocation import Invocation
+from hasim.tools.pcs.resource.show import format_config
+from hasim.tools.pcs.settings.alert import format_alerts
+from hasim.tools.pcs.settings.defaults import format_defaults
+from hasim.tools.pcs.settings.property import get_configured_properties
 from hasim.tools.pcs.settings.status import show_configured_nodes
-from hasim.tools.pcs.settings.stonith_level import level_lines
-from hasim.tools.pcs.settings.tag import tag_lines
+from hasim.tools.pcs.settings.stonith_level import format_levels
+from hasim.tools.pcs.settings.tag import format_tags
 
 
 @command("config show", "", options="-f --corosync_conf", default_of="config")
-def show(run: Run, words: list[str]) -> None:
+def show(run: Invocation, words: list[str]) -> None:
     """Show everything that is configured."""
     if words:
-        raise UsageFault
-    run.out(f"Cluster Name: {_name(run)}")
+        raise PcsUsageError
+    run.out(f"Cluster Name: {_format_name(run)}")
     show_configured_nodes(run)
-    conf(run)  # raises Failure if the file that --corosync_conf names is missing
+    load_corosync_conf(run)  # raises Failure if the file that --corosync_conf names is missing
     run.out("")
     cib = run.cib
-    lines = ["Resources:", *indented(config_lines(run, stonith=False)), "", "Stonith Devices:"]
-    lines += [*indented(config_lines(run, stonith=True)), "Fencing Levels:", *indented(level_lines(cib)), ""]
-    run.out("\n".join([*lines, *_constraints(run, cib), "", *alert_lines(cib), "", *_rest(run, cib)]))
-    if conf(run) is not None:
-        run.out("\n".join(["", "Quorum:", *indented(quorum_lines(run))]))
+    lines = ["Resources:", *indent_lines(format_config(run, stonith=False)), "", "Stonith Devices:"]
+    lines += [*indent_lines(format_config(run, stonith=True)), "Fencing Levels:", *indent_lines(format_levels(cib)), ""]
+    run.out(
+        "\n".join(
+            [*lines, *_format_constraints(run, cib), "", *format_alerts(cib), "", *_format_remaining_sections(run, cib)]
+        )
+    )
+    if load_corosync_conf(run) is not None:
+        run.out("\n".join(["", "Quorum:", *indent_lines(format_quorum(run))]))
 
 
-def _name(run: Run) -> str:
+def _format_name(run: Invocation) -> str:
     try:
-        return cluster_name(run)
-    except Failure:
+        return get_cluster_name(run)
+    except PcsError:
         return ""
 
 
-def _constraints(run: Run, cib: Cib) -> list[str]:
-    locations = location_lines(cib, run.context.now, with_ids=True, expired=True, check=False)
-    return [*locations, *orders(cib, with_ids=True), *colocations(cib, with_ids=True), *tickets(cib, with_ids=True)]
+def _format_constraints(run: Invocation, cib: Cib) -> list[str]:
+    locations = format_locations(cib, run.context.now, with_ids=True, expired=True, check=False)
+    return [
+        *locations,
+        *format_orders(cib, with_ids=True),
+        *format_colocations(cib, with_ids=True),
+        *format_tickets(cib, with_ids=True),
+    ]
 
 
-def _defaults(run: Run, section: str) -> list[str]:
-    return default_lines(run, section, with_ids=True, expired=False, check=False)
+def _format_defaults(run: Invocation, section: str) -> list[str]:
+    return format_defaults(run, section, with_ids=True, expired=False, check=False)
 
 
-def _rest(run: Run, cib: Cib) -> list[str]:
-    lines = ["Resources Defaults:", *indented(_defaults(run, "rsc_defaults"))]
-    lines += ["Operations Defaults:", *indented(_defaults(run, "op_defaults")), ""]
-    lines += ["Cluster Properties:", *(f" {name}: {value}" for name, value in configured(cib).items()), "", "Tags:"]
+def _format_remaining_sections(run: Invocation, cib: Cib) -> list[str]:
+    lines = ["Resources Defaults:", *indent_lines(_format_defaults(run, "rsc_defaults"))]
+    lines += ["Operations Defaults:", *indent_lines(_format_defaults(run, "op_defaults")), ""]
+    lines += [
+        "Cluster Properties:",
+        *(f" {name}: {value}" for name, value in get_configured_properties(cib).items()),
+        "",
+        "Tags:",
+    ]
     tags = cib.section("tags").all("tag")
-    return [*lines, *(indented(tag_lines(tags), 1) if tags else [" No tags defined"])]
+    return [*lines, *(indent_lines(format_tags(tags), 1) if tags else [" No tags defined"])]
 
 
-refused("config backup|restore", "save the configuration to a file, or bring it back", "--force --local")
-refused("config checkpoint list|view|diff|restore", "the states of the CIB that Pacemaker kept")
+register_unsupported("config backup|restore", "save the configuration to a file, or bring it back", "--force --local")
+register_unsupported("config checkpoint list|view|diff|restore", "the states of the CIB that Pacemaker kept")

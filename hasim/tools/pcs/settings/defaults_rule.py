@@ -6,12 +6,12 @@ import re
 from collections.abc import Iterator
 
 from hasim.cib import Element
-from hasim.tools.pcs.error_messages import invalid_options, invalid_value
-from hasim.tools.pcs.ids import child_id
-from hasim.tools.pcs.invocation import quoted_list
-from hasim.tools.pcs.settings.defaults_rule_parser import Part, RuleError, read_rule
+from hasim.tools.pcs.error_messages import format_invalid_options, format_invalid_value
+from hasim.tools.pcs.ids import make_child_id
+from hasim.tools.pcs.invocation import format_quoted_list
+from hasim.tools.pcs.settings.defaults_rule_parser import RuleNode, RuleSyntaxError, parse_defaults_rule
 
-__all__ = ["parse", "problems", "rule_element"]
+__all__ = ["build_rule_element", "iter_rule_errors", "parse"]
 
 _LIMITS: dict[str, tuple[int, int] | None] = {
     "hours": (0, 23),
@@ -40,11 +40,11 @@ _KEYWORDS = {
 }
 
 
-def parse(text: str) -> tuple[Part | None, str]:
+def parse(text: str) -> tuple[RuleNode | None, str]:
     """Parse a rule: (rule, ""), or (None, the error message)."""
     try:
-        return read_rule(text), ""
-    except RuleError as error:
+        return parse_defaults_rule(text), ""
+    except RuleSyntaxError as error:
         mark = "-" * error.at + "^"
         return None, (
             f"'{text}' is not a valid rule expression, parse error near or after line 1 column {error.at + 1}\n"
@@ -52,54 +52,54 @@ def parse(text: str) -> tuple[Part | None, str]:
         )
 
 
-def problems(rule: Part, allowed: tuple[str, ...]) -> Iterator[str]:
+def iter_rule_errors(rule: RuleNode, allowed: tuple[str, ...]) -> Iterator[str]:
     """Yield what is wrong with a rule; `allowed` names the kinds of expression that it may contain besides dates."""
-    yield from _problems(rule, allowed)
+    yield from _iter_errors(rule, allowed)
     used = {each.kind for each in _walk(rule)}
     for kind, words in _KEYWORDS.items():
         if kind in used and kind not in allowed:
             yield f"{words} cannot be used in a rule in this command"
 
 
-def _walk(part: Part) -> Iterator[Part]:
+def _walk(part: RuleNode) -> Iterator[RuleNode]:
     """Yield a part of a rule and all parts inside it."""
     yield part
     for each in part.parts:
         yield from _walk(each)
 
 
-def _problems(part: Part, allowed: tuple[str, ...]) -> Iterator[str]:
+def _iter_errors(part: RuleNode, allowed: tuple[str, ...]) -> Iterator[str]:
     for each in part.parts:
-        yield from _problems(each, allowed)
+        yield from _iter_errors(each, allowed)
     if part.kind == "date":
-        yield from _date_problems(part.words[1])
+        yield from _iter_date_errors(part.words[1])
     elif part.kind == "range":
-        yield from _range_problems(part)
+        yield from _iter_range_errors(part)
     elif part.kind == "date-spec":
-        yield from _pair_problems(part, "datespec")
+        yield from _iter_pair_errors(part, "datespec")
     elif part.kind == "attribute" and "attribute" in allowed:
         _, _, type_, value = part.words
         if type_ in _ATTRIBUTE_TYPES and not _ATTRIBUTE_TYPES[type_][0].fullmatch(value):
-            yield invalid_value(f"{type_} attribute", value, _ATTRIBUTE_TYPES[type_][1])
+            yield format_invalid_value(f"{type_} attribute", value, _ATTRIBUTE_TYPES[type_][1])
 
 
-def _date_problems(*dates: str) -> Iterator[str]:
+def _iter_date_errors(*dates: str) -> Iterator[str]:
     for date in dates:
         if date and not _ISO.fullmatch(date):
-            yield invalid_value("date", date, "ISO 8601 date")
+            yield format_invalid_value("date", date, "ISO 8601 date")
 
 
-def _range_problems(part: Part) -> Iterator[str]:
+def _iter_range_errors(part: RuleNode) -> Iterator[str]:
     start, end = part.words
-    found = list(_date_problems(start, end))
+    found = list(_iter_date_errors(start, end))
     yield from found
     if start and end and not found and re.sub(r"\D", "", start) >= re.sub(r"\D", "", end):
         yield f"Since '{start}' is not sooner than until '{end}'"
     if part.pairs:
-        yield from _pair_problems(part, "duration")
+        yield from _iter_pair_errors(part, "duration")
 
 
-def _pair_problems(part: Part, kind: str) -> Iterator[str]:
+def _iter_pair_errors(part: RuleNode, kind: str) -> Iterator[str]:
     given = dict(part.pairs)
     for name in sorted(_LIMITS):
         limits = _LIMITS[name]
@@ -107,19 +107,19 @@ def _pair_problems(part: Part, kind: str) -> Iterator[str]:
             continue
         if kind == "duration":
             if not (given[name].isdigit() and int(given[name]) > 0):
-                yield invalid_value(name, given[name], "a positive integer")
+                yield format_invalid_value(name, given[name], "a positive integer")
         elif not _is_spec(given[name], limits):
-            yield invalid_value(name, given[name], _hint(limits))
+            yield format_invalid_value(name, given[name], _format_hint(limits))
     unknown = [name for name in given if name not in _LIMITS]
     if unknown:
-        yield invalid_options(unknown, _LIMITS, kind)
+        yield format_invalid_options(unknown, _LIMITS, kind)
     names = [name for name, _ in part.pairs]
     doubled = {name for name in names if names.count(name) > 1}
     if doubled:
-        yield f"Duplicate options in a single (sub)expression: {quoted_list(doubled)}"
+        yield f"Duplicate options in a single (sub)expression: {format_quoted_list(doubled)}"
 
 
-def _hint(limits: tuple[int, int] | None) -> str:
+def _format_hint(limits: tuple[int, int] | None) -> str:
     if limits is None:
         return "an integer or integer-integer"
     low, high = limits
@@ -135,45 +135,45 @@ def _is_spec(value: str, limits: tuple[int, int] | None) -> bool:
     return inside and (len(numbers) < 2 or numbers[0] < numbers[1])
 
 
-def rule_element(rule: Part, holder: Element, used: set[str]) -> Element:
+def build_rule_element(rule: RuleNode, holder: Element, used: set[str]) -> Element:
     """The element of a rule for a set of values. Its ids are added to `used`."""
-    return _rule(rule, holder, used).with_attributes({"score": "INFINITY"})
+    return _build_rule(rule, holder, used).with_attributes({"score": "INFINITY"})
 
 
-def _new(parent: Element, name: str, used: set[str]) -> str:
+def _reserve_id(parent: Element, name: str, used: set[str]) -> str:
     """A free id for a child of `parent`, which is added to `used`."""
-    id = child_id(parent, name, used)
+    id = make_child_id(parent, name, used)
     used.add(id)
     return id
 
 
-def _rule(part: Part, parent: Element, used: set[str]) -> Element:
-    rule = Element("rule", {"id": _new(parent, "rule", used), "boolean-op": part.kind, "score": "0"})
+def _build_rule(part: RuleNode, parent: Element, used: set[str]) -> Element:
+    rule = Element("rule", {"id": _reserve_id(parent, "rule", used), "boolean-op": part.kind, "score": "0"})
     for each in part.parts:
-        make = _rule if each.kind in ("and", "or") else _expression
+        make = _build_rule if each.kind in ("and", "or") else _build_expression
         rule = rule.with_child(make(each, rule, used))
     return rule
 
 
-def _expression(part: Part, rule: Element, used: set[str]) -> Element:
+def _build_expression(part: RuleNode, rule: Element, used: set[str]) -> Element:
     if part.kind == "op":
         interval = {"interval": part.words[1]} if part.words[1] else {}
         return Element(
-            "op_expression", {"id": _new(rule, f"op-{part.words[0]}", used), "name": part.words[0], **interval}
+            "op_expression", {"id": _reserve_id(rule, f"op-{part.words[0]}", used), "name": part.words[0], **interval}
         )
     if part.kind == "resource":
         words = "-".join(word for word in part.words if word)
         agent = {name: word for name, word in zip(("class", "provider", "type"), part.words, strict=True) if word}
-        return Element("rsc_expression", {"id": _new(rule, f"rsc-{words}", used), **agent})
-    id = _new(rule, "expr", used)
+        return Element("rsc_expression", {"id": _reserve_id(rule, f"rsc-{words}", used), **agent})
+    id = _reserve_id(rule, "expr", used)
     if part.kind == "attribute":
         operator, attribute, type_, value = part.words
         more = {name: text for name, text in (("value", value), ("type", type_)) if text}
         return Element("expression", {"id": id, "attribute": attribute, "operation": operator, **more})
-    return _date_expression(part, id, used)
+    return _build_date_expression(part, id, used)
 
 
-def _date_expression(part: Part, id: str, used: set[str]) -> Element:
+def _build_date_expression(part: RuleNode, id: str, used: set[str]) -> Element:
     if part.kind == "date":
         operator, date = part.words
         end = "start" if operator == "gt" else "end"
@@ -186,4 +186,4 @@ def _date_expression(part: Part, id: str, used: set[str]) -> Element:
     if not part.pairs:
         return expression
     tag, name = kinds[part.kind]
-    return expression.with_child(Element(tag, {"id": _new(expression, name, used), **dict(part.pairs)}))
+    return expression.with_child(Element(tag, {"id": _reserve_id(expression, name, used), **dict(part.pairs)}))

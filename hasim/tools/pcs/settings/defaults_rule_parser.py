@@ -10,7 +10,7 @@ import re
 from collections.abc import Callable
 from dataclasses import dataclass
 
-__all__ = ["Part", "RuleError", "read_rule"]
+__all__ = ["RuleNode", "RuleSyntaxError", "parse_defaults_rule"]
 
 _COMPARISONS = ("lte", "lt", "gte", "gt", "eq", "ne")
 _TYPES = ("integer", "number", "string", "version")
@@ -20,7 +20,7 @@ _PART = re.compile(r"([^=\s()]+)=\s*([^\s()]+)")
 _INTERVAL = re.compile(r"=\s*([0-9]+(?:[A-Za-z]+)?)")
 
 
-class RuleError(Exception):
+class RuleSyntaxError(Exception):
     """The text is not a valid rule; `at` is the position of the error, counted from 0."""
 
     def __init__(self, at: int) -> None:
@@ -29,25 +29,25 @@ class RuleError(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class RuleNode:
     """A part of a parsed rule: its kind, its words (empty if left out), inner parts and `name=value` pairs."""
 
     kind: str
     words: tuple[str, ...] = ()
-    parts: tuple[Part, ...] = ()
+    parts: tuple[RuleNode, ...] = ()
     pairs: tuple[tuple[str, str], ...] = ()
 
 
-def read_rule(text: str) -> Part:
+def parse_defaults_rule(text: str) -> RuleNode:
     """Parse a rule; the result has the kind `and` or `or`. Raises RuleError."""
-    reader = _Reader(text)
-    part = reader.joined()
+    reader = _RuleParser(text)
+    part = reader.parse_boolean()
     if not reader.is_done():
-        raise RuleError(reader.at)
-    return part if part.kind in ("and", "or") else Part("and", parts=(part,))
+        raise RuleSyntaxError(reader.at)
+    return part if part.kind in ("and", "or") else RuleNode("and", parts=(part,))
 
 
-class _Reader:
+class _RuleParser:
     """The position in the text, and methods that parse from there; they raise RuleError."""
 
     def __init__(self, text: str) -> None:
@@ -69,14 +69,14 @@ class _Reader:
     def take_here(self, pattern: re.Pattern[str]) -> re.Match[str]:
         match = pattern.match(self.text, self.at)
         if match is None:
-            raise RuleError(self.at)
+            raise RuleSyntaxError(self.at)
         self.at = match.end()
         return match
 
-    def word(self) -> str:
+    def take_word(self) -> str:
         return self.take(_WORD)[0]
 
-    def keyword(self, *words: str) -> str:
+    def take_keyword(self, *words: str) -> str:
         """Read one of these words, in any case, and return it in lower case.
 
         No letter, digit, `_` or `$` may follow it.
@@ -88,37 +88,37 @@ class _Reader:
             if self.text[self.at : end].lower() == word and not (after.isalnum() or (after and after in "_$")):
                 self.at = end
                 return word
-        raise RuleError(self.at)
+        raise RuleSyntaxError(self.at)
 
-    def optional(self, *words: str) -> str:
+    def accept_keyword(self, *words: str) -> str:
         """Like `keyword`, but empty if none of the words follows."""
         start = self.at
         try:
-            return self.keyword(*words)
-        except RuleError:
+            return self.take_keyword(*words)
+        except RuleSyntaxError:
             self.at = start
             return ""
 
-    def joined(self) -> Part:
+    def parse_boolean(self) -> RuleNode:
         """Parse expressions joined by `and` and `or`."""
-        left, operator = self.single(), ""
-        stacked: list[Part] = []
+        left, operator = self.parse_term(), ""
+        stacked: list[RuleNode] = []
         while True:
             self.skip()
             start = self.at
             try:
-                next_operator = self.keyword("and", "or")
-                right = self.single()
-            except RuleError:
+                next_operator = self.take_keyword("and", "or")
+                right = self.parse_term()
+            except RuleSyntaxError:
                 self.at = start
                 break
             if operator not in ("", next_operator):
-                left, stacked = Part(operator, parts=(left, *stacked)), []
+                left, stacked = RuleNode(operator, parts=(left, *stacked)), []
             operator = next_operator
             stacked.append(right)
-        return Part(operator, parts=(left, *stacked)) if stacked else left
+        return RuleNode(operator, parts=(left, *stacked)) if stacked else left
 
-    def single(self) -> Part:
+    def parse_term(self) -> RuleNode:
         """Parse one expression, in the way that reads furthest, or a rule in parentheses."""
         self.skip()
         start, best, end, furthest = self.at, None, -1, self.at
@@ -126,7 +126,7 @@ class _Reader:
             self.at = start
             try:
                 part = reading(self)
-            except RuleError as error:
+            except RuleSyntaxError as error:
                 furthest = max(furthest, error.at)
             else:
                 best, end = (part, self.at) if self.at > end else (best, end)
@@ -135,48 +135,48 @@ class _Reader:
             return best
         self.at = start
         if not self.text.startswith("(", start):
-            raise RuleError(furthest)
+            raise RuleSyntaxError(furthest)
         self.at += 1
-        inner = self.joined()
+        inner = self.parse_boolean()
         self.skip()
         if not self.text.startswith(")", self.at):
-            raise RuleError(self.at)
+            raise RuleSyntaxError(self.at)
         self.at += 1
         return inner
 
 
-def _date(reader: _Reader) -> Part:
-    reader.keyword("date")
-    return Part("date", (reader.keyword("gt", "lt"), reader.word()))
+def _parse_date(reader: _RuleParser) -> RuleNode:
+    reader.take_keyword("date")
+    return RuleNode("date", (reader.take_keyword("gt", "lt"), reader.take_word()))
 
 
-def _range(reader: _Reader) -> Part:
-    reader.keyword("date")
-    reader.keyword("in_range")
+def _parse_range(reader: _RuleParser) -> RuleNode:
+    reader.take_keyword("date")
+    reader.take_keyword("in_range")
     start, first = reader.at, ""
     try:
-        first = reader.word()
+        first = reader.take_word()
         after = reader.at
-        reader.keyword("to")
+        reader.take_keyword("to")
         reader.at = after
-    except RuleError:
+    except RuleSyntaxError:
         reader.at, first = start, ""
-    reader.keyword("to")
+    reader.take_keyword("to")
     start = reader.at
-    if reader.optional("duration"):
+    if reader.accept_keyword("duration"):
         try:
-            return Part("range", (first, ""), pairs=_pairs(reader))
-        except RuleError:
+            return RuleNode("range", (first, ""), pairs=_parse_pairs(reader))
+        except RuleSyntaxError:
             reader.at = start
-    return Part("range", (first, reader.word()))
+    return RuleNode("range", (first, reader.take_word()))
 
 
-def _spec(reader: _Reader) -> Part:
-    reader.keyword("date-spec")
-    return Part("date-spec", pairs=_pairs(reader))
+def _parse_date_spec(reader: _RuleParser) -> RuleNode:
+    reader.take_keyword("date-spec")
+    return RuleNode("date-spec", pairs=_parse_pairs(reader))
 
 
-def _pairs(reader: _Reader) -> tuple[tuple[str, str], ...]:
+def _parse_pairs(reader: _RuleParser) -> tuple[tuple[str, str], ...]:
     found: list[tuple[str, str]] = []
     while True:
         reader.skip()
@@ -187,45 +187,45 @@ def _pairs(reader: _Reader) -> tuple[tuple[str, str], ...]:
         found.append((match[1], match[2]))
     if not found:
         reader.take(re.compile(r"[^=\s()]+"))
-        raise RuleError(reader.at)
+        raise RuleSyntaxError(reader.at)
     return tuple(found)
 
 
-def _defined(reader: _Reader) -> Part:
-    operator = reader.keyword("defined", "not_defined")
-    return Part("attribute", (operator, reader.word(), "", ""))
+def _parse_defined(reader: _RuleParser) -> RuleNode:
+    operator = reader.take_keyword("defined", "not_defined")
+    return RuleNode("attribute", (operator, reader.take_word(), "", ""))
 
 
-def _comparison(reader: _Reader) -> Part:
-    attribute = reader.word()
-    operator = reader.keyword(*_COMPARISONS)
-    type_ = reader.optional(*_TYPES)
-    return Part("attribute", (operator, attribute, type_, reader.word()))
+def _parse_comparison(reader: _RuleParser) -> RuleNode:
+    attribute = reader.take_word()
+    operator = reader.take_keyword(*_COMPARISONS)
+    type_ = reader.accept_keyword(*_TYPES)
+    return RuleNode("attribute", (operator, attribute, type_, reader.take_word()))
 
 
-def _resource(reader: _Reader) -> Part:
-    reader.keyword("resource")
+def _parse_resource(reader: _RuleParser) -> RuleNode:
+    reader.take_keyword("resource")
     match = reader.take(_AGENT)
-    return Part("resource", tuple(each or "" for each in match.groups()))
+    return RuleNode("resource", tuple(each or "" for each in match.groups()))
 
 
-def _operation(reader: _Reader) -> Part:
-    reader.keyword("op")
-    name, start = reader.word(), reader.at
-    if reader.optional("interval"):
+def _parse_operation(reader: _RuleParser) -> RuleNode:
+    reader.take_keyword("op")
+    name, start = reader.take_word(), reader.at
+    if reader.accept_keyword("interval"):
         try:
-            return Part("op", (name, reader.take_here(_INTERVAL)[1]))
-        except RuleError:
+            return RuleNode("op", (name, reader.take_here(_INTERVAL)[1]))
+        except RuleSyntaxError:
             reader.at = start
-    return Part("op", (name, ""))
+    return RuleNode("op", (name, ""))
 
 
-_READINGS: tuple[Callable[[_Reader], Part], ...] = (
-    _date,
-    _range,
-    _spec,
-    _defined,
-    _comparison,
-    _resource,
-    _operation,
+_READINGS: tuple[Callable[[_RuleParser], RuleNode], ...] = (
+    _parse_date,
+    _parse_range,
+    _parse_date_spec,
+    _parse_defined,
+    _parse_comparison,
+    _parse_resource,
+    _parse_operation,
 )

@@ -8,16 +8,16 @@ from collections import Counter
 from hasim.cib import Cib, Element
 from hasim.cib.duration import read_duration
 from hasim.tools.crmsh.properties import PROPERTIES
-from hasim.tools.pcs.arguments import assignments
-from hasim.tools.pcs.cib_edits import set_with
-from hasim.tools.pcs.command_registry import command, older_name
-from hasim.tools.pcs.error_messages import invalid_options, invalid_value
-from hasim.tools.pcs.errors import Failure, UsageFault
-from hasim.tools.pcs.ids import used_ids
-from hasim.tools.pcs.invocation import Run, quoted_list
+from hasim.tools.pcs.arguments import parse_assignments
+from hasim.tools.pcs.cib_edits import update_nvset
+from hasim.tools.pcs.command_registry import command, register_deprecated
+from hasim.tools.pcs.error_messages import format_invalid_options, format_invalid_value
+from hasim.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.tools.pcs.ids import collect_used_ids
+from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.pcs.settings.sbd import check_timeout
 
-__all__ = ["change_properties", "configured"]
+__all__ = ["change_properties", "get_configured_properties"]
 
 READ_ONLY = ("cluster-infrastructure", "cluster-name", "dc-version", "have-watchdog", "last-lrm-refresh")
 _CHOICES = {
@@ -33,12 +33,12 @@ _TIMES = ("s", "min")
 _TIME = re.compile(r"\d+(s|sec|m|min|h|hr)?$")
 
 
-def known_properties() -> list[str]:
+def list_known_properties() -> list[str]:
     """The names of all properties that can be set, sorted."""
     return sorted(set(PROPERTIES) - set(READ_ONLY))
 
 
-def _value_problem(name: str, value: str) -> str:
+def _find_value_error(name: str, value: str) -> str:
     """A description of the values that a property accepts, if this is none of them; empty if it is valid.
 
     Properties without a list of values are checked for the type of their default.
@@ -47,9 +47,9 @@ def _value_problem(name: str, value: str) -> str:
     if name in _TEXT:
         return ""
     if name in _CHOICES:
-        return "" if value in _CHOICES[name] else quoted_list(_CHOICES[name])
+        return "" if value in _CHOICES[name] else format_quoted_list(_CHOICES[name])
     if default in ("true", "false"):
-        return "" if value.lower() in _BOOLEAN else f"a pacemaker boolean value: {quoted_list(_BOOLEAN)}"
+        return "" if value.lower() in _BOOLEAN else f"a pacemaker boolean value: {format_quoted_list(_BOOLEAN)}"
     if default.endswith("%"):
         valid = value[:-1].isdigit() and value.endswith("%")
         return "" if valid else "a non-negative integer followed by '%' (e.g. 0%, 50%, 200%, ...)"
@@ -64,25 +64,25 @@ def _value_problem(name: str, value: str) -> str:
 
 
 @command("property set", "<name>=<value>...", options="--force -f")
-def set_properties(run: Run, words: list[str]) -> None:
+def set_properties(run: Invocation, words: list[str]) -> None:
     """Set cluster properties; an empty value takes one away."""
     if not words:
-        raise UsageFault
-    change_properties(run, assignments(words))
+        raise PcsUsageError
+    change_properties(run, parse_assignments(words))
 
 
 @command("property unset", "<name>...", options="--force -f")
-def unset_properties(run: Run, words: list[str]) -> None:
+def unset_properties(run: Invocation, words: list[str]) -> None:
     """Take cluster properties away."""
     if not words:
-        raise UsageFault
+        raise PcsUsageError
     doubled = [name for name, count in Counter(words).items() if count > 1]
     if doubled and not run.force:
-        raise UsageFault(f"duplicate argument{'s' * (len(doubled) > 1)}: {quoted_list(doubled)}")
+        raise PcsUsageError(f"duplicate argument{'s' * (len(doubled) > 1)}: {format_quoted_list(doubled)}")
     change_properties(run, dict.fromkeys(words, ""))
 
 
-def change_properties(run: Run, given: dict[str, str]) -> None:
+def change_properties(run: Invocation, given: dict[str, str]) -> None:
     """Set properties; an empty value deletes one. Errors end the run."""
     cib = run.cib
     present = cib.crm_config.first("cluster_property_set")
@@ -91,44 +91,44 @@ def change_properties(run: Run, given: dict[str, str]) -> None:
     _check_removed(run, [name for name, value in given.items() if not value], now, attributes.id)
     _check_names(run, given)
     for name, value in given.items():
-        problem = _value_problem(name, value) if value and name in known_properties() else ""
+        problem = _find_value_error(name, value) if value and name in list_known_properties() else ""
         if problem and name == "stonith-watchdog-timeout":
-            run.error(invalid_value(name, value, problem))
+            run.error(format_invalid_value(name, value, problem))
         elif problem:
-            run.unknown(invalid_value(name, value, problem))
+            run.report_unknown(format_invalid_value(name, value, problem))
     watchdog = given.get("stonith-watchdog-timeout")
     if watchdog is not None and (watchdog or "stonith-watchdog-timeout" in now):
         if not watchdog or read_duration(watchdog) is not None:
             check_timeout(run, watchdog)
-    run.check()
-    changed = set_with(attributes, given.items(), used_ids(cib))
+    run.raise_if_failed()
+    changed = update_nvset(attributes, given.items(), collect_used_ids(cib))
     if present is None:
         run.store(cib.with_section(cib.crm_config.with_child(changed)))
     else:
         run.store(cib.edit(present, changed))
 
 
-def _check_removed(run: Run, removed: list[str], now: list[str], set_id: str) -> None:
+def _check_removed(run: Invocation, removed: list[str], now: list[str], set_id: str) -> None:
     missing = [name for name in removed if name not in now]
     if missing:
         plural = len(missing) > 1
-        run.forceable(
-            f"Cannot remove propert{'ies' if plural else 'y'} {quoted_list(missing)}, "
+        run.error_unless_forced(
+            f"Cannot remove propert{'ies' if plural else 'y'} {format_quoted_list(missing)}, "
             f"{'they are' if plural else 'it is'} not present in property set '{set_id}'"
         )
 
 
-def _check_names(run: Run, given: dict[str, str]) -> None:
-    known = known_properties()
+def _check_names(run: Invocation, given: dict[str, str]) -> None:
+    known = list_known_properties()
     banned = [name for name in given if name in READ_ONLY]
     unknown = [name for name, value in given.items() if value and name not in known and name not in READ_ONLY]
     if unknown:
-        run.unknown(invalid_options(unknown, known, "cluster property"))
+        run.report_unknown(format_invalid_options(unknown, known, "cluster property"))
     if banned:
-        run.error(invalid_options(banned, known, "cluster property"))
+        run.error(format_invalid_options(banned, known, "cluster property"))
 
 
-def configured(cib: Cib) -> dict[str, str]:
+def get_configured_properties(cib: Cib) -> dict[str, str]:
     """The properties that are set, sorted by name."""
     found: dict[str, str] = {}
     for each in cib.crm_config.all("cluster_property_set"):
@@ -138,25 +138,25 @@ def configured(cib: Cib) -> dict[str, str]:
 
 
 @command("property config", "[<property> | --all | --defaults]", options="--defaults --all -f", default_of="property")
-def config(run: Run, words: list[str]) -> None:
+def show_config(run: Invocation, words: list[str]) -> None:
     """Show the properties that are set, one of them, all, or the default values."""
     if len(words) > 1:
-        raise UsageFault
+        raise PcsUsageError
     everything, defaults = "--all" in run.options, "--defaults" in run.options
     if everything and defaults:
-        raise Failure("you cannot specify both --all and --defaults")
+        raise PcsError("you cannot specify both --all and --defaults")
     if (everything or defaults) and words:
-        raise Failure("you cannot specify a property when using --all or --defaults")
+        raise PcsError("you cannot specify a property when using --all or --defaults")
     usual = {
         name: value or "" for name, value in PROPERTIES.items() if name not in ("dc-version", "cluster-infrastructure")
     }
     shown = usual if everything or defaults else {}
     if not defaults:
-        shown = {**shown, **configured(run.cib)}
+        shown = {**shown, **get_configured_properties(run.cib)}
     if words:
         shown = {name: value for name, value in shown.items() if name == words[0]}
         shown = shown or {name: value for name, value in usual.items() if name == words[0]}
     run.out("\n".join(["Cluster Properties:", *(f" {name}: {value}" for name, value in sorted(shown.items()))]))
 
 
-older_name("property list|show", "property config")
+register_deprecated("property list|show", "property config")

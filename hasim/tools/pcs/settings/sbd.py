@@ -6,18 +6,18 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from hasim.cib.duration import parse_duration
 from hasim.pacemaker.sbd.disk import MESSAGES
-from hasim.pacemaker.sbd.state import DEFAULT_WATCHDOG, PATH, configured, devices_in
-from hasim.tools.live_access import on_node as live
-from hasim.tools.pcs.cib_edits import set_with
+from hasim.pacemaker.sbd.state import DEFAULT_WATCHDOG, PATH, parse_devices, read_sysconfig
+from hasim.tools.live_access import require_node_context as live
+from hasim.tools.pcs.cib_edits import update_nvset
 from hasim.tools.pcs.cluster.config import push
-from hasim.tools.pcs.cluster.corosync_conf import with_section_options, with_two_node, without_empty
-from hasim.tools.pcs.cluster.corosync_reader import conf, corosync_nodes
-from hasim.tools.pcs.cluster.state import need_machine, on_node
+from hasim.tools.pcs.cluster.corosync_conf import remove_empty_sections, set_section_options, update_two_node
+from hasim.tools.pcs.cluster.corosync_reader import list_corosync_nodes, load_corosync_conf
+from hasim.tools.pcs.cluster.state import require_node, run_on_node
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.error_messages import invalid_value
-from hasim.tools.pcs.errors import Failure, UsageFault
-from hasim.tools.pcs.ids import used_ids
-from hasim.tools.pcs.invocation import FORCE, Run, quoted_list
+from hasim.tools.pcs.error_messages import format_invalid_value
+from hasim.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.tools.pcs.ids import collect_used_ids
+from hasim.tools.pcs.invocation import FORCE, Invocation, format_quoted_list
 
 WATCHDOG = "/dev/watchdog"
 OPTIONS = ("SBD_DELAY_START", "SBD_STARTMODE", "SBD_TIMEOUT_ACTION", "SBD_WATCHDOG_TIMEOUT")
@@ -34,19 +34,19 @@ PROPERTY = "stonith-watchdog-timeout"
 RESTART = "Cluster restart is required in order to apply these changes."
 
 
-def _cluster(run: Run) -> list[str]:
-    need_machine(run)
-    nodes = corosync_nodes(run)
+def _list_cluster_nodes(run: Invocation) -> list[str]:
+    require_node(run)
+    nodes = list_corosync_nodes(run)
     if not nodes:
-        raise Failure("No nodes found in corosync.conf")
+        raise PcsError("No nodes found in corosync.conf")
     return nodes
 
 
-def _reached(run: Run, nodes: Sequence[str]) -> list[str]:
+def _list_reachable(run: Invocation, nodes: Sequence[str]) -> list[str]:
     """The nodes that answer; a warning names each of the others, which are left out."""
     found = []
     for node in nodes:
-        code, text = on_node(run, node, "true")
+        code, text = run_on_node(run, node, "true")
         if code:
             run.warn(f"Unable to connect to {node} ({text.strip()})")
         else:
@@ -61,17 +61,17 @@ def _split(words: Sequence[str], repeated: Sequence[str]) -> tuple[dict[str, lis
     for word in words:
         name, mark, value = word.partition("=")
         if not mark:
-            raise Failure(f"missing value of '{word}' option")
+            raise PcsError(f"missing value of '{word}' option")
         if name in several:
             several[name].append(value)
         elif single.get(name, value) != value:
-            raise Failure(f"duplicate option '{name}' with different values '{single[name]}' and '{value}'")
+            raise PcsError(f"duplicate option '{name}' with different values '{single[name]}' and '{value}'")
         else:
             single[name] = value
     return several, single
 
 
-def _by_node(values: Sequence[str], nodes: Sequence[str]) -> dict[str, list[str]]:
+def _group_by_node(values: Sequence[str], nodes: Sequence[str]) -> dict[str, list[str]]:
     """The values for each node: those with ``@NODE``, else those without."""
     common = [value for value in values if "@" not in value]
     own: dict[str, list[str]] = {}
@@ -87,86 +87,86 @@ def _by_node(values: Sequence[str], nodes: Sequence[str]) -> dict[str, list[str]
     "[watchdog=<path>[@<node>]]... [device=<path>[@<node>]]... [<SBD option>=<value>]...",
     options="--request-timeout --force --skip-offline --no-watchdog-validation",
 )
-def enable(run: Run, words: list[str]) -> None:
+def enable(run: Invocation, words: list[str]) -> None:
     """Enable SBD on all nodes. The cluster has to be restarted for it."""
-    nodes = _cluster(run)
+    nodes = _list_cluster_nodes(run)
     several, options = _split(words, ("watchdog", "device"))
     options = {name.upper(): value for name, value in options.items()}
-    watchdogs = {node: own or [WATCHDOG] for node, own in _by_node(several["watchdog"], nodes).items()}
+    watchdogs = {node: own or [WATCHDOG] for node, own in _group_by_node(several["watchdog"], nodes).items()}
     if any(len(own) > 1 for own in watchdogs.values()):
-        raise Failure("Multiple watchdog definitions.")
-    devices = _by_node(several["device"], nodes) if several["device"] else {}
+        raise PcsError("Multiple watchdog definitions.")
+    devices = _group_by_node(several["device"], nodes) if several["device"] else {}
     for node in sorted(set(watchdogs) | set(devices)):
         if node not in nodes:
             run.error(f"Node '{node}' does not appear to exist in configuration")
     _check_devices(run, devices)
     _check_options(run, options)
-    run.check()
+    run.raise_if_failed()
     if "--no-watchdog-validation" in run.options:
         run.warn("Not validating the watchdog")
-    nodes = _reached(run, nodes)
-    run.say("Running SBD pre-enabling checks...")
+    nodes = _list_reachable(run, nodes)
+    run.err("Running SBD pre-enabling checks...")
     for node in nodes:
         _check_node(run, node, watchdogs[node][0], devices.get(node, []))
-    run.check()
+    run.raise_if_failed()
     if not devices:
-        _break_ties(run)
-    run.say("Distributing SBD config...")
+        _enable_auto_tie_breaker(run)
+    run.err("Distributing SBD config...")
     for node in nodes:
         _write(run, node, {**DEFAULTS, **options, "SBD_WATCHDOG_DEV": watchdogs[node][0]}, devices.get(node, []))
     _set_timeout(run, "")
     _switch(run, nodes, "enable", "Enabling", "enabled")
 
 
-def _check_devices(run: Run, devices: Mapping[str, Sequence[str]]) -> None:
+def _check_devices(run: Invocation, devices: Mapping[str, Sequence[str]]) -> None:
     for node, paths in devices.items():
         if not paths:
             run.error(f"No SBD device specified for node '{node}'")
         elif len(paths) > MOST_DEVICES:
             most = f"At most {MOST_DEVICES} SBD devices can be specified for a node"
-            run.error(f"{most}, {quoted_list(paths)} specified for node '{node}'")
+            run.error(f"{most}, {format_quoted_list(paths)} specified for node '{node}'")
         for path in paths:
             if not path.startswith("/"):
                 run.error(f"Device path '{path}' on node '{node}' is not absolute")
 
 
-def _check_options(run: Run, options: Mapping[str, str]) -> None:
+def _check_options(run: Invocation, options: Mapping[str, str]) -> None:
     strange = sorted(set(options) - set(OPTIONS))
     banned = [name for name in strange if name in ("SBD_WATCHDOG_DEV", "SBD_OPTS", "SBD_PACEMAKER", "SBD_DEVICE")]
     unknown = [name for name in strange if name not in banned]
-    allowed = f"allowed options are: {quoted_list(OPTIONS)}"
-    for names, tell in ((unknown, run.forceable), (banned, run.error)):
+    allowed = f"allowed options are: {format_quoted_list(OPTIONS)}"
+    for names, tell in ((unknown, run.error_unless_forced), (banned, run.error)):
         if names:
             what = "options" if len(names) > 1 else "option"
-            tell(f"invalid {what} {quoted_list(names)}, {allowed}")
+            tell(f"invalid {what} {format_quoted_list(names)}, {allowed}")
     timeout = options.get("SBD_WATCHDOG_TIMEOUT", "0")
     if not timeout.isdecimal():
-        run.error(invalid_value("SBD_WATCHDOG_TIMEOUT", timeout, "a non-negative integer"))
+        run.error(format_invalid_value("SBD_WATCHDOG_TIMEOUT", timeout, "a non-negative integer"))
 
 
-def _check_node(run: Run, node: str, watchdog: str, devices: Sequence[str]) -> None:
+def _check_node(run: Invocation, node: str, watchdog: str, devices: Sequence[str]) -> None:
     """Report an error if a node lacks sbd, its watchdog or a disk."""
-    problems = list(_lacking(run, node, watchdog, devices))
+    problems = list(_format_missing(run, node, watchdog, devices))
     for problem in problems:
         run.error(problem)
     if not problems:
-        run.say(f"{node}: SBD pre-enabling checks done")
+        run.err(f"{node}: SBD pre-enabling checks done")
 
 
-def _lacking(run: Run, node: str, watchdog: str, devices: Sequence[str]) -> Iterator[str]:
-    if on_node(run, node, "test", "-x", "/usr/sbin/sbd")[0]:
+def _format_missing(run: Invocation, node: str, watchdog: str, devices: Sequence[str]) -> Iterator[str]:
+    if run_on_node(run, node, "test", "-x", "/usr/sbin/sbd")[0]:
         yield f"{node}: Required cluster services not installed: 'sbd'"
-    if "--no-watchdog-validation" not in run.options and on_node(run, node, "test", "-c", watchdog)[0]:
+    if "--no-watchdog-validation" not in run.options and run_on_node(run, node, "test", "-c", watchdog)[0]:
         yield f"Watchdog '{watchdog}' does not exist on node '{node}'"
     for path in devices:
-        if on_node(run, node, "test", "-e", path)[0]:
+        if run_on_node(run, node, "test", "-e", path)[0]:
             yield f"{node}: device '{path}' not found"
 
 
-def _break_ties(run: Run) -> None:
+def _enable_auto_tie_breaker(run: Invocation) -> None:
     """Set auto_tie_breaker for an even number of nodes without a quorum device, which one half of them must survive."""
-    tree = conf(run)
-    if tree is None or len(corosync_nodes(run)) % 2:
+    tree = load_corosync_conf(run)
+    if tree is None or len(list_corosync_nodes(run)) % 2:
         return
     quorum = tree.all("quorum")
     if any(each.keys.get("auto_tie_breaker") == "1" or each.all("device") for each in quorum):
@@ -175,11 +175,11 @@ def _break_ties(run: Run) -> None:
         "auto_tie_breaker quorum option will be enabled to make SBD fencing effective. Cluster has to be offline to be "
         "able to make this change."
     )
-    changed = with_section_options(tree, "quorum", {"auto_tie_breaker": "1"})
-    push(run, without_empty(with_two_node(changed)), stopped=True)
+    changed = set_section_options(tree, "quorum", {"auto_tie_breaker": "1"})
+    push(run, remove_empty_sections(update_two_node(changed)), stopped=True)
 
 
-def _write(run: Run, node: str, settings: Mapping[str, str], devices: Sequence[str]) -> None:
+def _write(run: Invocation, node: str, settings: Mapping[str, str], devices: Sequence[str]) -> None:
     """Write /etc/sysconfig/sbd on a node."""
     lines = {**settings, "SBD_OPTS": f'"-n {node}"'}
     if devices:
@@ -187,85 +187,87 @@ def _write(run: Run, node: str, settings: Mapping[str, str], devices: Sequence[s
     text = "".join(f"{name}={value}\n" for name, value in sorted(lines.items()))
     run.context.files.write("/tmp/pcs-sbd", "# This file has been generated by pcs.\n" + text)
     if node == run.context.node:
-        code, said = run.program("cp", "/tmp/pcs-sbd", PATH)
+        code, said = run.run_program("cp", "/tmp/pcs-sbd", PATH)
     else:
-        code, said = run.program("scp", "/tmp/pcs-sbd", f"{node}:{PATH}")
+        code, said = run.run_program("scp", "/tmp/pcs-sbd", f"{node}:{PATH}")
     run.context.files.remove("/tmp/pcs-sbd")
     if code:
-        raise Failure(f"{node}: {said.strip()}")
-    run.say(f"{node}: SBD config saved")
+        raise PcsError(f"{node}: {said.strip()}")
+    run.err(f"{node}: SBD config saved")
 
 
-def _set_timeout(run: Run, value: str) -> None:
+def _set_timeout(run: Invocation, value: str) -> None:
     """Set or remove stonith-watchdog-timeout where the cluster runs."""
-    if run.program("crm_mon", "-1")[0]:
+    if run.run_program("crm_mon", "-1")[0]:
         return
     cib = run.cib
     present = cib.crm_config.first("cluster_property_set")
     if present is not None and (value or any(pair.get("name") == PROPERTY for pair in present.all("nvpair"))):
-        run.store(cib.edit(present, set_with(present, [(PROPERTY, value)], used_ids(cib))))
+        run.store(cib.edit(present, update_nvset(present, [(PROPERTY, value)], collect_used_ids(cib))))
 
 
-def _switch(run: Run, nodes: Sequence[str], verb: str, doing: str, done: str) -> None:
-    run.say(f"{doing} sbd...")
+def _switch(run: Invocation, nodes: Sequence[str], verb: str, doing: str, done: str) -> None:
+    run.err(f"{doing} sbd...")
     for node in nodes:
-        code, text = on_node(run, node, "systemctl", verb, "sbd")
+        code, text = run_on_node(run, node, "systemctl", verb, "sbd")
         if code:
             run.error(f"{node}: {text.strip()}")
         else:
-            run.say(f"{node}: sbd {done}")
-    run.check()
+            run.err(f"{node}: sbd {done}")
+    run.raise_if_failed()
     run.warn(RESTART)
 
 
 @command("stonith sbd disable", "", options="--request-timeout --skip-offline")
-def disable(run: Run, words: list[str]) -> None:
+def disable(run: Invocation, words: list[str]) -> None:
     """Disable SBD on all nodes. The cluster has to be restarted for it."""
     if words:
-        raise UsageFault
-    nodes = _reached(run, _cluster(run))
+        raise PcsUsageError
+    nodes = _list_reachable(run, _list_cluster_nodes(run))
     _set_timeout(run, "0")
     _switch(run, nodes, "disable", "Disabling", "disabled")
 
 
 @command("stonith sbd status", "[--full]", options="--full --request-timeout")
-def status(run: Run, words: list[str]) -> None:
+def show_status(run: Invocation, words: list[str]) -> None:
     """Show on which nodes SBD is installed, enabled and running, and the messages on this node's disks."""
     if words:
-        raise UsageFault
+        raise PcsUsageError
     lines = ["SBD STATUS", "<node name>: <installed> | <enabled> | <running>"]
-    for node in _cluster(run):
-        reached = on_node(run, node, "true")[0] == 0
+    for node in _list_cluster_nodes(run):
+        reached = run_on_node(run, node, "true")[0] == 0
         tests = (("test", "-x", "/usr/sbin/sbd"), *(("systemctl", verb, "sbd") for verb in ("is-enabled", "is-active")))
-        found = ["N/A" if not reached else " NO" if on_node(run, node, *words)[0] else "YES" for words in tests]
+        found = ["N/A" if not reached else " NO" if run_on_node(run, node, *words)[0] else "YES" for words in tests]
         lines.append(f"{node}: {' | '.join(found)}")
     run.out("\n".join(lines))
-    if run.program("systemctl", "is-enabled", "sbd")[0]:
+    if run.run_program("systemctl", "is-enabled", "sbd")[0]:
         return
-    for path in devices_in(_settings(run, run.context.node).get("SBD_DEVICE", "")):
+    for path in parse_devices(_read_settings(run, run.context.node).get("SBD_DEVICE", "")):
         _show_device(run, path)
 
 
-def _show_device(run: Run, path: str) -> None:
+def _show_device(run: Invocation, path: str) -> None:
     asked = [("Messages list on device", "list")] + [("SBD header on device", "dump")] * ("--full" in run.options)
     for title, verb in asked:
-        code, text = run.program("sbd", "-d", path, verb)
+        code, text = run.run_program("sbd", "-d", path, verb)
         run.out(f"\n{title} '{path}':\n{'<unknown>' if code else text}")
 
 
-def _settings(run: Run, node: str) -> dict[str, str]:
+def _read_settings(run: Invocation, node: str) -> dict[str, str]:
     """The variables in /etc/sysconfig/sbd of a node."""
-    return configured(live(run.context).stage.machines[node].files)
+    return read_sysconfig(live(run.context).stage.machines[node].files)
 
 
 @command("stonith sbd config", "", options="--request-timeout")
-def config(run: Run, words: list[str]) -> None:
+def show_config(run: Invocation, words: list[str]) -> None:
     """Show the settings of SBD."""
     if words:
-        raise UsageFault
-    found = {node: _settings(run, node) for node in _cluster(run) if on_node(run, node, "true")[0] == 0}
+        raise PcsUsageError
+    found = {
+        node: _read_settings(run, node) for node in _list_cluster_nodes(run) if run_on_node(run, node, "true")[0] == 0
+    }
     if not found:
-        raise Failure("No config obtained.")
+        raise PcsError("No config obtained.")
     apart = ("SBD_WATCHDOG_DEV", "SBD_OPTS", "SBD_PACEMAKER", "SBD_DEVICE")
     first = next(iter(found.values()))
     lines = [f"{name}={value}" for name, value in first.items() if name not in apart]
@@ -285,90 +287,94 @@ def config(run: Run, words: list[str]) -> None:
     "[msgwait-timeout=<seconds>]",
     options="--force",
 )
-def device_setup(run: Run, words: list[str]) -> None:
+def set_up_device(run: Invocation, words: list[str]) -> None:
     """Write the header and the slots of SBD to disks. It does not ask for confirmation here, so --force is required."""
-    need_machine(run)
+    require_node(run)
     several, options = _split(words, ("device",))
     devices = several["device"]
     if not devices:
-        raise UsageFault("No device defined")
+        raise PcsUsageError("No device defined")
     if not run.force:
-        raise Failure(f"All current content on device(s) {quoted_list(devices)} will be overwritten{FORCE}")
+        raise PcsError(f"All current content on device(s) {format_quoted_list(devices)} will be overwritten{FORCE}")
     strange = sorted(set(options) - set(TIMES))
     if strange:
         what = "options" if len(strange) > 1 else "option"
-        run.error(f"invalid {what} {quoted_list(strange)}, allowed options are: {quoted_list(TIMES)}")
+        run.error(f"invalid {what} {format_quoted_list(strange)}, allowed options are: {format_quoted_list(TIMES)}")
     for name in sorted(set(options) & set(TIMES)):
         if not options[name].isdecimal():
-            run.error(invalid_value(name, options[name], "a non-negative integer"))
-    run.check()
+            run.error(format_invalid_value(name, options[name], "a non-negative integer"))
+    run.raise_if_failed()
     plural = "s" if len(devices) > 1 else ""
-    run.say(f"Initializing device{plural} {quoted_list(devices)}...")
+    run.err(f"Initializing device{plural} {format_quoted_list(devices)}...")
     given = [word for name in sorted(options) for word in (TIMES[name], options[name])]
-    code, text = run.program("sbd", *(word for path in devices for word in ("-d", path)), *given, "create")
+    code, text = run.run_program("sbd", *(word for path in devices for word in ("-d", path)), *given, "create")
     if code:
-        raise Failure(f"Initialization of device{plural} {quoted_list(devices)} failed: {text.strip()}")
-    run.say(f"Device{plural} initialized successfully")
+        raise PcsError(f"Initialization of device{plural} {format_quoted_list(devices)} failed: {text.strip()}")
+    run.err(f"Device{plural} initialized successfully")
 
 
 @command("stonith sbd device message", "<device> <node> <message>")
-def device_message(run: Run, words: list[str]) -> None:
+def send_device_message(run: Invocation, words: list[str]) -> None:
     """Write a message to a node's slot on a disk."""
-    need_machine(run)
+    require_node(run)
     if len(words) != 3:
-        raise UsageFault
+        raise PcsUsageError
     device, node, message = words
     if message not in MESSAGES:
-        run.error(invalid_value("message", message, quoted_list(MESSAGES)))
-        run.check()
-    code, text = run.program("sbd", "-d", device, "message", node, message)
+        run.error(format_invalid_value("message", message, format_quoted_list(MESSAGES)))
+        run.raise_if_failed()
+    code, text = run.run_program("sbd", "-d", device, "message", node, message)
     if code:
-        raise Failure(f"Unable to set message '{message}' for node '{node}' on device '{device}': {text}")
+        raise PcsError(f"Unable to set message '{message}' for node '{node}' on device '{device}': {text}")
 
 
 @command("stonith sbd watchdog list", "")
-def watchdog_list(run: Run, words: list[str]) -> None:
+def list_watchdogs(run: Invocation, words: list[str]) -> None:
     """Show the watchdogs of this node."""
-    need_machine(run)
+    require_node(run)
     if words:
-        raise UsageFault
-    found = [line.split()[-1] for line in run.program("sbd", "query-watchdog")[1].splitlines() if line.startswith("[")]
+        raise PcsUsageError
+    found = [
+        line.split()[-1] for line in run.run_program("sbd", "query-watchdog")[1].splitlines() if line.startswith("[")
+    ]
     if found:
         run.out("\n".join(["Available watchdog(s):", *(f"  {path}" for path in sorted(found))]))
     else:
-        run.say("No available watchdog")
+        run.err("No available watchdog")
 
 
 @command("stonith sbd watchdog test", "[<watchdog>]", options="--force")
-def watchdog_test(run: Run, words: list[str]) -> None:
+def trigger_watchdog(run: Invocation, words: list[str]) -> None:
     """Have a watchdog reset this node. It does not ask for confirmation here, so --force is required."""
-    need_machine(run)
+    require_node(run)
     if len(words) > 1:
-        raise UsageFault
+        raise PcsUsageError
     if not run.force:
         danger = "This operation is expected to force-reboot this system without following any shutdown procedures"
-        raise Failure(danger + FORCE)
-    run.say("System will reset shortly")
-    _, text = run.program("sbd", *(("-w", words[0]) if words else ()), "test-watchdog")
-    raise Failure(f"Unable to initialize test of the watchdog: {text.strip()}")
+        raise PcsError(danger + FORCE)
+    run.err("System will reset shortly")
+    _, text = run.run_program("sbd", *(("-w", words[0]) if words else ()), "test-watchdog")
+    raise PcsError(f"Unable to initialize test of the watchdog: {text.strip()}")
 
 
-def check_timeout(run: Run, value: str) -> None:
+def check_timeout(run: Invocation, value: str) -> None:
     """Report an error if pcs does not set stonith-watchdog-timeout to this value, because sbd could not keep it."""
-    if run.elsewhere:
+    if run.is_tolerant:
         return
     seconds = parse_duration(value) // 1000
-    if run.on_file or run.program("systemctl", "is-enabled", "sbd")[0]:
+    if run.on_file or run.run_program("systemctl", "is-enabled", "sbd")[0]:
         if seconds:
             run.error(f"{PROPERTY} can only be unset or set to 0 while SBD is disabled")
         return
-    settings = _settings(run, run.context.node)
+    settings = _read_settings(run, run.context.node)
     own = settings.get("SBD_WATCHDOG_TIMEOUT", "")
     least = int(own) if own.isdecimal() else DEFAULT_WATCHDOG
-    if devices_in(settings.get("SBD_DEVICE", "")):
+    if parse_devices(settings.get("SBD_DEVICE", "")):
         if seconds:
-            run.forceable(f"{PROPERTY} can only be unset or set to 0 while SBD is enabled with devices")
+            run.error_unless_forced(f"{PROPERTY} can only be unset or set to 0 while SBD is enabled with devices")
     elif not seconds:
-        run.forceable(f"{PROPERTY} cannot be unset or set to 0 while SBD is enabled without devices")
+        run.error_unless_forced(f"{PROPERTY} cannot be unset or set to 0 while SBD is enabled without devices")
     elif seconds <= least:
-        run.forceable(f"The {PROPERTY} must be greater than SBD watchdog timeout '{least}', entered '{value}'")
+        run.error_unless_forced(
+            f"The {PROPERTY} must be greater than SBD watchdog timeout '{least}', entered '{value}'"
+        )

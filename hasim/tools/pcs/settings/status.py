@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from hasim.cib.connection import NotConnected
+from hasim.cib.connection import NotConnectedError
 from hasim.cib.values import parse_boolean
 from hasim.pacemaker.scheduler.model import Node
-from hasim.tools.pcs.cib_edits import value_of
-from hasim.tools.pcs.cluster.corosync_reader import cluster_name, corosync_nodes
+from hasim.tools.pcs.cib_edits import get_value
+from hasim.tools.pcs.cluster.corosync_reader import get_cluster_name, list_corosync_nodes
 from hasim.tools.pcs.command_registry import command
-from hasim.tools.pcs.errors import Failure, UsageFault
-from hasim.tools.pcs.invocation import Run, quoted_list
-from hasim.tools.working_set import working_set
+from hasim.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.tools.pcs.invocation import Invocation, format_quoted_list
+from hasim.tools.working_set import unpack_working_set
 
 _LOOK_AT_MOVES = (
     "Run 'pcs constraint location' or 'pcs resource clear <resource id>' to view or remove the constraints, "
@@ -22,111 +22,111 @@ _SERVICES = ("corosync", "pacemaker", "pcsd", "sbd")
 
 
 @command("status status", "[--full] [--hide-inactive]", options="--hide-inactive --full -f", default_of="status")
-def status(run: Run, words: list[str]) -> None:
+def show_full_status(run: Invocation, words: list[str]) -> None:
     """Show the state of the cluster, its resources and its services."""
     if words:
-        raise UsageFault
+        raise PcsUsageError
     if "-f" in run.options and "--corosync_conf" not in run.options:
-        raise Failure("When '-f' is specified, '--corosync_conf' must be specified as well")
+        raise PcsError("When '-f' is specified, '--corosync_conf' must be specified as well")
     full = "--full" in run.options
     options = ["--one-shot"] + ([] if "--hide-inactive" in run.options else ["--inactive"])
     if full:
         options += ["--show-detail", "--show-node-attributes", "--failcounts"]
-    code, text = run.program("crm_mon", *options)
+    code, text = run.run_program("crm_mon", *options)
     if code:
-        raise Failure(f"error running crm_mon, is pacemaker running?\n{_indented(text)}".rstrip())
-    lines = [f"Cluster name: {cluster_name(run)}"]
-    warnings = _warnings(run)
+        raise PcsError(f"error running crm_mon, is pacemaker running?\n{_indent(text)}".rstrip())
+    lines = [f"Cluster name: {get_cluster_name(run)}"]
+    warnings = _collect_warnings(run)
     lines += ["", "WARNINGS:", *warnings, ""] if warnings else []
     lines.append(text.strip("\n"))
     if full:
-        lines += ["", "Tickets:", *_tickets(run)]
+        lines += ["", "Tickets:", *_format_tickets(run)]
     if not run.on_file:
-        lines += ["", "PCSD Status:", *reachable(run, corosync_nodes(run))] if full else []
-        lines += ["", "Daemon Status:", *_services(run)]
+        lines += ["", "PCSD Status:", *check_pcsd(run, list_corosync_nodes(run))] if full else []
+        lines += ["", "Daemon Status:", *_format_services(run)]
     run.out("\n".join(lines))
 
 
-def _tickets(run: Run) -> list[str]:
-    code, text = run.program("crm_ticket", "--details")
+def _format_tickets(run: Invocation) -> list[str]:
+    code, text = run.run_program("crm_ticket", "--details")
     if code:
         return ["  WARNING: Unable to get information about tickets", *(f"    {line}" for line in text.splitlines())]
     return [f"  {line}" for line in text.strip().splitlines()]
 
 
-def _indented(text: str) -> str:
+def _indent(text: str) -> str:
     return "\n".join(f"  {line}" for line in text.strip().split("\n"))
 
 
-def _warnings(run: Run) -> list[str]:
+def _collect_warnings(run: Invocation) -> list[str]:
     """The warnings about the configuration that `pcs status` prints."""
     cib = run.cib
     devices = [each for each in cib.resources.walk() if each.get("class") == "stonith"]
-    enabled = parse_boolean(value_of(cib.crm_config, "cluster_property_set", "stonith-enabled") or "true")
+    enabled = parse_boolean(get_value(cib.crm_config, "cluster_property_set", "stonith-enabled") or "true")
     said: list[str] = []
-    protected = not run.on_file and run.program("systemctl", "is-active", "sbd")[0] == 0
+    protected = not run.on_file and run.run_program("systemctl", "is-active", "sbd")[0] == 0
     if enabled is not False and not devices and not protected:
         said.append("No stonith devices and stonith-enabled is not false")
-    with_action = [each.id for each in devices if value_of(each, "instance_attributes", "action")]
+    with_action = [each.id for each in devices if get_value(each, "instance_attributes", "action")]
     if with_action:
         instead = "'pcmk_off_action', 'pcmk_reboot_action'"
         said.append(
             f"Following stonith devices have the 'action' option set, it is recommended to set {instead} instead: "
-            + quoted_list(with_action)
+            + format_quoted_list(with_action)
         )
-    cycling = [each.id for each in devices if value_of(each, "instance_attributes", "method") == "cycle"]
+    cycling = [each.id for each in devices if get_value(each, "instance_attributes", "method") == "cycle"]
     if cycling:
         said.append(
             "Following stonith devices have the 'method' option set to 'cycle' which is potentially dangerous, please "
-            f"consider using 'onoff': {quoted_list(cycling)}"
+            f"consider using 'onoff': {format_quoted_list(cycling)}"
         )
     moved = {each.get("rsc") or "" for each in cib.constraints.all("rsc_location") if each.id.startswith("cli-")}
     if moved - {""}:
         said += [
             "Following resources have been moved and their move constraints are still in place: "
-            + quoted_list(moved - {""}),
+            + format_quoted_list(moved - {""}),
             _LOOK_AT_MOVES,
         ]
     return said
 
 
-def _services(run: Run) -> list[str]:
+def _format_services(run: Invocation) -> list[str]:
     """The state of this node's services; pcsd, which is not modelled, is shown as active and enabled."""
     lines = []
     for name in _SERVICES:
         if name == "pcsd":
             lines.append("  pcsd: active/enabled")
             continue
-        active = run.program("systemctl", "is-active", name)[0] == 0
-        enabled = run.program("systemctl", "is-enabled", name)[0] == 0
+        active = run.run_program("systemctl", "is-active", name)[0] == 0
+        enabled = run.run_program("systemctl", "is-enabled", name)[0] == 0
         if name == "sbd" and not active and not enabled:
             continue
         lines.append(f"  {name}: {'active' if active else 'inactive'}/{'enabled' if enabled else 'disabled'}")
     return lines
 
 
-def reachable(run: Run, nodes: Sequence[str]) -> list[str]:
+def check_pcsd(run: Invocation, nodes: Sequence[str]) -> list[str]:
     """For each node, whether its pcsd answers: here, whether the node can be reached by ssh."""
     lines = []
     for name in sorted(nodes):
-        there = name == run.context.node or run.program("ssh", name, "true")[0] == 0
+        there = name == run.context.node or run.run_program("ssh", name, "true")[0] == 0
         lines.append(f"  {name}: {'Online' if there else 'Offline'}")
     return lines
 
 
 @command("status cluster", "", options="-f")
-def status_cluster(run: Run, words: list[str]) -> None:
+def show_cluster(run: Invocation, words: list[str]) -> None:
     """Show the summary and the nodes."""
-    cluster_summary(run, words)
+    print_cluster_summary(run, words)
 
 
-def cluster_summary(run: Run, words: list[str]) -> None:
+def print_cluster_summary(run: Invocation, words: list[str]) -> None:
     """Print what `pcs status cluster` and `pcs cluster status` show."""
     if words:
-        raise UsageFault
-    code, text = run.program("crm_mon", "-1", "-r")
+        raise PcsUsageError
+    code, text = run.run_program("crm_mon", "-1", "-r")
     if code:
-        raise Failure("cluster is not currently running on this node")
+        raise PcsError("cluster is not currently running on this node")
     lines, gap = ["Cluster Status:"], False
     for line in text.rstrip("\n").split("\n"):
         if not line:
@@ -136,12 +136,12 @@ def cluster_summary(run: Run, words: list[str]) -> None:
             continue
         lines.append(f" {line}")
     run.out("\n".join(lines))
-    if not run.on_file and corosync_nodes(run):
-        run.out("\n".join(["", "PCSD Status:", *reachable(run, corosync_nodes(run))]))
+    if not run.on_file and list_corosync_nodes(run):
+        run.out("\n".join(["", "PCSD Status:", *check_pcsd(run, list_corosync_nodes(run))]))
 
 
 @command("status resources", "[<resource or tag id>] [node=<node>]", options="-f --hide-inactive")
-def status_resources(run: Run, words: list[str]) -> None:
+def show_resources(run: Invocation, words: list[str]) -> None:
     """Show where resources run."""
     from hasim.tools.pcs.resource.show import show_status
 
@@ -149,46 +149,46 @@ def status_resources(run: Run, words: list[str]) -> None:
 
 
 @command("status quorum", "")
-def status_quorum(run: Run, words: list[str]) -> None:
+def show_quorum(run: Invocation, words: list[str]) -> None:
     """Show votes and quorum."""
-    from hasim.tools.pcs.cluster.quorum import status as quorum_status
+    from hasim.tools.pcs.cluster.quorum import show_status as quorum_status
 
     quorum_status(run, words)
 
 
 @command("status corosync", "")
-def status_corosync(run: Run, words: list[str]) -> None:
+def show_corosync(run: Invocation, words: list[str]) -> None:
     """Show the members that Corosync sees."""
     if words:
-        raise UsageFault
-    code, text = run.program("corosync-quorumtool", "-l")
+        raise PcsUsageError
+    code, text = run.run_program("corosync-quorumtool", "-l")
     if code:
-        raise Failure("corosync not running")
+        raise PcsError("corosync not running")
     run.out(text.rstrip())
 
 
 @command("status xml", "", options="-f")
-def status_xml(run: Run, words: list[str]) -> None:
+def show_xml(run: Invocation, words: list[str]) -> None:
     """Show the state of the cluster as XML."""
     if words:
-        raise UsageFault
-    code, text = run.program("crm_mon", "--one-shot", "--inactive", "--output-as", "xml")
+        raise PcsUsageError
+    code, text = run.run_program("crm_mon", "--one-shot", "--inactive", "--output-as", "xml")
     if code:
-        raise Failure(text.rstrip())
+        raise PcsError(text.rstrip())
     run.out(text.strip().replace('request="crm_mon', 'request="/usr/sbin/crm_mon'))
 
 
 @command("status nodes", "[corosync | both | config]", options="-f --corosync_conf")
-def status_nodes(run: Run, words: list[str]) -> None:
+def show_nodes(run: Invocation, words: list[str]) -> None:
     """Show the state of the nodes, as Pacemaker or Corosync sees it."""
     kind = words[0] if words else ""
     if len(words) > 1:
-        raise UsageFault
+        raise PcsUsageError
     if kind == "config":
         return show_configured_nodes(run)
     if kind in ("corosync", "both"):
-        names = corosync_nodes(run)
-        online = [name for name in names if name in _members(run)]
+        names = list_corosync_nodes(run)
+        online = [name for name in names if name in _list_members(run)]
         run.out(
             "\n".join(
                 [
@@ -200,32 +200,32 @@ def status_nodes(run: Run, words: list[str]) -> None:
         )
         if kind == "corosync":
             return None
-    return _pacemaker_nodes(run)
+    return _show_pacemaker_nodes(run)
 
 
-def show_configured_nodes(run: Run) -> None:
+def show_configured_nodes(run: Invocation) -> None:
     """Print the nodes in Corosync's configuration file and in the CIB."""
-    corosync = corosync_nodes(run)
+    corosync = list_corosync_nodes(run)
     names = sorted(each.get("uname") or "" for each in run.cib.nodes.all("node") if each.get("type") != "remote")
     lines = ["Corosync Nodes:", *([" " + " ".join(corosync)] if corosync else [])]
     run.out("\n".join([*lines, "Pacemaker Nodes:", *([" " + " ".join(names)] if names else [])]))
 
 
-def _members(run: Run) -> set[str]:
+def _list_members(run: Invocation) -> set[str]:
     try:
         return {each.name for each in run.context.cluster.members() if each.state == "member"}
-    except NotConnected:
+    except NotConnectedError:
         return set()
 
 
-def _pacemaker_nodes(run: Run) -> None:
-    cluster = working_set(run.cib, int(run.context.now), run.dialect)
+def _show_pacemaker_nodes(run: Invocation) -> None:
+    cluster = unpack_working_set(run.cib, int(run.context.now), run.dialect)
     busy = {node.name for each in cluster.resources for leaf in each.leaves() for node in leaf.current_nodes}
     lines: list[str] = []
     for title, remote in (("Pacemaker Nodes:", False), ("Pacemaker Remote Nodes:", True)):
         groups: dict[str, list[str]] = {name: [] for name in _GROUPS}
         for node in cluster.nodes:
-            for name in _groups(node, busy) if node.is_remote == remote else ():
+            for name in _list_node_headings(node, busy) if node.is_remote == remote else ():
                 groups[name].append(node.name)
         lines += [title, *(" ".join([f" {name}:", *names]) for name, names in groups.items())]
     run.out("\n".join(lines))
@@ -234,7 +234,7 @@ def _pacemaker_nodes(run: Run) -> None:
 _GROUPS = ("Online", "Standby", "Standby with resource(s) running", "Maintenance", "Offline")
 
 
-def _groups(node: Node, busy: set[str]) -> list[str]:
+def _list_node_headings(node: Node, busy: set[str]) -> list[str]:
     """The headings under which `pcs status nodes` lists a node."""
     if not node.online:
         return ["Offline"]
@@ -245,10 +245,10 @@ def _groups(node: Node, busy: set[str]) -> list[str]:
 
 
 @command("status wait", "[<seconds>]")
-def status_wait(run: Run, words: list[str]) -> None:
+def wait_until_settled(run: Invocation, words: list[str]) -> None:
     """Wait until nothing is under way."""
     if len(words) > 1:
-        raise UsageFault
-    code, text = run.program("crm_resource", "--wait", *([f"--timeout={words[0]}"] if words else []))
+        raise PcsUsageError
+    code, text = run.run_program("crm_resource", "--wait", *([f"--timeout={words[0]}"] if words else []))
     if code:
-        raise Failure(f"waiting timeout\n\n{text}".rstrip() if code == 124 else text.rstrip())
+        raise PcsError(f"waiting timeout\n\n{text}".rstrip() if code == 124 else text.rstrip())

@@ -3,22 +3,22 @@
 from __future__ import annotations
 
 from hasim.cib import Unsupported
-from hasim.tools.crmsh.agents import agent_names
-from hasim.tools.pcs.arguments import assignments, groups, operations
-from hasim.tools.pcs.command_registry import command, refused
-from hasim.tools.pcs.config_text import indented
-from hasim.tools.pcs.errors import Failure, UsageFault
-from hasim.tools.pcs.invocation import FORCE, Run
-from hasim.tools.pcs.resource.agent_metadata import AgentName, known, missing
-from hasim.tools.pcs.resource.create import stopped
+from hasim.tools.crmsh.agents import list_agent_names
+from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments, parse_operations
+from hasim.tools.pcs.command_registry import command, register_unsupported
+from hasim.tools.pcs.config_text import indent_lines
+from hasim.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.tools.pcs.invocation import FORCE, Invocation
+from hasim.tools.pcs.resource.agent_metadata import AgentName, format_missing_agent, resolve_agent
+from hasim.tools.pcs.resource.create import mark_stopped
 from hasim.tools.pcs.resource.delete import delete_resource
 from hasim.tools.pcs.resource.disable import disable
 from hasim.tools.pcs.resource.primitive import make_primitive
 from hasim.tools.pcs.resource.show import show_config, show_status
-from hasim.tools.pcs.resource.state import cleanup, enable, failcount, refresh
+from hasim.tools.pcs.resource.state import cleanup, enable, refresh, show_failcounts
 from hasim.tools.pcs.resource.update import add_op, delete_op, set_meta, update_resource
 from hasim.tools.pcs.resource.wait import wait_for
-from hasim.tools.pcs.settings.stonith_level import level_lines
+from hasim.tools.pcs.settings.stonith_level import format_levels
 from hasim.tools.pcs.stonith_deprecation import warn_about_resource
 
 _KEYWORDS = ("op", "meta", "clone", "promotable", "bundle")
@@ -29,83 +29,83 @@ _KEYWORDS = ("op", "meta", "clone", "promotable", "bundle")
     "<stonith id> <type> [<parameter>=<value>]... [op <action> <option>=<value>...]... [meta <name>=<value>...]",
     options="--before --after --group --force --disabled --no-default-ops --agent-validation --wait -f",
 )
-def create(run: Run, words: list[str]) -> None:
+def create(run: Invocation, words: list[str]) -> None:
     """Create a fence device."""
     if "--group" in run.options:
         raise Unsupported("pcs stonith create --group")
     if len(words) < 2:
-        raise UsageFault
+        raise PcsUsageError
     id, type_ = words[:2]
-    found = groups(words[2:], _KEYWORDS)
+    found = group_by_keyword(words[2:], _KEYWORDS)
     flat = {keyword: [word for each in lists for word in each] for keyword, lists in found.items()}
-    meta, parameters = assignments(flat.get("meta", [])), assignments(flat.get("", []))
-    described = operations(found.get("op", []))
+    meta, parameters = parse_assignments(flat.get("meta", [])), parse_assignments(flat.get("", []))
+    described = parse_operations(found.get("op", []))
     if ":" in type_:
         run.error(
             f"Invalid stonith agent name '{type_}'. Agent name cannot contain the ':' character, do not use the "
             "'stonith:' prefix. List of agents can be obtained by using command 'pcs stonith list'."
         )
-        run.check()
-    agent = known(AgentName("stonith", "", type_))
+        run.raise_if_failed()
+    agent = resolve_agent(AgentName("stonith", "", type_))
     if agent.agent is None:
-        run.unknown(missing(agent.name))
-        run.check()
+        run.report_unknown(format_missing_agent(agent.name))
+        run.raise_if_failed()
     defaults = "--no-default-ops" not in run.options
     primitive = make_primitive(run, id, agent, parameters, described, meta, default_operations=defaults, kind="stonith")
     cib = run.cib
     if "--disabled" in run.options:
-        primitive = stopped(cib, primitive)
+        primitive = mark_stopped(cib, primitive)
     run.store(cib.with_section(cib.resources.with_child(primitive)))
     wait_for(run, id, running="--disabled" not in run.options)
 
 
 @command("stonith update", "<stonith id> [<parameter>=<value>]...", options="-f --wait --force --agent-validation")
-def update(run: Run, words: list[str]) -> None:
+def update(run: Invocation, words: list[str]) -> None:
     """Change a fence device; an empty value takes a parameter away."""
     if not words:
-        raise UsageFault
+        raise PcsUsageError
     warn_about_resource(run, [words[0]], "pcs resource update")
     update_resource(run, words)
 
 
 @command("stonith meta", "<stonith id> <name>=<value>...", options="-f --force --wait")
-def meta(run: Run, words: list[str]) -> None:
+def update_meta(run: Invocation, words: list[str]) -> None:
     """Set meta-attributes of a fence device."""
     if not words:
-        raise UsageFault
+        raise PcsUsageError
     warn_about_resource(run, [words[0]], "pcs resource meta")
     set_meta(run, words)
 
 
 @command("stonith delete|remove", "<stonith id>", options="-f --force")
-def delete(run: Run, words: list[str]) -> None:
+def delete(run: Invocation, words: list[str]) -> None:
     """Delete a fence device."""
     if len(words) != 1:
-        raise UsageFault
+        raise PcsUsageError
     warn_about_resource(run, words, "pcs resource delete")
     delete_resource(run, words[0])
 
 
 @command("stonith op add", "<stonith id> <action> [<option>=<value>]...", options="-f --force")
-def op_add(run: Run, words: list[str]) -> None:
+def add_device_op(run: Invocation, words: list[str]) -> None:
     """Add an operation to a fence device."""
     if not words:
-        raise UsageFault
+        raise PcsUsageError
     warn_about_resource(run, [words[0]], "pcs resource op add")
     add_op(run, words)
 
 
 @command("stonith op delete|remove", "<stonith id> <action> [<option>=<value>]... | <operation id>", options="-f")
-def op_delete(run: Run, words: list[str]) -> None:
+def delete_device_op(run: Invocation, words: list[str]) -> None:
     """Remove an operation of a fence device."""
     if not words:
-        raise UsageFault
+        raise PcsUsageError
     warn_about_resource(run, [words[0]], "pcs resource op delete")
     delete_op(run, words)
 
 
 @command("stonith config", "[<stonith id>...]", options="-f --output-format")
-def config(run: Run, words: list[str]) -> None:
+def show_device_config(run: Invocation, words: list[str]) -> None:
     """Show how fence devices are configured."""
     as_text = run.options.get("--output-format", "text") == "text"
     if not as_text:
@@ -116,28 +116,28 @@ def config(run: Run, words: list[str]) -> None:
 
 
 @command("stonith status", "[<stonith id>] [node=<node>]", options="-f --hide-inactive", default_of="stonith")
-def status(run: Run, words: list[str]) -> None:
+def show_device_status(run: Invocation, words: list[str]) -> None:
     """Show where fence devices run."""
     show_status(run, words, stonith=True)
     if not words:
         _show_levels(run)
 
 
-def _show_levels(run: Run) -> None:
-    levels = level_lines(run.cib)
+def _show_levels(run: Invocation) -> None:
+    levels = format_levels(run.cib)
     if levels:
-        run.out("\n".join(["", "Fencing Levels:", *indented(levels, 1)]))
+        run.out("\n".join(["", "Fencing Levels:", *indent_lines(levels, 1)]))
 
 
 @command("stonith enable", "<stonith id>...", options="--wait -f")
-def enable_devices(run: Run, words: list[str]) -> None:
+def enable_devices(run: Invocation, words: list[str]) -> None:
     """Let fence devices be started again."""
     warn_about_resource(run, words, "pcs resource enable")
     enable(run, words)
 
 
 @command("stonith disable", "<stonith id>...", options="--wait -f")
-def disable_devices(run: Run, words: list[str]) -> None:
+def disable_devices(run: Invocation, words: list[str]) -> None:
     """Stop fence devices, so that their nodes cannot be fenced by them."""
     warn_about_resource(run, words, "pcs resource disable")
     disable(run, words)
@@ -146,67 +146,67 @@ def disable_devices(run: Run, words: list[str]) -> None:
 command("stonith cleanup", "[<stonith id>] [node=<node>]", options="--strict")(cleanup)
 command("stonith refresh", "[<stonith id>] [node=<node>]", options="--force --full --strict")(refresh)
 command("stonith failcount show", "[<stonith id>] [node=<node>]", options="--full -f", default_of="stonith failcount")(
-    failcount
+    show_failcounts
 )
 
 
 @command("stonith list", "[<text in the name>]", options="--nodesc")
-def list_agents(run: Run, words: list[str]) -> None:
+def list_agents(run: Invocation, words: list[str]) -> None:
     """List fence agents. Their descriptions are not modelled, only their names are shown."""
     if len(words) > 1:
-        raise UsageFault
-    names = [name.removeprefix("stonith:") for name in agent_names() if name.startswith("stonith:")]
+        raise PcsUsageError
+    names = [name.removeprefix("stonith:") for name in list_agent_names() if name.startswith("stonith:")]
     chosen = [name for name in names if not words or words[0].lower() in name.lower()]
     if not chosen:
-        raise Failure("No stonith agents matching the filter.")
+        raise PcsError("No stonith agents matching the filter.")
     run.out("\n".join(chosen))
 
 
 @command("stonith fence", "<node>", options="--off")
-def fence(run: Run, words: list[str]) -> None:
+def fence(run: Invocation, words: list[str]) -> None:
     """Have a node fenced: restarted, or with --off switched off."""
     if len(words) != 1:
-        raise Failure("must specify one (and only one) node to fence")
+        raise PcsError("must specify one (and only one) node to fence")
     action = "-F" if "--off" in run.options else "-B"
-    code, text = run.program("stonith_admin", action, words[0])
+    code, text = run.run_program("stonith_admin", action, words[0])
     if code:
-        raise Failure(f"unable to fence '{words[0]}'\n{text}")
-    run.say(f"Node: {words[0]} fenced")
+        raise PcsError(f"unable to fence '{words[0]}'\n{text}")
+    run.err(f"Node: {words[0]} fenced")
 
 
 @command("stonith confirm", "<node>", options="--force")
-def confirm(run: Run, words: list[str]) -> None:
+def confirm(run: Invocation, words: list[str]) -> None:
     """Tell the cluster that a node is certainly off. It does not ask for confirmation here, so --force is required."""
     if len(words) != 1:
-        raise Failure("must specify one (and only one) node to confirm fenced")
+        raise PcsError("must specify one (and only one) node to confirm fenced")
     danger = (
         f"If node '{words[0]}' is not powered off or it does have access to shared resources, data corruption and/or "
         "cluster failure may occur"
     )
     if not run.force:
-        raise Failure(danger + FORCE)
+        raise PcsError(danger + FORCE)
     run.warn(danger)
-    code, text = run.program("stonith_admin", "-C", words[0])
+    code, text = run.run_program("stonith_admin", "-C", words[0])
     if code:
-        raise Failure(f"unable to confirm fencing of node '{words[0]}'\n{text}")
+        raise PcsError(f"unable to confirm fencing of node '{words[0]}'\n{text}")
     run.out(f"Node: {words[0]} confirmed fenced")
 
 
 @command("stonith history", "[show [<node>]] | cleanup [<node>] | update", options="", default_of=None)
-def history(run: Run, words: list[str]) -> None:
+def manage_history(run: Invocation, words: list[str]) -> None:
     """Show who was fenced, or forget it."""
     verb = words[0] if words else "show"
     node = words[1] if len(words) > 1 else "*"
     if verb not in ("show", "cleanup", "update") or len(words) > 2:
-        raise UsageFault
+        raise PcsUsageError
     options = ["--history", node, "--verbose"] if verb == "show" else ["--history", node, "--cleanup"]
     if verb == "update":
         options = ["--history", "*", "--broadcast"]
-    code, text = run.program("stonith_admin", *options)
+    code, text = run.run_program("stonith_admin", *options)
     if code:
-        raise Failure(text.strip() or "unable to read the fencing history")
+        raise PcsError(text.strip() or "unable to read the fencing history")
     run.out(text.rstrip("\n"))
 
 
-refused("stonith describe", "show what a fence agent says of itself", "--full")
-refused("stonith update-scsi-devices", "change the devices of a fence device without a restart")
+register_unsupported("stonith describe", "show what a fence agent says of itself", "--full")
+register_unsupported("stonith update-scsi-devices", "change the devices of a fence device without a restart")

@@ -3,78 +3,78 @@
 from __future__ import annotations
 
 from hasim.cib import Cib, Element
-from hasim.tools.pcs.arguments import groups
-from hasim.tools.pcs.command_registry import command, older_name
-from hasim.tools.pcs.config_text import indented
-from hasim.tools.pcs.element_types import not_found
-from hasim.tools.pcs.errors import UsageFault
-from hasim.tools.pcs.ids import id_problem, used_ids
-from hasim.tools.pcs.invocation import Run, quoted_list
-from hasim.tools.pcs.lookup import RESOURCE_TAGS, any_resource
+from hasim.tools.pcs.arguments import group_by_keyword
+from hasim.tools.pcs.command_registry import command, register_deprecated
+from hasim.tools.pcs.config_text import indent_lines
+from hasim.tools.pcs.element_types import format_not_found
+from hasim.tools.pcs.errors import PcsUsageError
+from hasim.tools.pcs.ids import collect_used_ids, find_id_error
+from hasim.tools.pcs.invocation import Invocation, format_quoted_list
+from hasim.tools.pcs.lookup import RESOURCE_TAGS, find_any_resource
 
-__all__ = ["tag_lines"]
+__all__ = ["format_tags"]
 
 
-def _tags(cib: Cib) -> list[Element]:
+def _list_tags(cib: Cib) -> list[Element]:
     return cib.section("tags").all("tag")
 
 
-def tag_lines(tags: list[Element]) -> list[str]:
+def format_tags(tags: list[Element]) -> list[str]:
     """The tags and the ids in them, as lines."""
-    return [line for tag in tags for line in [tag.id, *indented(each.id for each in tag.children)]]
+    return [line for tag in tags for line in [tag.id, *indent_lines(each.id for each in tag.children)]]
 
 
 @command("tag create", "<tag id> <resource id>...", options="-f")
-def create(run: Run, words: list[str]) -> None:
+def create(run: Invocation, words: list[str]) -> None:
     """Create a tag, a common name for several resources."""
     if len(words) < 2:
-        raise UsageFault
+        raise PcsUsageError
     id, members, cib = words[0], words[1:], run.cib
-    problem = id_problem(id)
+    problem = find_id_error(id)
     if problem:
         run.error(problem)
-    elif id in used_ids(cib):
+    elif id in collect_used_ids(cib):
         run.error(f"'{id}' already exists")
     if id in members:
         run.error("Tag cannot contain itself")
     _check_members(run, cib, members)
-    _check_doubled(run, members, "add")
-    run.check()
+    _check_duplicates(run, members, "add")
+    run.raise_if_failed()
     tag = Element("tag", {"id": id}, tuple(Element("obj_ref", {"id": each}) for each in members))
     run.store(cib.with_section(cib.section("tags").with_child(tag)))
 
 
-def _check_members(run: Run, cib: Cib, members: list[str]) -> None:
+def _check_members(run: Invocation, cib: Cib, members: list[str]) -> None:
     for each in members:
-        if any_resource(cib, each) is None:
-            run.error(not_found(cib, each, RESOURCE_TAGS))
+        if find_any_resource(cib, each) is None:
+            run.error(format_not_found(cib, each, RESOURCE_TAGS))
 
 
-def _check_doubled(run: Run, members: list[str], verb: str) -> None:
+def _check_duplicates(run: Invocation, members: list[str], verb: str) -> None:
     doubled = {each for each in members if members.count(each) > 1}
     if doubled:
-        run.error(f"Ids to {verb} must be unique, duplicate ids: {quoted_list(doubled)}")
+        run.error(f"Ids to {verb} must be unique, duplicate ids: {format_quoted_list(doubled)}")
 
 
 @command("tag config", "[<tag id>...]", options="-f", default_of="tag")
-def config(run: Run, words: list[str]) -> None:
+def show_config(run: Invocation, words: list[str]) -> None:
     """Show tags."""
-    tags = _tags(run.cib)
+    tags = _list_tags(run.cib)
     if words:
         for each in words:
             if not any(tag.id == each for tag in tags):
-                run.error(not_found(run.cib, each, ("tag",)))
-        run.check()
+                run.error(format_not_found(run.cib, each, ("tag",)))
+        run.raise_if_failed()
         tags = [tag for word in dict.fromkeys(words) for tag in tags if tag.id == word]
     if not tags:
-        return run.say(" No tags defined")
-    return run.out("\n".join(tag_lines(tags)))
+        return run.err(" No tags defined")
+    return run.out("\n".join(format_tags(tags)))
 
 
-older_name("tag list", "tag config")
+register_deprecated("tag list", "tag config")
 
 
-def _is_about(constraint: Element, id: str) -> bool:
+def _refers_to(constraint: Element, id: str) -> bool:
     """Whether a constraint refers to this id."""
     sets = constraint.all("resource_set")
     if sets:
@@ -83,70 +83,70 @@ def _is_about(constraint: Element, id: str) -> bool:
 
 
 @command("tag delete|remove", "<tag id>...", options="-f")
-def delete(run: Run, words: list[str]) -> None:
+def delete(run: Invocation, words: list[str]) -> None:
     """Delete tags; the resources in them stay."""
     if not words:
-        raise UsageFault
+        raise PcsUsageError
     cib = run.cib
     for id in words:
-        found = next((tag for tag in _tags(cib) if tag.id == id), None)
+        found = next((tag for tag in _list_tags(cib) if tag.id == id), None)
         if found is None:
-            run.error(not_found(cib, id, ("tag",)))
+            run.error(format_not_found(cib, id, ("tag",)))
             continue
-        about = [each.id for each in cib.constraints.children if _is_about(each, id)]
+        about = [each.id for each in cib.constraints.children if _refers_to(each, id)]
         if about:
             plural = "s" if len(about) > 1 else ""
             run.error(
-                f"Tag '{id}' cannot be removed because it is referenced in constraint{plural} {quoted_list(about)}"
+                f"Tag '{id}' cannot be removed because it is referenced in constraint{plural} {format_quoted_list(about)}"
             )
         cib = cib.edit(found, None)
-    run.check()
+    run.raise_if_failed()
     run.store(cib)
 
 
 @command("tag update", "<tag id> [add <id>...] [remove <id>...]", options="-f --after --before")
-def update(run: Run, words: list[str]) -> None:
+def update(run: Invocation, words: list[str]) -> None:
     """Add resources to a tag, or remove them from it; --before and --after say where in the tag new ones go."""
     if not words:
-        raise UsageFault
-    found = groups(words[1:], ("add", "remove"), repeat=False)
+        raise PcsUsageError
+    found = group_by_keyword(words[1:], ("add", "remove"), repeat=False)
     if "" in found:
-        raise UsageFault
+        raise PcsUsageError
     if not found or not all(lists[0] for lists in found.values()):
-        raise UsageFault(hint="Specify at least one id for 'add' or 'remove' arguments.")
+        raise PcsUsageError(hint="Specify at least one id for 'add' or 'remove' arguments.")
     if "--after" in run.options and "--before" in run.options:
-        raise UsageFault("Cannot specify both --before and --after")
+        raise PcsUsageError("Cannot specify both --before and --after")
     new, gone = found.get("add", [[]])[0], found.get("remove", [[]])[0]
     neighbour = run.options.get("--after", run.options.get("--before"))
     cib, id = run.cib, words[0]
-    tag = next((each for each in _tags(cib) if each.id == id), None)
+    tag = next((each for each in _list_tags(cib) if each.id == id), None)
     if tag is None:
-        run.error(not_found(cib, id, ("tag",)))
+        run.error(format_not_found(cib, id, ("tag",)))
     if neighbour is not None and not new:
         run.error(f"Cannot specify adjacent id '{neighbour}' without ids to add")
     if set(new) & set(gone):
-        run.error(f"Ids cannot be added and removed at the same time: {quoted_list(set(new) & set(gone))}")
-    _check_doubled(run, new, "add")
+        run.error(f"Ids cannot be added and removed at the same time: {format_quoted_list(set(new) & set(gone))}")
+    _check_duplicates(run, new, "add")
     _check_members(run, cib, list(dict.fromkeys(new)))
     if tag is not None:
         _check_change(run, tag, new, gone, neighbour)
-    run.check()
+    run.raise_if_failed()
     assert tag is not None
-    children = _changed(tag, list(dict.fromkeys(new)), gone, neighbour, "--before" in run.options)
+    children = _apply_change(tag, list(dict.fromkeys(new)), gone, neighbour, "--before" in run.options)
     run.store(cib.edit(tag, tag.with_children(children) if children else None))
 
 
-def _check_change(run: Run, tag: Element, new: list[str], gone: list[str], neighbour: str | None) -> None:
+def _check_change(run: Invocation, tag: Element, new: list[str], gone: list[str], neighbour: str | None) -> None:
     now = {each.id for each in tag.children}
     again = set(new) & now
     if again and neighbour is None:
         plural = "s" if len(again) > 1 else ""
-        run.error(f"Cannot add reference id{plural} already in the tag '{tag.id}': {quoted_list(again)}")
-    _check_doubled(run, gone, "remove")
+        run.error(f"Cannot add reference id{plural} already in the tag '{tag.id}': {format_quoted_list(again)}")
+    _check_duplicates(run, gone, "remove")
     missing = set(gone) - now
     if missing:
         plural = "s" if len(missing) > 1 else ""
-        run.error(f"Tag '{tag.id}' does not contain id{plural}: {quoted_list(missing)}")
+        run.error(f"Tag '{tag.id}' does not contain id{plural}: {format_quoted_list(missing)}")
     elif gone and not new and len(set(gone)) == len(gone) and set(gone) == now:
         run.error(
             f"There would be no references left in the tag '{tag.id}', please remove the whole tag using the 'pcs tag "
@@ -166,7 +166,7 @@ def _check_change(run: Run, tag: Element, new: list[str], gone: list[str], neigh
         run.error(f"Cannot remove id '{neighbour}' next to which ids are being added")
 
 
-def _changed(tag: Element, new: list[str], gone: list[str], neighbour: str | None, before: bool) -> list[Element]:
+def _apply_change(tag: Element, new: list[str], gone: list[str], neighbour: str | None, before: bool) -> list[Element]:
     kept = [each for each in tag.children if each.id not in new]
     at = len(kept)
     if neighbour is not None:

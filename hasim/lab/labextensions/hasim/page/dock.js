@@ -18,7 +18,7 @@ const WORDS = {
 // Run when a kernel starts: `%%on` works before the first cell, and modules load while the learner reads.
 const PREPARE = `
 try:
-    from hasim.lab.magics.shell import register as _hasim_register
+    from hasim.lab.magics.shell import register_magics as _hasim_register
     _hasim_register()
     del _hasim_register
 except ImportError:
