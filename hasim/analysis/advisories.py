@@ -20,12 +20,12 @@ from hasim.cib.cache import cache_by_identity
 from hasim.cib.score import parse_score
 from hasim.cib.values import is_true
 from hasim.i18n import format_list, translate
+from hasim.linux.shell_quoting import quote_command
 from hasim.pacemaker.cluster_status import get_current_cib
 from hasim.pacemaker.services import ADDRESSES, Service, ServiceMonitor
 from hasim.pacemaker.world import MutableCluster, World
 from hasim.session.inputs import SessionInput, parse_input
 from hasim.session.steps import run_step
-from hasim.tools.quoting import quote_command
 
 SET_STICKINESS: Final = "crm configure rsc_defaults resource-stickiness=100"
 """More than 0 is enough where nothing pulls; most preferences are no stronger than that."""

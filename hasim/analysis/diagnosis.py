@@ -27,13 +27,13 @@ from hasim.explain.live_cluster import explain_subject
 from hasim.explain.resource import explain_resource as why_in
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.i18n import format_list, translate
+from hasim.linux.shell_quoting import quote_command
 from hasim.linux.time_formats import get_timezone
 from hasim.pacemaker.cluster_status import get_current_cib, read_statuses
 from hasim.pacemaker.cluster_status import get_node_cib as cib_of
 from hasim.pacemaker.primitives import list_primitives
 from hasim.pacemaker.services import Service, find_services
 from hasim.pacemaker.world import World
-from hasim.tools.quoting import quote_command
 
 WorldSequence = tuple[World, ...]
 MAX_REMEDIES: Final = 3

@@ -16,13 +16,13 @@ from hasim.cib import INFINITY, Cib
 from hasim.cib.values import is_true
 from hasim.i18n import format_list, translate
 from hasim.linux.machine import PowerState
+from hasim.linux.shell_quoting import quote_command
 from hasim.pacemaker.cluster_status import get_current_cib, read_status, unpack_cached
 from hasim.pacemaker.fault_targets import build_break_command, build_signal_command
 from hasim.pacemaker.primitives import list_primitives
 from hasim.pacemaker.sbd.state import list_sbd_storage
 from hasim.pacemaker.world import World
 from hasim.session.scenarios.host_requirements import HostRequirements
-from hasim.tools.quoting import quote_command
 
 _SITE_ATTRIBUTE: Final = re.compile(
     r"(?:^|[-_.])(?:site|data-?cent(?:er|re)|dc|zone|az|region|location|building|room|rack)$", re.I

@@ -31,7 +31,7 @@ def why(arguments: list[str]) -> int:
     """Print why a resource or node in a CIB file is in its state; without a name, one line for each problem."""
     from hasim.i18n import LANGUAGES, translate
     from hasim.importers import ConfigImportError
-    from hasim.tools.quoting import quote_command
+    from hasim.linux.shell_quoting import quote_command
 
     lang = "en"
     if arguments[-2:-1] == ["--lang"]:

@@ -13,15 +13,15 @@ from hasim.course.notebooks import detect_system_language, find_lessons_folder, 
 from hasim.host_files import read_bytes, write_bytes
 from hasim.i18n import LANGUAGES, translate
 from hasim.importers import ConfigImportError, parse_config
+from hasim.linux.shell_quoting import quote_command
 from hasim.tools.equivalents.verbs import CRM, PCS
-from hasim.tools.quoting import quote_command
 
 __all__ = ["create_import_notebook", "find_lessons_folder", "get_learner_folder", "main", "open_lab"]
 
 OK, USAGE, DATA, NO_INPUT = 0, 64, 65, 66
 SETTINGS = Path(__file__).with_name("settings")
 """JupyterLab's settings for `hasim lab`: without the plugin that offers news of Jupyter and looks for updates."""
-LABEXTENSIONS = Path(__file__).parents[1] / "labextensions"
+LABEXTENSIONS = Path(__file__).parents[1] / "lab" / "labextensions"
 """What hasim adds to JupyterLab's page. An installation copies it to where Jupyter looks by itself."""
 LABEXTENSIONS_OPTION = f"--LabServerApp.extra_labextensions_path={LABEXTENSIONS}"
 """What has a Jupyter server take it from here: the copy is old in a clone that was updated after the installation."""

@@ -13,9 +13,9 @@ from hasim.importers.pe_inputs import RecordedIncident
 from hasim.lab.libraries import get_plot_status
 from hasim.lab.styles import load_css
 from hasim.lab.widgets.cluster_view import SCRIPT, STATIC, get_labels
+from hasim.linux.shell_quoting import quote_command
 from hasim.plotting.rendering import encode_figure, open_figure
 from hasim.session.timeline import FailCountChange, ThresholdInterval, Timeline, find_intervals
-from hasim.tools.quoting import quote_command
 from hasim.views.animation import AnimationFrame
 from hasim.views.animation.incident import AnimatedTransition, animate_incident
 from hasim.views.collect import build_cluster_view

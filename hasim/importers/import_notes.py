@@ -10,6 +10,7 @@ from typing import Final
 from hasim.cib import Cib, Element
 from hasim.cib.timestamp import read_timestamp
 from hasim.i18n import format_list, translate
+from hasim.linux.shell_quoting import quote_command
 from hasim.pacemaker.primitives import list_primitives
 from hasim.pacemaker.unsupported import find_unsupported_features
 from hasim.session.scenarios.host_requirements import (
@@ -21,7 +22,6 @@ from hasim.session.scenarios.host_requirements import (
 )
 from hasim.session.scenarios.restore_status import unpack_recorded_status
 from hasim.session.scenarios.sbd import infer_sbd_setup
-from hasim.tools.quoting import quote_command
 
 STORAGE_FENCING: Final = re.compile(r"stonith:(fence_scsi|fence_mpath)$")
 MAX_LISTED_IDS: Final = 6

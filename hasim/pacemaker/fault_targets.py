@@ -19,10 +19,10 @@ from hasim.linux.filesystem import FileType
 from hasim.linux.machine import Machine
 from hasim.linux.mount_table import list_mounts, remove_mount
 from hasim.linux.process import Process, ProcessTable
+from hasim.linux.shell_quoting import quote_command
 from hasim.pacemaker.agents import find_agent, is_running
 from hasim.pacemaker.primitives import read_parameters
 from hasim.pacemaker.world import World
-from hasim.tools.quoting import quote_command
 
 _VOLATILE = ("/run/", "/tmp/", "/var/lib/")
 

@@ -11,6 +11,7 @@ from hasim.linux import drbd
 from hasim.linux.machine import Machine
 from hasim.linux.mount_table import list_mounts
 from hasim.linux.process import Process
+from hasim.linux.shell_quoting import quote_command
 from hasim.linux.storage.device_paths import get_mapper_path, resolve_device
 from hasim.pacemaker.agents import find_agent, is_running
 from hasim.pacemaker.agents.drbd import Drbd
@@ -25,7 +26,6 @@ from hasim.pacemaker.primitives import read_parameters
 from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.resource import Bundle, Primitive, Resource
 from hasim.pacemaker.world import World
-from hasim.tools.quoting import quote_command
 
 
 class KillTarget(NamedTuple):

@@ -88,7 +88,7 @@ def _count_cpus() -> int:
 def _grade_in_subprocess(path: Path, rules: GradingOptions) -> SessionGrade:
     """The grade of the session in a file, from a separate process. If that process fails, a remark says why."""
     # -P: do not import modules from the current folder.
-    root = str(Path(__file__).parents[2])
+    root = str(Path(__file__).parents[3])
     command = [sys.executable, "-P", "-c", CHILD, root, str(path), json.dumps(asdict(rules))]
     slow = SessionGrade("", remark=translate("grade.slow", rules.lang, seconds=rules.seconds))
     try:

@@ -9,8 +9,8 @@ from hasim.cib import Cib, Element, write_xml_line
 from hasim.cib.score import INFINITY, parse_score
 from hasim.explain.remedies import cib_edits
 from hasim.i18n import translate
+from hasim.linux.shell_quoting import quote_command
 from hasim.tools.equivalents.diff import is_cli_constraint
-from hasim.tools.quoting import quote_command
 
 CibEdit = Callable[[Cib], Cib]
 """What a change makes of a configuration with its status."""

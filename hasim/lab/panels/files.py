@@ -11,7 +11,7 @@ from hasim.lab.widgets.base import PANEL_STYLE, add_description, create_button, 
 from hasim.lab.widgets.text_diff import diff_lines, render_diff
 from hasim.linux.filesystem import FileType
 from hasim.linux.machine import Machine
-from hasim.tools.quoting import quote_command
+from hasim.linux.shell_quoting import quote_command
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board

@@ -30,7 +30,7 @@ from hasim.views.palette import DARK, LIGHT
 if TYPE_CHECKING:
     from hasim.session.timeline import Timeline
 
-STATIC = Path(__file__).with_name("static")
+STATIC = Path(__file__).parents[1] / "static"
 SCRIPT = "".join((STATIC / name).read_text(encoding="utf-8") for name in ("timeline.js", "live.js"))
 LABEL_KEYS = ("region", "visitor", "gateway", "network", "nowhere", "again", "keep", "hint")
 """The texts that the picture needs: keys of `hasim.i18n.lab.live`."""

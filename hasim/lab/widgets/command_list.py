@@ -12,7 +12,7 @@ from hasim.lab.dock import find_variable_name
 from hasim.lab.model.equivalent_commands import ToolCommands, find_last_equivalents
 from hasim.lab.styles import load_css
 from hasim.lab.widgets.base import update_traits
-from hasim.tools.quoting import quote_command
+from hasim.linux.shell_quoting import quote_command
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board

@@ -9,7 +9,7 @@ import traitlets
 
 from hasim.lab.styles import load_css
 
-STATIC = Path(__file__).with_name("static")
+STATIC = Path(__file__).parents[1] / "static"
 SCRIPT = STATIC.joinpath("touch.js").read_text(encoding="utf-8")
 STYLE = load_css("board")
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import StrEnum
 
-from hasim.tools.quoting import quote_command
+from hasim.linux.shell_quoting import quote_command
 
 __all__ = ["CommandLanguage", "ShellCommand", "make_command"]
 

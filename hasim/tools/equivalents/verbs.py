@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
-from hasim.tools.quoting import quote_command
+from hasim.linux.shell_quoting import quote_command
 
 CRM, PCS, LOW = "crm", "pcs", "low"
 PLACEHOLDER = re.compile(r"\{(\w+)\}")
