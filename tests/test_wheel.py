@@ -15,6 +15,7 @@ from pathlib import Path
 
 import pytest
 
+from hasim.i18n.catalog import PO_FILES, get_mo_path
 from scripts.browser import find_free_port
 from tests.support import ROOT
 
@@ -70,6 +71,8 @@ def test_the_wheel_holds_the_package_and_nothing_else(wheel: Path) -> None:
     extension = {path.name for path in (ROOT / "hasim" / "lab" / "labextensions").rglob("*") if path.is_file()}
     assert extension == {Path(name).name for name in beside}
     assert "hasim/py.typed" in names
+    catalogs = {path.relative_to(ROOT).as_posix() for po in PO_FILES.values() for path in (po, get_mo_path(po))}
+    assert catalogs == {name for name in names if name.startswith("hasim/i18n/locale/")}
     lectures = {path.name for path in ROOT.glob("hasim/course/demos/*.jsonl")}
     assert lectures == {Path(name).name for name in names if name.startswith("hasim/course/demos/")}
 

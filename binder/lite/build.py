@@ -38,7 +38,7 @@ LIBRARIES = ("matplotlib", "networkx", "numpy", "pandas", "pillow")
 """Requirements that the browser downloads from Pyodide's distribution."""
 FONT_PACKAGE = "matplotlib-fontja"
 """Not in Pyodide's distribution, so the site serves it."""
-NOT_BUNDLED = ("jupyter-server", "jupyterlab", FONT_PACKAGE, *LIBRARIES)
+NOT_BUNDLED = ("babel", "jupyter-server", "jupyterlab", FONT_PACKAGE, *LIBRARIES)
 """Requirements that are not loaded when the kernel starts."""
 CONSTRAINTS = HERE / "constraints.txt"
 WIDGETS = {"anywidget": ["ipywidgets", "psygnal", "typing-extensions"],

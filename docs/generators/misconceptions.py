@@ -14,7 +14,7 @@ PLACE = re.compile(r"(<!-- misconceptions -->\n).*?(<!-- /misconceptions -->)", 
 def table(lang: str) -> str:
     """A row for each misconception: the exercise, its name, the hint."""
     rows = [
-        f"| `{exercise.name}` | `{slip.name}` | {slip.hint.render(lang, {})} |"
+        f"| `{exercise.name}` | `{slip.name}` | {slip.hint.render(lang)} |"
         for exercise in load_exercises().values()
         for slip in exercise.slips
     ]

@@ -10,8 +10,11 @@ from importlib import import_module
 from inspect import getdoc
 from pathlib import Path
 
+from babel.messages.pofile import read_po
+
 import hasim
-from hasim.i18n.own import MESSAGES
+from hasim.i18n import get_template
+from hasim.i18n.catalog import PO_FILES
 from hasim.pacemaker.agents import list_agents
 from hasim.pacemaker.fencing.agents import FENCE_AGENTS
 from hasim.tools.crm.command_tree import CommandLevel
@@ -175,10 +178,12 @@ def _said(kind: type) -> str:
 
 
 def _intake() -> Iterator[str]:
-    for key, message in MESSAGES.items():
-        if key.endswith(".done") and key != "own.column.done":
-            means = MESSAGES[key.removesuffix("done") + "means"]
-            yield re.sub(r"\{\w+\}", "…", f"| {message.en} | {means.en} |\n")
+    with PO_FILES["en"].open("rb") as file:
+        keys = [message.id[0] if message.pluralizable else message.id for message in read_po(file)]
+    for key in keys:
+        if re.fullmatch(r"own\..*\.done", key) and key != "own.column.done":
+            done, means = (get_template(key.removesuffix("done") + part, "en", count=2) for part in ("done", "means"))
+            yield re.sub(r"\{\w+\}", "…", f"| {done} | {means} |\n")
 
 
 def _commands() -> Iterator[str]:

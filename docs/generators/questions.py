@@ -11,7 +11,6 @@ import contextlib
 import io
 from dataclasses import dataclass
 
-from hasim.i18n import LANGUAGES
 from scripts import ROOT
 
 NO_FENCING = "property stonith-enabled=false"
@@ -554,5 +553,5 @@ def page(lang: str) -> str:
 
 
 if __name__ == "__main__":
-    for language in LANGUAGES:
+    for language in TITLES:
         (ROOT / "docs" / f"{TITLES[language][3]}.md").write_text(page(language), encoding="utf-8")

@@ -66,7 +66,7 @@ class Disturbance:
         """What happens, as a sentence without its end."""
         kind = "fails-often" if self.kind == "fails" and self.times > 1 else self.kind
         among = format_list(list(self.site_nodes), lang)
-        return translate(f"check.event.{kind}", lang, node=self.node, other=self.other, times=self.times, among=among)
+        return translate(f"check.event.{kind}", lang, node=self.node, other=self.other, count=self.times, among=among)
 
     @property
     def key(self) -> str:

@@ -96,12 +96,16 @@ class OutageReport:
         elif self.unexpanded:
             found.append(
                 translate(
-                    "check.left.series", lang, tried=self.injection_count, length=self.depth, left=self.unexpanded
+                    "check.left.series",
+                    lang,
+                    count=self.injection_count,
+                    length=self.depth,
+                    left=translate("check.situations", lang, count=self.unexpanded),
                 )
             )
         if self.unexplained:
             found.append(translate("check.left.causes", lang, count=self.unexplained))
-        return [*found, translate("check.left.always", lang, longest=self.max_depth)]
+        return [*found, translate("check.left.always", lang, count=self.max_depth)]
 
 
 def _build_row_key(row: FailoverRow) -> str:

@@ -25,7 +25,7 @@ def main(argv: list[str]) -> int:
         known = ", ".join(notebooks.list_lessons(lang))
         return _say(translate("launch.unknown", lang, lesson=options.lesson, lessons=known))
     owner, name = (options.owner or _find_repository()[0]), (options.name or _find_repository()[1])
-    notebook = f"{lang}/{lesson}.ipynb"
+    notebook = f"{notebooks.resolve_lesson_language(lang)}/{lesson}.ipynb"
     try:
         found = build_launch_links(owner, name, options.branch, notebook, hub=options.hub, site=options.site)
     except LaunchLinkError as error:

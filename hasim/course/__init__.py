@@ -18,7 +18,7 @@ from hasim.course.exercise import Exercise, ExerciseResult, ExerciseSetup, Misco
 from hasim.course.grading.autograde import SessionGrade, grade_session
 from hasim.course.question import Distractor, QuizExercise
 from hasim.course.registry import get_exercise, load_exercises
-from hasim.i18n.message import Message
+from hasim.i18n import Message
 
 __all__ = [
     "Distractor",

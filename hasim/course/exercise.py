@@ -6,8 +6,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Protocol
 
-from hasim.i18n import translate
-from hasim.i18n.message import Message
+from hasim.i18n import Message, translate
 from hasim.pacemaker.cluster_status import get_current_cib
 from hasim.pacemaker.primitives import list_primitives
 from hasim.pacemaker.world import World
@@ -126,14 +125,14 @@ class TaskExercise:
 
     def evaluate(self, session: Session, answer: str = "", lang: str = "en") -> ExerciseResult:
         """Judge whether all goals are met, with the resources that were there at the start."""
-        marks = tuple((goal.text.render(lang, {}), _evaluate(goal.predicate, session)) for goal in self.goals)
+        marks = tuple((goal.text.render(lang), _evaluate(goal.predicate, session)) for goal in self.goals)
         if names := _find_replaced_resources(session):
             marks += ((translate("exercise.replaced", lang, names=", ".join(names)), False),)
         done = all(met for _, met in marks)
         slip = (
             None if done else next((each for each in self.misconceptions if _evaluate(each.predicate, session)), None)
         )
-        hint = slip.hint.render(lang, {}) if slip is not None else ""
+        hint = slip.hint.render(lang) if slip is not None else ""
         return ExerciseResult(done, marks, slip.name if slip is not None else "", hint)
 
 

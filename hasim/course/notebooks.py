@@ -2,6 +2,7 @@
 
 import locale
 import os
+import re
 import shutil
 from pathlib import Path
 
@@ -19,9 +20,14 @@ def find_lessons_folder() -> Path:
     raise FileNotFoundError(f"the lessons are missing beside {package}")
 
 
+def resolve_lesson_language(lang: str) -> str:
+    """Return `lang` if the lessons are translated into it, otherwise "en"."""
+    return lang if (find_lessons_folder() / lang).is_dir() else "en"
+
+
 def list_lessons(lang: str) -> list[str]:
     """The names of the lessons in a language, in order."""
-    return sorted(path.stem for path in (find_lessons_folder() / lang).glob("*.ipynb"))
+    return sorted(path.stem for path in (find_lessons_folder() / resolve_lesson_language(lang)).glob("*.ipynb"))
 
 
 def find_lesson(name: str, lang: str) -> str | None:
@@ -47,11 +53,14 @@ def get_learner_folder() -> Path:
 def copy_lessons(folder: Path) -> bool:
     """Copy the lessons to `folder` without replacing files; returns True if the folder is new."""
     new = not folder.exists()
-    for source in sorted(find_lessons_folder().rglob("*.ipynb")):
-        if ".ipynb_checkpoints" in source.parts:
-            continue
-        target = folder / source.relative_to(find_lessons_folder())
-        if not target.exists():
+    root = find_lessons_folder()
+    sources = {path.relative_to(root): path for path in root.rglob("*.ipynb") if ".ipynb_checkpoints" not in path.parts}
+    # The folder name selects the interface language, so a language without lessons gets a copy of the English ones.
+    for lang in LANGUAGES:
+        if resolve_lesson_language(lang) != lang:
+            sources |= {Path(lang + path.parent.name[2:], path.name): path for path in root.glob("en*/*.ipynb")}
+    for name, source in sources.items():
+        if not (target := folder / name).exists():
             target.parent.mkdir(parents=True, exist_ok=True)
             shutil.copyfile(source, target)
     return new
@@ -84,5 +93,5 @@ def _get_folder_names() -> tuple[str, str]:
 def detect_system_language() -> str:
     """The language of the user's system, or "en" if hasim does not support it."""
     named = next((os.environ[name] for name in ("LC_ALL", "LC_MESSAGES", "LANG") if os.environ.get(name)), "")
-    found = (named or locale.getlocale()[0] or "")[:2].lower()
-    return {"ja": "ja", "jp": "ja"}.get(found, "en")
+    code = re.split("[.@]", named or locale.getlocale()[0] or "")[0]
+    return next((lang for lang in (code, code[:2].lower().replace("jp", "ja")) if lang in LANGUAGES), "en")

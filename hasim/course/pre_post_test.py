@@ -12,7 +12,7 @@ from hasim.course.exercise import ExerciseSetup, Inputs
 from hasim.course.predicates import get_location
 from hasim.course.question import NOWHERE, Distractor, QuizExercise, where
 from hasim.course.tutorial import kill_httpd
-from hasim.i18n.message import Message
+from hasim.i18n import Message
 
 BEFORE, AFTER = "before", "after"
 PHASES: Final = (BEFORE, AFTER)
@@ -60,14 +60,12 @@ def _build_quiz(
     )
 
 
-def _build_distractor(name: str, answer: str, en: str, ja: str) -> Distractor:
-    return Distractor(name, lambda before, after: answer, Message(en=en, ja=ja))
+def _build_distractor(name: str, answer: str, hint: Message) -> Distractor:
+    return Distractor(name, lambda before, after: answer, hint)
 
 
 def _build_power_distractor(answer: str) -> Distractor:
-    return _build_distractor(
-        "runs-without-power", answer, "That node has no power.", "そのノードには電源が入っていません。"
-    )
+    return _build_distractor("runs-without-power", answer, Message("That node has no power."))
 
 
 def _limit(name: str, later: bool) -> QuizExercise:
@@ -75,12 +73,12 @@ def _limit(name: str, later: bool) -> QuizExercise:
     change = _typed("crm resource meta web set migration-threshold 5") if later else ()
     return _build_quiz(
         name,
-        Message(en="How often may it fail?", ja="何回まで落ちてよいか"),
+        Message("How often may it fail?"),
         Message(
-            en=f"`migration-threshold` is {limit}. The web server has died {deaths} times on node1, and was "
-            "restarted there each time. It dies once more. Where will httpd run?",
-            ja=f"`migration-threshold` は {limit} です。Web サーバは node1 で {deaths} 回落ち、そのたびにその場で再起動されました。"
-            "もう 1 回落ちます。httpd はどこで動くでしょう。",
+            "`migration-threshold` is {limit}. The web server has died {deaths} times on node1, and was restarted "
+            "there each time. It dies once more. Where will httpd run?",
+            limit=limit,
+            deaths=deaths,
         ),
         "httpd",
         ExerciseSetup(inputs=(*change, *kill_httpd("node1", deaths))),
@@ -88,14 +86,12 @@ def _limit(name: str, later: bool) -> QuizExercise:
         _build_distractor(
             "any-failure-moves" if later else "always-repaired-in-place",
             "node2" if later else "node1",
-            "Count the failures on node1, and compare them with the limit.",
-            "node1 での故障の回数を数えて、上限と比べてください。",
+            Message("Count the failures on node1, and compare them with the limit."),
         ),
         _build_distractor(
             "given-up-everywhere",
             NOWHERE,
-            "Failures are counted for each node. Has anything failed on the other one?",
-            "故障はノードごとに数えられます。もう一方のノードで、何か故障がありましたか。",
+            Message("Failures are counted for each node. Has anything failed on the other one?"),
         ),
     )
 
@@ -104,14 +100,17 @@ def _memory(name: str, later: bool) -> QuizExercise:
     change = _typed("crm resource meta httpd set failure-timeout 60s") if later else ()
     return _build_quiz(
         name,
-        Message(en="Weeks later", ja="何週間もたって"),
+        Message("Weeks later"),
         Message(
-            en="Three weeks ago the web server died three times on node1 (the limit is 3), and has been running on node2 since. "
-            f"Nobody has cleaned up. {'`failure-timeout` is one minute.' if later else '`failure-timeout` is not set.'} Now "
-            "node2 loses power. Where will httpd run?",
-            ja="3 週間前、Web サーバは node1 で 3 回落ち（上限は 3）、それからは node2 で動いています。誰もクリーンアップしていません。"
-            f"{'`failure-timeout` は 1 分です。' if later else '`failure-timeout` は設定されていません。'}"
-            "ここで node2 の電源が落ちます。httpd はどこで動くでしょう。",
+            "Three weeks ago the web server died three times on node1 (the limit is 3), and has been running on "
+            "node2 since. Nobody has cleaned up. `failure-timeout` is one minute. Now node2 loses power. Where "
+            "will httpd run?"
+        )
+        if later
+        else Message(
+            "Three weeks ago the web server died three times on node1 (the limit is 3), and has been running on "
+            "node2 since. Nobody has cleaned up. `failure-timeout` is not set. Now node2 loses power. Where will "
+            "httpd run?"
         ),
         "httpd",
         ExerciseSetup(inputs=(*change, *kill_httpd("node1", 3), {"wait": 1800})),
@@ -119,8 +118,7 @@ def _memory(name: str, later: bool) -> QuizExercise:
         _build_distractor(
             "counted-forever" if later else "time-heals",
             NOWHERE if later else "node1",
-            "How long does a failure count? Look for failure-timeout.",
-            "故障はいつまで数えられますか。failure-timeout を確かめてください。",
+            Message("How long does a failure count? Look for failure-timeout."),
         ),
         _build_power_distractor("node2"),
     )
@@ -130,12 +128,11 @@ def _scores(name: str, later: bool) -> QuizExercise:
     stickiness = 50 if later else 200
     return _build_quiz(
         name,
-        Message(en="A wish", ja="希望"),
+        Message("A wish"),
         Message(
-            en=f"`db` runs on node1, and `resource-stickiness` is {stickiness}. Somebody adds a location constraint: 100 for `db` "
-            "on node2. Where will db run?",
-            ja=f"`db` は node1 で動いていて、`resource-stickiness` は {stickiness} です。ここで location 制約により、node2 での `db` に "
-            "100 が加わります。db はどこで動くでしょう。",
+            "`db` runs on node1, and `resource-stickiness` is {stickiness}. Somebody adds a location constraint: "
+            "100 for `db` on node2. Where will db run?",
+            stickiness=stickiness,
         ),
         "db",
         ExerciseSetup("two-servers", (SETTLE,), {"configure": BASE_CONFIG.format(stickiness)}),
@@ -143,14 +140,12 @@ def _scores(name: str, later: bool) -> QuizExercise:
         _build_distractor(
             "what-runs-stays" if later else "a-wish-is-an-order",
             "node1" if later else "node2",
-            "Add up the scores of each node.",
-            "ノードごとに、スコアを足してください。",
+            Message("Add up the scores of each node."),
         ),
         _build_distractor(
             "a-draw-stops-all",
             NOWHERE,
-            "Every score here is above zero. Does any of them forbid a node?",
-            "どのスコアも 0 より上です。ノードを禁止するものはありますか。",
+            Message("Every score here is above zero. Does any of them forbid a node?"),
         ),
     )
 
@@ -159,10 +154,11 @@ def _follower(name: str, later: bool) -> QuizExercise:
     stopped, asked = ("db", "app") if later else ("app", "db")
     return _build_quiz(
         name,
-        Message(en="Who needs whom?", ja="どちらがどちらを必要とするか"),
+        Message("Who needs whom?"),
         Message(
-            en=f"A colocation says that `app` goes where `db` is. Somebody stops `{stopped}`. Where will {asked} run?",
-            ja=f"コロケーションにより、`app` は `db` のいる所に行きます。誰かが `{stopped}` を止めました。{asked} はどこで動くでしょう。",
+            "A colocation says that `app` goes where `db` is. Somebody stops `{stopped}`. Where will {asked} run?",
+            stopped=stopped,
+            asked=asked,
         ),
         asked,
         ExerciseSetup("two-servers", (SETTLE,), {"configure": f"{BASE_CONFIG.format(0)}colocation both inf: app db\n"}),
@@ -170,14 +166,12 @@ def _follower(name: str, later: bool) -> QuizExercise:
         _build_distractor(
             "needs-nobody" if later else "together-or-not-at-all",
             "node1" if later else NOWHERE,
-            "Read the colocation as a sentence: which of the two follows the other?",
-            "コロケーションを文として読んでください。どちらが、どちらのいる所に行くのですか。",
+            Message("Read the colocation as a sentence: which of the two follows the other?"),
         ),
         _build_distractor(
             "moves-away",
             "node2",
-            "Is the other resource on that node?",
-            "もう一方のリソースは、そのノードにいますか。",
+            Message("Is the other resource on that node?"),
         ),
     )
 
@@ -186,22 +180,16 @@ def _start(name: str, later: bool) -> QuizExercise:
     broken: Inputs = () if later else ({"at": "node1", "run": "echo Listenn 80 >> /etc/httpd/conf/httpd.conf"},)
     return _build_quiz(
         name,
-        Message(en="One crash", ja="1 回だけ"),
+        Message("One crash"),
         Message(
-            en="The web server runs on node1, and three failures are the limit. "
-            + (
-                "Its configuration file is in order on both nodes. "
-                if later
-                else "Somebody has made a typing error in its configuration file on node1, and nobody has noticed. "
-            )
-            + "The web server dies once. Where will httpd run?",
-            ja="Web サーバは node1 で動いていて、故障の上限は 3 回です。"
-            + (
-                "設定ファイルは両方のノードで正しく書かれています。"
-                if later
-                else "node1 の設定ファイルには誰かの打ち間違いがありますが、誰も気づいていません。"
-            )
-            + "Web サーバが 1 回落ちます。httpd はどこで動くでしょう。",
+            "The web server runs on node1, and three failures are the limit. Its configuration file is in order on "
+            "both nodes. The web server dies once. Where will httpd run?"
+        )
+        if later
+        else Message(
+            "The web server runs on node1, and three failures are the limit. Somebody has made a typing error in "
+            "its configuration file on node1, and nobody has noticed. The web server dies once. Where will httpd "
+            "run?"
         ),
         "httpd",
         ExerciseSetup(inputs=broken),
@@ -209,14 +197,12 @@ def _start(name: str, later: bool) -> QuizExercise:
         _build_distractor(
             "a-crash-moves" if later else "a-crash-is-restarted",
             "node2" if later else "node1",
-            "What has to succeed for a restart in place, and what does it count if that fails?",
-            "その場で再起動するには、何が成功しなければなりませんか。それが失敗したら、何回と数えられますか。",
+            Message("What has to succeed for a restart in place, and what does it count if that fails?"),
         ),
         _build_distractor(
             "broken-everywhere",
             NOWHERE,
-            "What would happen if it were started on the other node?",
-            "もう一方のノードで起動すると、どうなりますか。",
+            Message("What would happen if it were started on the other node?"),
         ),
     )
 
@@ -224,14 +210,15 @@ def _start(name: str, later: bool) -> QuizExercise:
 def _split(name: str, later: bool) -> QuizExercise:
     return _build_quiz(
         name,
-        Message(en="A cut cable", ja="切れたケーブル"),
+        Message("A cut cable"),
         Message(
-            en="Two nodes, "
-            + ("a fence device that works, " if later else "no fencing, ")
-            + "and the line between them is cut. Both still reach the users. On which nodes will the address vip be?",
-            ja="ノードは 2 台、"
-            + ("フェンス装置は正しく動きます。" if later else "フェンシングはありません。")
-            + "ノードのあいだの通信だけが切れました。どちらのノードも、利用者とは通信できます。アドレス vip はどのノードにあるでしょう。",
+            "Two nodes, a fence device that works, and the line between them is cut. Both still reach the users. "
+            "On which nodes will the address vip be?"
+        )
+        if later
+        else Message(
+            "Two nodes, no fencing, and the line between them is cut. Both still reach the users. On which nodes "
+            "will the address vip be?"
         ),
         "vip",
         ExerciseSetup(inputs=_enable_fencing() if later else ()),
@@ -239,14 +226,12 @@ def _split(name: str, later: bool) -> QuizExercise:
         _build_distractor(
             "nobody-may" if later else "they-agree",
             NOWHERE if later else "node1",
-            "What does each node know of the other, and what does it do before it starts anything?",
-            "それぞれのノードは相手について何を知っていますか。何かを起動する前に、何をしますか。",
+            Message("What does each node know of the other, and what does it do before it starts anything?"),
         ),
         _build_distractor(
             "both-go-on" if later else "a-cut-stops-all",
             "node1,node2" if later else NOWHERE,
-            "With two nodes, each may go on alone. What does it do to the other one first?",
-            "2 台なら、どちらも 1 台だけで続けられます。その前に、相手に何をしますか。",
+            Message("With two nodes, each may go on alone. What does it do to the other one first?"),
         ),
     )
 
@@ -259,14 +244,15 @@ def _ban(name: str, later: bool) -> QuizExercise:
     lines = ["crm resource ban web node1", *(["crm resource clear web"] if later else [])]
     return _build_quiz(
         name,
-        Message(en="After a ban", ja="禁止のあと"),
+        Message("After a ban"),
         Message(
-            en="Last week somebody banned the site from node1, so that it moved to node2"
-            + (", and cleared the ban on the same evening" if later else "")
-            + ". All has been well since. Now node2 loses power. Where will httpd run?",
-            ja="先週、誰かがサイトを node1 で禁止（ban）し、サイトは node2 へ移りました。"
-            + ("その晩のうちに、禁止は取り消されました（clear）。" if later else "")
-            + "それからは順調です。ここで node2 の電源が落ちます。httpd はどこで動くでしょう。",
+            "Last week somebody banned the site from node1, so that it moved to node2, and cleared the ban on the "
+            "same evening. All has been well since. Now node2 loses power. Where will httpd run?"
+        )
+        if later
+        else Message(
+            "Last week somebody banned the site from node1, so that it moved to node2. All has been well since. "
+            "Now node2 loses power. Where will httpd run?"
         ),
         "httpd",
         ExerciseSetup(inputs=_typed(*lines)),
@@ -274,8 +260,7 @@ def _ban(name: str, later: bool) -> QuizExercise:
         _build_distractor(
             "a-ban-is-for-ever" if later else "a-ban-is-over",
             NOWHERE if later else "node1",
-            "What does a ban write into the configuration, and what takes it out again?",
-            "禁止は設定に何を書きますか。それを取り除くのは何ですか。",
+            Message("What does a ban write into the configuration, and what takes it out again?"),
         ),
         _build_power_distractor("node2"),
     )
@@ -285,14 +270,15 @@ def _fencing(name: str, later: bool) -> QuizExercise:
     dead: Inputs = () if later else ({"fault": "host-down", "host": "192.168.0.250"},)
     return _build_quiz(
         name,
-        Message(en="A silent node", ja="返事のないノード"),
+        Message("A silent node"),
         Message(
-            en="The cluster fences lost nodes through a power switch, "
-            + ("which works" if later else "which lost its network connection last night")
-            + ". node1, where the site runs, loses power. Where will httpd run?",
-            ja="このクラスタは、応答しないノードの電源を電源スイッチで切ります。"
-            + ("スイッチは正常です。" if later else "スイッチは昨夜からネットワークにつながっていません。")
-            + "サイトの動いている node1 の電源が落ちます。httpd はどこで動くでしょう。",
+            "The cluster fences lost nodes through a power switch, which works. node1, where the site runs, loses "
+            "power. Where will httpd run?"
+        )
+        if later
+        else Message(
+            "The cluster fences lost nodes through a power switch, which lost its network connection last night. "
+            "node1, where the site runs, loses power. Where will httpd run?"
         ),
         "httpd",
         ExerciseSetup(inputs=(*_enable_fencing(), *dead)),
@@ -300,8 +286,7 @@ def _fencing(name: str, later: bool) -> QuizExercise:
         _build_distractor(
             "waits-for-ever" if later else "lost-is-dead",
             NOWHERE if later else "node2",
-            "What must node2 be sure of before it starts the site, and who can tell it?",
-            "node2 はサイトを起動する前に、何を確かめなければなりませんか。誰がそれを教えられますか。",
+            Message("What must node2 be sure of before it starts the site, and who can tell it?"),
         ),
         _build_power_distractor("node1"),
     )

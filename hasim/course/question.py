@@ -7,8 +7,7 @@ from dataclasses import dataclass, field
 
 from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
 from hasim.course.predicates import find_tied_nodes
-from hasim.i18n import translate
-from hasim.i18n.message import Message
+from hasim.i18n import Message, translate
 from hasim.session import Session
 
 NOWHERE = "nowhere"
@@ -70,5 +69,5 @@ class QuizExercise:
         slip = None if done else next((each for each in self.distractors if each.answer(before, after) == answer), None)
         if not done and slip is None and self.about and answer in find_tied_nodes(after, self.about, before.time):
             done, said = True, translate("exercise.as_good", lang, answer=answer, node=truth)
-        hint = slip.hint.render(lang, {}) if slip is not None else ""
+        hint = slip.hint.render(lang) if slip is not None else ""
         return ExerciseResult(done, ((said, done),), slip.name if slip is not None else "", hint)

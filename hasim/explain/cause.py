@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from enum import IntEnum
 
 from hasim.explain.remedies.changes import CibEdit, RemedyChange
-from hasim.i18n import CATALOGUE, format_list, translate
+from hasim.i18n import format_list, translate
 
 
 class CauseDepth(IntEnum):
@@ -61,10 +61,8 @@ class Cause:
 
     def describe(self, lang: str) -> str:
         """The fact as part of a sentence."""
-        key = f"because.{self.key}"
-        if len(self.nodes) > 1 and f"{key}.many" in CATALOGUE:
-            key += ".many"
-        return translate(key, lang, **self.fields, nodes=format_names(self.nodes, lang))
+        fields = {"count": len(self.nodes), **self.fields}
+        return translate(f"because.{self.key}", lang, **fields, nodes=format_names(self.nodes, lang))
 
     def with_link(self, link: CauseLink) -> Cause:
         """Return the cause for another resource, to which `link` leads from the present one."""

@@ -8,7 +8,7 @@ from functools import cached_property
 
 from hasim.explain.cause import Cause, CauseLink
 from hasim.explain.remedies import RemedyChange, SideEffect
-from hasim.i18n import format_list, translate
+from hasim.i18n import format_list, join_sentences, translate
 from hasim.i18n.display import display_text, truncate
 
 MAX_HEADLINE_LENGTH = 240
@@ -145,7 +145,7 @@ class Explanation:
         through = describe_links(self.causes[: len(told)], lang) if sum(map(len, told)) < MAX_HEADLINE_LENGTH else ""
         causes = translate("why.separator", lang).join([*told, *([through] if through else [])])
         words = translate(f"situation.{self.situation}", lang, subject=self.subject, causes=causes, **self.fields)
-        return words + ("" if lang == "ja" or not self.actual_state else " ") + self.actual_state
+        return join_sentences([words, self.actual_state], lang)
 
     def format_lines(self) -> list[str]:
         """The whole answer as lines, the cause first."""

@@ -13,7 +13,7 @@ from datetime import UTC, tzinfo
 from hasim.cib import INFINITY, Cib
 from hasim.cib.score import format_score
 from hasim.explain.wording import describe_reason as told_reason
-from hasim.i18n import CATALOGUE, format_list, translate
+from hasim.i18n import format_list, has_message, translate
 from hasim.i18n.display import display_text
 from hasim.pacemaker.scheduler import Decision, schedule
 from hasim.pacemaker.scheduler.actions.action import Action
@@ -68,7 +68,7 @@ def describe_score_cause(cause: ScoreCause, lang: str = "en") -> str:
     if cause.detail is not None and cause.detail.key == "apart":
         return translate("cause.apart", lang, id=cause.id, resource=cause.resource)
     through = f"cause.{cause.kind}.of"
-    key = through if cause.resource and through in CATALOGUE else f"cause.{cause.kind}"
+    key = through if cause.resource and has_message(through) else f"cause.{cause.kind}"
     words = translate(key, lang, id=cause.id, resource=cause.resource)
     detail = describe_fact(cause.detail, lang) if cause.detail is not None else ""
     rule = translate("cause.rule", lang, rule=cause.rule) if cause.rule else ""

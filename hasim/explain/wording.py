@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.i18n import CATALOGUE, translate
+from hasim.i18n import has_message, translate
 from hasim.pacemaker.scheduler.reason import Reason, ReasonKind
 
 NOT_INSTALLED = 5
@@ -40,7 +40,7 @@ def get_reason_key(reason: Reason) -> str:
     if reason == Reason(ReasonKind.REQUIRED, task="stonith"):
         return "reason.unfencing"
     key = f"reason.{reason.kind.name.lower().replace('_', '-')}"
-    return key if key in CATALOGUE else ""
+    return key if has_message(key) else ""
 
 
 def describe_reason(reason: Reason, lang: str) -> str:

@@ -9,7 +9,7 @@ from typing import Final
 
 from hasim.cib import Cib, Element
 from hasim.cib.timestamp import read_timestamp
-from hasim.i18n import format_list, translate
+from hasim.i18n import format_list, has_message, translate
 from hasim.linux.shell_quoting import quote_command
 from hasim.pacemaker.primitives import list_primitives
 from hasim.pacemaker.unsupported import find_unsupported_features
@@ -48,7 +48,9 @@ class ImportNote:
 
     def describe_handling(self, lang: str) -> str:
         """What hasim does about the difference."""
-        return translate(f"own.{self.key}.done", lang, **self.fields)
+        counted = [name for name in self.fields if has_message(f"own.count.{name}")]
+        counts = {name: translate(f"own.count.{name}", lang, count=self.fields[name]) for name in counted}
+        return translate(f"own.{self.key}.done", lang, **{**self.fields, **counts})
 
     def describe_consequence(self, lang: str) -> str:
         """What the difference means for the user."""

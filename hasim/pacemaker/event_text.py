@@ -100,7 +100,7 @@ def _transition(record: EventRecord, lang: str) -> _Told:
 
 def _client(record: EventRecord, lang: str) -> _Told:
     seen = ", ".join(translate(f"event.client.{word}", lang) for word in record.details["seen"].split(", "))
-    servers = " and ".join(record.details["servers"]) if lang == "en" else "、".join(record.details["servers"])
+    servers = translate("list.last_separator", lang).join(record.details["servers"])
     return "client", {"seen": seen, "servers": servers or translate("event.client.nobody", lang)}
 
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from hasim.cib import INFINITY
-from hasim.i18n import format_list, translate
+from hasim.i18n import format_list, join_sentences, translate
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
 
 
@@ -15,7 +15,7 @@ def describe_placement(view: ClusterView, lang: str) -> str:
             translate("placement.sentence.nothing", lang, nodes=format_list([node.name for node in view.nodes], lang))
         ]
         sentences += [_describe_location(resource, lang) + end for resource in view.resources if resource.running]
-        return ("" if lang == "ja" else " ").join(sentences)
+        return join_sentences(sentences, lang)
     clauses = [_describe_node(node, lang) for node in view.nodes]
     clauses += [clause for resource in view.resources for clause in _describe_resource(resource, lang)]
     return separator.join([*clauses, *_describe_network(view, lang), *_describe_client(view, lang)]) + end
@@ -62,8 +62,6 @@ def _describe_location(resource: ResourceView, lang: str) -> str:
 def _describe_failures(resource: str, node: str, count: int, lang: str) -> str:
     if count >= INFINITY:
         return translate("placement.sentence.failed_for_good", lang, resource=resource, node=node)
-    if count == 1:
-        return translate("placement.sentence.failed_once", lang, resource=resource, node=node)
     return translate("placement.sentence.failed", lang, resource=resource, node=node, count=count)
 
 

@@ -8,7 +8,7 @@ def abbreviate_list(items: list[str], limit: int, lang: str) -> str:
     """Join the first `limit` items and state how many are omitted."""
     if len(items) <= limit:
         return format_list(items, lang)
-    comma = "、" if lang == "ja" else ", "
+    comma = translate("list.separator", lang)
     return translate("picture.items", lang, items=comma.join(items[:limit]), count=len(items) - limit)
 
 

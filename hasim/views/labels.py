@@ -27,7 +27,7 @@ def list_node_labels(node: NodeView, lang: str) -> list[str]:
 
 def label_node(node: NodeView, lang: str) -> str:
     """Return the status of a node as one line."""
-    return ("、" if lang == "ja" else ", ").join(list_node_labels(node, lang))
+    return translate("list.separator", lang).join(list_node_labels(node, lang))
 
 
 def label_client(client: ClientView, lang: str) -> str:

@@ -90,7 +90,7 @@ def test_no_state_is_too_bad_to_be_judged(task: TaskExercise, disaster: str) -> 
 @pytest.mark.parametrize("task", TASKS, ids=ids)
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_each_wrong_answer_to_a_task_meets_its_hint(task: TaskExercise, lang: str) -> None:
-    expected = {slip.name: slip.hint.render(lang, {}) for slip in task.misconceptions}
+    expected = {slip.name: slip.hint.render(lang) for slip in task.misconceptions}
     verdicts = {name: task.evaluate(tried(task, inputs), "", lang) for name, inputs in CASES[task.name].wrong.items()}
     assert expected == {verdict.misconception: verdict.hint for verdict in verdicts.values()}
     assert list(verdicts) == [verdict.misconception for verdict in verdicts.values()]
@@ -142,7 +142,7 @@ def test_each_misreading_of_a_question_meets_its_hint(question: QuizExercise, la
     assert len(set(answers.values())) == len(answers) >= 2
     assert set(answers.values()) <= set(question.options(before)) - {question.truth(before, after)}
     seen = {name: question.evaluate(before, answer, lang) for name, answer in answers.items()}
-    assert {slip.name: (slip.name, slip.hint.render(lang, {})) for slip in question.distractors} == {
+    assert {slip.name: (slip.name, slip.hint.render(lang)) for slip in question.distractors} == {
         name: (verdict.misconception, verdict.hint) for name, verdict in seen.items()
     }
 
@@ -158,4 +158,4 @@ def test_no_text_of_an_exercise_shows_the_solution(exercise: Exercise, lang: str
     texts += [goal.text for goal in exercise.goals] if isinstance(exercise, TaskExercise) else []
     right = CASES[exercise.name].right if exercise.name in CASES else ()
     lines = [line for each in right if " " in (line := str(each.get("run", "")))]  # one word alone may be the wish
-    assert [] == [line for line in lines for text in texts if line in text.render(lang, {})]
+    assert [] == [line for line in lines for text in texts if line in text.render(lang)]

@@ -1,77 +1,111 @@
-"""Every message exists in every language, with the same fields."""
+"""The catalogs are consistent with each other and with the source code."""
 
 import ast
+from collections.abc import Iterator
 from pathlib import Path
+from string import Formatter
 
 import pytest
+from babel.messages.extract import extract_from_dir
+from babel.messages.pofile import read_po
 
 import hasim
-from hasim.i18n import CATALOGUE, LANGUAGES, Message, format_list, translate
-from hasim.i18n.message import fields
+from hasim.i18n import LANGUAGES, Message, format_list, has_message, join_sentences, translate
+from hasim.i18n.catalog import PO_FILES
 
 PACKAGE = Path(hasim.__file__).parent
 
 
-def literal_keys(argument: ast.expr) -> set[str]:
-    """The keys that an argument may stand for: a text, or a choice of two; one that is put together is left out."""
+def read_entries(lang: str) -> dict[str, tuple[str, ...]]:
+    """Return the forms of each translated entry of a catalog."""
+    with PO_FILES[lang].open("rb") as file:
+        messages = [message for message in read_po(file, abort_invalid=True) if message.id and not message.fuzzy]
+    entries = {m.id[0] if m.pluralizable else m.id: m.string if m.pluralizable else (m.string,) for m in messages}
+    return {key: forms for key, forms in entries.items() if all(forms)}
+
+
+def get_fields(*templates: str) -> set[str]:
+    return {name for template in templates for _, name, _, _ in Formatter().parse(template) if name}
+
+
+def find_literal_keys(argument: ast.expr) -> list[str]:
     if isinstance(argument, ast.IfExp):
-        return literal_keys(argument.body) | literal_keys(argument.orelse)
-    return {argument.value} if isinstance(argument, ast.Constant) and isinstance(argument.value, str) else set()
+        return find_literal_keys(argument.body) + find_literal_keys(argument.orelse)
+    return [argument.value] if isinstance(argument, ast.Constant) else []
 
 
-def keys_said() -> set[str]:
-    """The keys of all calls of say() with a literal key in the package."""
-    found = set()
+def find_calls() -> Iterator[tuple[str, set[str | None]]]:
+    """Yield the key and the keywords of each call of `translate` with a literal key."""
     for path in PACKAGE.rglob("*.py"):
-        for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
-            if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id == "say":
-                found |= literal_keys(node.args[0])
-    return found
+        source = path.read_text(encoding="utf-8")
+        for node in ast.walk(ast.parse(source)) if "translate(" in source else ():
+            if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id == "translate":
+                for key in find_literal_keys(node.args[0]):
+                    yield key, {keyword.arg for keyword in node.keywords}
+
+
+@pytest.fixture(scope="module")
+def english() -> dict[str, tuple[str, ...]]:
+    """The English forms of all messages, including the texts of the exercises."""
+    inline = extract_from_dir(PACKAGE / "course", keywords={"Message": None})
+    return read_entries("en") | {text: (text,) for _, _, text, _, _ in inline}
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_each_message_can_be_said_in_each_language(lang: str) -> None:
-    for key, message in CATALOGUE.items():
-        values = {name: f"<{name}>" for name in fields(message.en)}
-        said = translate(key, lang, **values)
-        assert all(value in said or f"{value!r}" in said for value in values.values()), key
+def test_every_message_can_be_formatted(lang: str) -> None:
+    for key, forms in read_entries("en").items():
+        values = {name: f"<{name}>" for name in get_fields(*forms)}
+        text = translate(key, lang, **values)
+        assert all(value in text for value in values.values()), key
 
 
-def test_what_the_package_says_is_in_the_catalogue() -> None:
-    assert keys_said() - set(CATALOGUE) == set()
+@pytest.mark.parametrize("lang", LANGUAGES)
+def test_every_language_uses_the_same_fields(lang: str, english: dict[str, tuple[str, ...]]) -> None:
+    for key, forms in read_entries(lang).items():
+        assert get_fields(*english[key]) == get_fields(*forms), key
+        assert all(get_fields(*forms) - get_fields(form) <= {"count"} for form in forms), key
 
 
-def test_a_message_without_a_translation_cannot_be_made() -> None:
-    with pytest.raises(TypeError):
-        Message(en="only English")  # type: ignore[call-arg]
-    with pytest.raises(ValueError, match="every language"):
-        Message(en="only English", ja="")
-    with pytest.raises(ValueError, match="different fields"):
-        Message(en="{node}", ja="{resource}")
+def test_calls_use_known_keys_and_pass_all_fields(english: dict[str, tuple[str, ...]]) -> None:
+    calls = list(find_calls())
+    assert len(calls) > 300
+    assert [] == [key for key, _ in calls if not has_message(key)]
+    required = {key: get_fields(*forms) | ({"count"} if forms[1:] else set()) for key, forms in english.items()}
+    assert [] == [key for key, keywords in calls if None not in keywords and required[key] - keywords]
+
+
+def test_japanese_is_complete(english: dict[str, tuple[str, ...]]) -> None:
+    assert english.keys() == read_entries("ja").keys()
 
 
 def test_japanese_is_japanese() -> None:
-    same = {"placement.dc", "node.unclean", "timeline.threshold", "sentence.join"}
-    same |= {
-        "fact.clone-max",
-        "fact.clone-node-max",
-        "fact.on-fail",
-        "fact.node",
-        "fact.unmanaged",
-        "kind.transition",
-        "panel.travel.first",
-        "event.transition",
-        "command.tool.crm",
-        "command.tool.pcs",
-    }
-    plain = [key for key, message in CATALOGUE.items() if message.ja.isascii() and key not in same]
-    assert plain == []
+    same = {"placement.dc", "node.unclean", "timeline.threshold", "sentence.join", "sentence.pair"}
+    same |= {"fact.clone-max", "fact.clone-node-max", "fact.on-fail", "fact.node", "fact.unmanaged"}
+    same |= {"kind.transition", "panel.travel.first", "event.transition", "command.tool.crm", "command.tool.pcs"}
+    same |= {"film.clause.style", "film.ms_per_character"}
+    japanese = read_entries("ja")
+    assert [] == [key for key in read_entries("en").keys() - same if japanese[key][0].isascii()]
 
 
-def test_a_list_reads_as_running_text() -> None:
-    assert [format_list(items, "en") for items in (["a"], ["a", "b"], ["a", "b", "c"])] == [
-        "a",
-        "a and b",
-        "a, b and c",
-    ]
-    assert format_list(["a", "b"], "ja") == "a、b"
+def test_unknown_keys_languages_and_missing_fields_raise() -> None:
+    with pytest.raises(KeyError, match="no-such-key"):
+        translate("no-such-key", "ja")
+    with pytest.raises(KeyError, match="count"):
+        translate("film.names.nodes", "en")
+    with pytest.raises(ValueError, match="unknown language 'xx'"):
+        translate("list.separator", "xx")
+
+
+def test_inline_message_falls_back_to_english() -> None:
+    assert "only English on node1" == Message("only English on {node}", node="node1").render("ja")
+
+
+def test_format_list() -> None:
+    lists = ([], ["a"], ["a", "b"], ["a", "b", "c"])
+    assert ["", "a", "a and b", "a, b and c"] == [format_list(items, "en") for items in lists]
+    assert "a、b、c" == format_list(["a", "b", "c"], "ja")
+
+
+def test_join_sentences() -> None:
+    assert "A. B." == join_sentences(["A.", "", "B."], "en")
+    assert "あ。い。" == join_sentences(["あ。", "い。"], "ja")

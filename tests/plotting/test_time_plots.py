@@ -7,7 +7,7 @@ from matplotlib import pyplot as plt
 from matplotlib.axes import Axes
 
 from hasim import Session
-from hasim.i18n import CATALOGUE
+from hasim.i18n import has_message
 from hasim.pacemaker.faults import FAULTS
 from hasim.plotting.accessor import PLOT_KINDS
 from hasim.plotting.overview import plot_timelines
@@ -96,7 +96,7 @@ def test_japanese_figures_can_be_saved_in_any_format(extension: str, magic: byte
 
 
 def test_every_fault_has_a_label() -> None:
-    assert {f"plot.action.{fault}" for fault in FAULTS} <= CATALOGUE.keys()
+    assert all(map(has_message, {f"plot.action.{fault}" for fault in FAULTS}))
 
 
 @pytest.mark.parametrize("kind", PLOT_KINDS)

@@ -120,13 +120,13 @@ def _iter_lines(found: AvailabilityReport, lang: str) -> Iterator[str]:
     if not now.services:
         yield from wrap_text(translate("years.none", lang), 0)
         return
-    yield from wrap_text(translate("years.head", lang, years=now.years, seed=chosen.seed), 0)
+    yield from wrap_text(translate("years.head", lang, count=now.years, seed=chosen.seed), 0)
     if now.years < chosen.years:
-        yield from wrap_text(translate("years.stopped", lang, years=now.years, wanted=chosen.years), 0)
+        yield from wrap_text(translate("years.stopped", lang, years=now.years, count=chosen.years), 0)
     yield from ["", translate("years.title.down", lang)]
     rows = []
     for one in now.services:
-        more = translate("years.more", lang, percent=format_percent(one.availability), outages=f"{one.outages:.2g}")
+        more = translate("years.more", lang, percent=format_percent(one.availability), count=f"{one.outages:.2g}")
         rows.append((one.name, format_downtime(one.hours_down, lang), more))
     yield from _format_columns(rows)
     yield from wrap_text(translate("years.sure", lang), 0)
@@ -171,7 +171,7 @@ def _format_causes(causes: Mapping[str, float], whole: float, lang: str) -> str:
         for cause, hours in sorted(causes.items(), key=lambda each: -each[1])
         if hours >= MIN_CAUSE_SHARE * whole
     ]
-    return ("、" if lang == "ja" else ", ").join(told) or "-"
+    return translate("list.separator", lang).join(told) or "-"
 
 
 def _format_rates(rates: FailureRates, lang: str) -> Iterator[str]:

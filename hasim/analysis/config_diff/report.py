@@ -89,7 +89,7 @@ def _format_text(found: ConfigComparison, told: list[ExplainedChange], lang: str
 
 def _iter_lines(found: ConfigComparison, told: list[ExplainedChange], lang: str) -> Iterator[str]:
     yield from wrap_text(_format_summary(found, lang), 0)
-    yield from wrap_text(translate("change.faults", lang, faults=len(found.faults)), 0)
+    yield from wrap_text(translate("change.faults", lang, count=len(found.faults)), 0)
     for one in found.relocations:
         yield from wrap_text(translate("change.moved", lang, service=one.service, old=one.old, new=one.new), 0)
     number = 0
@@ -118,12 +118,9 @@ def _format_limits(found: ConfigComparison, lang: str) -> Iterator[str]:
 
 def _format_summary(found: ConfigComparison, lang: str) -> str:
     worse, better = (len(found.select(kind)) for kind in (ChangeKind.WORSE, ChangeKind.BETTER))
-    things = [
-        translate("change.thing", lang) if count == 1 else translate("change.things", lang, count=count)
-        for count in (worse, better)
-    ]
+    things = [translate("change.things", lang, count=count) for count in (worse, better)]
     if worse and better:
-        second = things[1] if lang != "en" else str(better)
+        second = translate("change.things.again", lang, count=better)
         return translate("change.head.both", lang, worse=things[0], better=second)
     if worse:
         return translate("change.head.worse", lang, worse=things[0])

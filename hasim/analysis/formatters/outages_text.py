@@ -36,7 +36,13 @@ def format_text(result: OutageReport, lang: str, refused: Sequence[str] = ()) ->
 
 def _iter_lines(result: OutageReport, lang: str) -> Iterator[str]:
     names = format_names(list(result.services), lang) or translate("check.none", lang)
-    head = translate("check.head", lang, machines=len(result.nodes), services=names, faults=len(result.table))
+    head = translate(
+        "check.head",
+        lang,
+        machines=translate("check.machines", lang, count=len(result.nodes)),
+        services=names,
+        count=len(result.table),
+    )
     yield from wrap_text(head, 0)
     if result.inactive:
         yield from wrap_text(translate("check.silent", lang, names=format_names(list(result.inactive), lang)), 0)
@@ -149,7 +155,7 @@ def describe_outcomes(outcomes: Sequence[ServiceOutcome], lang: str, *, named: b
 
 def _describe_shared_outcome(alike: Sequence[ServiceOutcome], lang: str) -> str:
     """The names of services, and the end that all of them come to."""
-    end = describe_outcome(alike[0], lang, many=len(alike) > 1)
+    end = describe_outcome(alike[0], lang, count=len(alike))
     return translate("check.of", lang, names=format_names([each.service for each in alike], lang), end=end)
 
 
@@ -160,16 +166,15 @@ def format_names(names: list[str], lang: str) -> str:
     return translate("check.names", lang, names=", ".join(names[: MAX_NAMES - 1]), count=len(names) - MAX_NAMES + 1)
 
 
-def describe_outcome(given: ServiceOutcome, lang: str, *, many: bool = False) -> str:
-    """What becomes of a service, in a few words; `many` for several that end alike."""
-    number = ".many" if many else ""
+def describe_outcome(given: ServiceOutcome, lang: str, *, count: int = 1) -> str:
+    """Describe in a few words the outcome that `count` services share."""
     nodes = format_list(list(given.nodes), lang)
     if given.verdict is ServiceVerdict.MULTIPLE_ACTIVE:
-        return translate(f"check.end.twice.{given.conflict}{number}", lang, nodes=nodes)
+        return translate(f"check.end.twice.{given.conflict}", lang, count=count, nodes=nodes)
     if given.downtime is None and given.verdict is ServiceVerdict.MOVES:
-        return translate(f"check.end.moves.untimed{number}", lang, nodes=nodes)
+        return translate("check.end.moves.untimed", lang, count=count, nodes=nodes)
     return translate(
-        f"check.end.{given.verdict}{number}", lang, nodes=nodes, seconds=max(1, round(given.downtime or 0))
+        f"check.end.{given.verdict}", lang, count=count, nodes=nodes, seconds=max(1, round(given.downtime or 0))
     )
 
 

@@ -8,7 +8,7 @@ from hasim.course.exam.variants import build_setup, choose_variant
 from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import get_location, get_serving_node, list_locations, simulate_crash_and_return, tried
 from hasim.course.tutorial import NODES, get_peer, kill_httpd
-from hasim.i18n.message import Message
+from hasim.i18n import Message
 from hasim.session import Session
 
 RECOVERY_SECONDS = 16
@@ -89,75 +89,68 @@ def build_task(number: int) -> TaskExercise:
     there = get_peer(one.home)
     return TaskExercise(
         name="exam/build",
-        title=Message(en="Task 1: build it", ja="課題 1: 構築"),
+        title=Message("Task 1: build it"),
         text=Message(
-            en=f"Two servers, the cluster software runs, nothing is configured. Configure `{one.server}` "
-            "(ocf:heartbeat:apache, configfile /etc/httpd/conf/httpd.conf, statusurl http://127.0.0.1/server-status) and "
-            f"`{one.address}` (ocf:heartbeat:IPaddr2, {one.ip}/24 on ens33), both watched every 10 seconds, without fencing, "
-            f"such that: they always run together; {one.server} is started after {one.address} and stopped before it; the "
-            f"site runs on {one.home}; crash number {one.crashes} of {one.server} leads to {there}, those before it are "
-            f"repaired in place; and after a crash and return of {one.home} the site stays where it is.",
-            ja=f"サーバが 2 台、クラスタソフトは動いていて、設定は空です。`{one.server}`（ocf:heartbeat:apache、configfile "
-            f"/etc/httpd/conf/httpd.conf、statusurl http://127.0.0.1/server-status）と `{one.address}`（ocf:heartbeat:IPaddr2、"
-            f"ens33 上の {one.ip}/24）を、どちらも 10 秒ごとの監視付き、フェンシングなしで設定してください。条件: 2 つはいつも"
-            f"一緒に動く。{one.server} は {one.address} のあとに起動し、先に止まる。サイトは {one.home} で動く。{one.server} の"
-            f"クラッシュは {one.crashes} 回目で {there} へ移り、それまではその場で復旧する。{one.home} が落ちて復帰しても、"
-            "サイトは移った先にとどまる。",
+            "Two servers, the cluster software runs, nothing is configured. Configure `{server}` "
+            "(ocf:heartbeat:apache, configfile /etc/httpd/conf/httpd.conf, statusurl "
+            "http://127.0.0.1/server-status) and `{address}` (ocf:heartbeat:IPaddr2, {ip}/24 on ens33), both "
+            "watched every 10 seconds, without fencing, such that: they always run together; {server} is started "
+            "after {address} and stopped before it; the site runs on {home}; crash number {crashes} of {server} "
+            "leads to {there}, those before it are repaired in place; and after a crash and return of {home} the "
+            "site stays where it is.",
+            server=one.server,
+            address=one.address,
+            ip=one.ip,
+            home=one.home,
+            crashes=one.crashes,
+            there=there,
         ),
         setup=build_setup(number, "two-servers", ()),
         goals=(
             TaskGoal(
-                Message(
-                    en=f"the site runs on {one.home} and answers at {one.ip}",
-                    ja=f"サイトは {one.home} で動き、{one.ip} で応答する",
-                ),
+                Message("the site runs on {home} and answers at {ip}", home=one.home, ip=one.ip),
                 lambda s: one.get_active_node(s) == one.home,
             ),
             TaskGoal(
                 Message(
-                    en=f"{one.server} depends on {one.address}, and not {one.address} on {one.server}",
-                    ja=f"{one.server} は {one.address} に依存し、逆は依存しない",
+                    "{server} depends on {address}, and not {address} on {server}",
+                    server=one.server,
+                    address=one.address,
                 ),
                 one.is_ordered,
             ),
             TaskGoal(
-                Message(en="the loss of either part is noticed in time", ja="どちらが落ちても、すぐに気付く"),
+                Message("the loss of either part is noticed in time"),
                 one.is_monitored,
             ),
             TaskGoal(
                 Message(
-                    en=f"crash number {one.crashes} leads to {there}, none before it does",
-                    ja=f"{one.crashes} 回目のクラッシュで {there} へ、それまでは移らない",
+                    "crash number {crashes} leads to {there}, none before it does", crashes=one.crashes, there=there
                 ),
                 one.moves_at_threshold,
             ),
-            TaskGoal(Message(en="it does not run back", ja="勝手に戻らない"), one.avoids_failback),
+            TaskGoal(Message("it does not run back"), one.avoids_failback),
         ),
         misconceptions=(
             Misconception(
                 "apart",
                 lambda s: get_location(s, one.server) != get_location(s, one.address),
-                Message(en="They run, but not together.", ja="動いていますが、一緒ではありません。"),
+                Message("They run, but not together."),
             ),
             Misconception(
                 "not-watched",
                 lambda s: bool(one.get_active_node(s)) and not one.is_monitored(s),
-                Message(
-                    en="Something is lost and not missed in time. Who looks?",
-                    ja="落ちても、すぐには気付きません。見に行くのは誰ですか。",
-                ),
+                Message("Something is lost and not missed in time. Who looks?"),
             ),
             Misconception(
                 "no-threshold",
                 lambda s: one.get_active_node(tried(s, *kill_httpd(one.home, one.crashes))) == one.home,
-                Message(en="It is repaired in place for ever.", ja="何回落ちても、その場で復旧し続けます。"),
+                Message("It is repaired in place for ever."),
             ),
             Misconception(
                 "runs-home",
                 lambda s: one.moves_at_threshold(s) and not one.avoids_failback(s),
-                Message(
-                    en="It runs back by itself: what would hold it?", ja="勝手に戻ります。引き留めるものは何でしょう。"
-                ),
+                Message("It runs back by itself: what would hold it?"),
             ),
         ),
     )

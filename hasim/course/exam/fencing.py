@@ -18,7 +18,7 @@ from hasim.course.predicates import (
     tried,
     was_multiple_active,
 )
-from hasim.i18n.message import Message
+from hasim.i18n import Message
 from hasim.pacemaker.cluster_status import get_current_cib
 from hasim.session import Session
 
@@ -91,16 +91,14 @@ def build_task(number: int) -> TaskExercise:
     name, outlets = one.name, ", ".join(f"{place}: {node}" for place, node in enumerate(one.nodes, 1))
     return TaskExercise(
         name="exam/protect",
-        title=Message(en="Task 3: protect it", ja="課題 3: 保護"),
+        title=Message("Task 3: protect it"),
         text=Message(
-            en=f"Three nodes run `{name}`, which must never run twice, and whose stop takes longer than it may (leave `{name}` "
-            "as it is). At 192.168.0.250 there is a power switch for `fence_apc` (user and password `apc`) with these outlets: "
-            f"{outlets}. Configure the cluster such that {name} never runs twice when any node is cut off, and runs elsewhere "
-            "when its stop fails.",
-            ja=f"3 台のノードで `{name}` を動かしています。`{name}` は決して二重に動いてはならず、停止には許された時間より長くかかり"
-            f"ます（`{name}` は変更しないこと）。192.168.0.250 に `fence_apc` 用の電源スイッチがあり（ユーザもパスワードも "
-            f"`apc`）、口の番号は {outlets} です。どのノードが切り離されても {name} が二重に動かず、停止に失敗したらほかのノードで"
-            "動くように、クラスタを設定してください。",
+            "Three nodes run `{name}`, which must never run twice, and whose stop takes longer than it may (leave "
+            "`{name}` as it is). At 192.168.0.250 there is a power switch for `fence_apc` (user and password "
+            "`apc`) with these outlets: {outlets}. Configure the cluster such that {name} never runs twice when "
+            "any node is cut off, and runs elsewhere when its stop fails.",
+            name=name,
+            outlets=outlets,
         ),
         setup=build_setup(
             number,
@@ -111,21 +109,18 @@ def build_task(number: int) -> TaskExercise:
         ),
         goals=(
             TaskGoal(
-                Message(en=f"{name} runs, once", ja=f"{name} は 1 つだけ動いている"),
+                Message("{name} runs, once", name=name),
                 lambda s: len(list_locations(s, name)) == 1,
             ),
             TaskGoal(
-                Message(
-                    en=f"{name} never runs twice, nor nowhere, when a node is cut off",
-                    ja=f"ノードが切り離されても、{name} は二重にならず、止まりもしない",
-                ),
+                Message("{name} never runs twice, nor nowhere, when a node is cut off", name=name),
                 one.is_never_multiple_active,
             ),
             TaskGoal(
-                Message(en="a stop that fails is survived", ja="停止に失敗しても、ほかで動く"),
+                Message("a stop that fails is survived"),
                 one.survives_stop_failure,
             ),
-            TaskGoal(Message(en=f"{name} itself is as it was", ja=f"{name} の設定は元のまま"), one.is_unmodified),
+            TaskGoal(Message("{name} itself is as it was", name=name), one.is_unmodified),
         ),
         misconceptions=(
             Misconception(
@@ -135,8 +130,8 @@ def build_task(number: int) -> TaskExercise:
                     and get_cluster_option(s, "stonith-enabled") == "false"
                 ),
                 Message(
-                    en=f"A side without quorum promises to stop {name}. Can it keep that promise, if the stop fails?",
-                    ja=f"クォーラムのない側は {name} を止めると約束します。停止に失敗したら、その約束は守れますか。",
+                    "A side without quorum promises to stop {name}. Can it keep that promise, if the stop fails?",
+                    name=name,
                 ),
             ),
             Misconception(
@@ -145,15 +140,12 @@ def build_task(number: int) -> TaskExercise:
                     any(each.get("class") == "stonith" for each in get_cib(s).resources.walk())
                     and get_cluster_option(s, "stonith-enabled") == "false"
                 ),
-                Message(en="There is a device that nobody may use.", ja="誰にも使えない装置があります。"),
+                Message("There is a device that nobody may use."),
             ),
             Misconception(
                 "nothing-yet",
                 lambda s: get_cluster_option(s, "no-quorum-policy") == "ignore",
-                Message(
-                    en="Every part of a cluster in pieces still acts.",
-                    ja="ばらばらになったクラスタの、どの部分もまだ動きます。",
-                ),
+                Message("Every part of a cluster in pieces still acts."),
             ),
         ),
     )

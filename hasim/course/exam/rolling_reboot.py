@@ -24,7 +24,7 @@ from hasim.course.predicates import (
     survives_node_loss,
 )
 from hasim.course.tutorial import NODES, get_peer
-from hasim.i18n.message import Message
+from hasim.i18n import Message
 from hasim.session import Session
 
 MAX_DOWNTIME = 5.5
@@ -74,34 +74,31 @@ def build_task(number: int) -> TaskExercise:
 
     return TaskExercise(
         name="exam/maintain",
-        title=Message(en="Task 4: maintain it", ja="課題 4: 保守"),
+        title=Message("Task 4: maintain it"),
         text=Message(
-            en=f"The site runs on {one.active_node}. A colleague has worked on {one.passive_node} and has gone home. Both nodes need a reboot. "
-            f"The site may be down for at most five seconds in all. At the end it runs on {one.home}, either node can take it "
-            "over, and nothing is left behind in the configuration.",
-            ja=f"サイトは {one.active_node} で動いています。同僚が {one.passive_node} で作業をして、帰宅しました。両方のノードを再起動する必要が"
-            f"あります。サイトの停止は合計 5 秒まで。最後にサイトは {one.home} で動き、どちらのノードも引き継げる状態で、設定には"
-            "何も残さないこと。",
+            "The site runs on {active_node}. A colleague has worked on {passive_node} and has gone home. Both "
+            "nodes need a reboot. The site may be down for at most five seconds in all. At the end it runs on "
+            "{home}, either node can take it over, and nothing is left behind in the configuration.",
+            active_node=one.active_node,
+            passive_node=one.passive_node,
+            home=one.home,
         ),
         setup=build_setup(number, "tutorial", inputs),
         goals=(
             TaskGoal(
-                Message(en="both nodes were rebooted", ja="両ノードとも再起動された"),
+                Message("both nodes were rebooted"),
                 lambda s: all(has_rebooted(s, node) for node in NODES),
             ),
             TaskGoal(
-                Message(en="the site was down for five seconds at most", ja="サイトの停止は合計 5 秒以内"),
+                Message("the site was down for five seconds at most"),
                 lambda s: measure_downtime(s) <= MAX_DOWNTIME,
             ),
             TaskGoal(
-                Message(en=f"the site runs on {one.home}", ja=f"サイトは {one.home} で動いている"),
+                Message("the site runs on {home}", home=one.home),
                 lambda s: get_site_node(s) == one.home,
             ),
             TaskGoal(
-                Message(
-                    en="either node can take the site over, and no order is left",
-                    ja="どちらのノードもサイトを引き継げ、指示は残っていない",
-                ),
+                Message("either node can take the site over, and no order is left"),
                 is_restored,
             ),
         ),
@@ -109,10 +106,7 @@ def build_task(number: int) -> TaskExercise:
             Misconception(
                 "under-running-services",
                 lambda s: measure_downtime(s) > MAX_DOWNTIME,
-                Message(
-                    en="A node was taken down under the running site, or the site was sent where it could not run.",
-                    ja="サイトが動いているままのノードを落としたか、動けない所へサイトを送りました。",
-                ),
+                Message("A node was taken down under the running site, or the site was sent where it could not run."),
             ),
             Misconception(
                 "half-done",
@@ -120,15 +114,12 @@ def build_task(number: int) -> TaskExercise:
                     sum(has_rebooted(s, node) for node in NODES) == 1
                     or any(get_node_state(s, node) == "standby" for node in NODES)
                 ),
-                Message(en="One node is done.", ja="片方は済みました。"),
+                Message("One node is done."),
             ),
             Misconception(
                 "orders-left",
                 lambda s: len(list_constraints(s, "rsc_location")) > 1,
-                Message(
-                    en="An order that somebody gave once is still in force.",
-                    ja="誰かがいつか出した指示が、まだ有効です。",
-                ),
+                Message("An order that somebody gave once is still in force."),
             ),
         ),
     )

@@ -23,7 +23,7 @@ from hasim.course.predicates import (
     survives_node_loss,
 )
 from hasim.course.tutorial import NODES, get_peer, kill_httpd
-from hasim.i18n.message import Message
+from hasim.i18n import Message
 from hasim.session import Session
 
 SITE_RESOURCES = ("vip", "httpd", "web")
@@ -63,10 +63,9 @@ def build_task(number: int) -> TaskExercise:
     one = choose_causes(number)
     return TaskExercise(
         name="exam/find",
-        title=Message(en="Task 2: find it", ja="課題 2: 原因究明"),
+        title=Message("Task 2: find it"),
         text=Message(
-            en="The site is down. Bring it back such that it survives the death of either node. More than one thing is wrong.",
-            ja="サイトが停止しています。どちらのノードが落ちても生き残るように復旧してください。おかしいところは 1 つではありません。",
+            "The site is down. Bring it back such that it survives the death of either node. More than one thing is wrong."
         ),
         setup=build_setup(
             number,
@@ -83,15 +82,15 @@ def build_task(number: int) -> TaskExercise:
         ),
         goals=(
             TaskGoal(
-                Message(en="the site is up, and its users get the page", ja="サイトが動き、利用者にページが届く"),
+                Message("the site is up, and its users get the page"),
                 lambda s: bool(get_site_node(s)),
             ),
             TaskGoal(
-                Message(en="no failures are remembered", ja="失敗の記録が残っていない"),
+                Message("no failures are remembered"),
                 lambda s: not get_view(s).failcounts,
             ),
             TaskGoal(
-                Message(en="it survives the death of either node", ja="どちらのノードが落ちても生き残る"),
+                Message("it survives the death of either node"),
                 survives_node_loss,
             ),
         ),
@@ -99,15 +98,12 @@ def build_task(number: int) -> TaskExercise:
             Misconception(
                 "still-told-to-stop",
                 lambda s: any(get_meta_attribute(s, name, "target-role") == "Stopped" for name in SITE_RESOURCES),
-                Message(en="Something is stopped on purpose.", ja="わざと止められているものがあります。"),
+                Message("Something is stopped on purpose."),
             ),
             Misconception(
                 "still-broken",
                 lambda s: has_typo(s, one.typo),
-                Message(
-                    en="On one node httpd cannot start: what does it say itself?",
-                    ja="httpd の起動できないノードがあります。httpd 自身は何と言っていますか。",
-                ),
+                Message("On one node httpd cannot start: what does it say itself?"),
             ),
             Misconception(
                 "still-banned",
@@ -115,7 +111,7 @@ def build_task(number: int) -> TaskExercise:
                     len(list_constraints(s, "rsc_location")) > 1
                     or any(get_node_state(s, node) == "standby" for node in NODES)
                 ),
-                Message(en="One node is forbidden.", ja="禁止されているノードがあります。"),
+                Message("One node is forbidden."),
             ),
         ),
     )

@@ -5,7 +5,7 @@ from typing import Final
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import get_fail_count, get_location, get_site_node, list_constraints, simulate_crash, tried
 from hasim.course.tutorial import NODES, kill_httpd
-from hasim.i18n.message import Message
+from hasim.i18n import Message
 from hasim.session import Session
 
 STATUS_CONF: Final = "/etc/httpd/conf.d/server-status.conf"
@@ -36,14 +36,11 @@ def has_status_page(session: Session) -> bool:
 
 FINISH: Final = TaskExercise(
     name="building/finish",
-    title=Message(en="Exercise: finish what somebody began", ja="演習: 途中で止まった構築を仕上げる"),
+    title=Message("Exercise: finish what somebody began"),
     text=Message(
-        en="A colleague has built a cluster for a web site and has gone on holiday. The address `vip` and Apache (`httpd`) are "
+        "A colleague has built a cluster for a web site and has gone on holiday. The address `vip` and Apache (`httpd`) are "
         "configured, and yet visitors get no page. Finish it: visitors are served, and go on being served when either node "
-        "dies, or when httpd fails three times. (*Check* tries all of that on a copy.)",
-        ja="同僚が Web サイト用のクラスタを組み、休暇に入りました。アドレス `vip` と Apache（`httpd`）は設定済みなのに、利用者には"
-        "ページが届きません。仕上げてください。ページが届き、どちらのノードが落ちても、httpd が 3 回故障しても、届き続けるように。"
-        "（「答え合わせ」は、コピーしたクラスタですべてを試します。）",
+        "dies, or when httpd fails three times. (*Check* tries all of that on a copy.)"
     ),
     setup=ExerciseSetup(
         "two-servers",
@@ -52,18 +49,15 @@ FINISH: Final = TaskExercise(
     ),
     goals=(
         TaskGoal(
-            Message(en="vip and httpd run on the same node", ja="vip と httpd が同じノードで動いている"),
+            Message("vip and httpd run on the same node"),
             lambda s: get_site_node(s) in NODES,
         ),
         TaskGoal(
-            Message(en="the site survives the death of either node", ja="どちらのノードが落ちてもサイトは生き残る"),
+            Message("the site survives the death of either node"),
             fails_over,
         ),
         TaskGoal(
-            Message(
-                en="when httpd has failed three times, the address goes with it",
-                ja="httpd が 3 回故障したら、アドレスも一緒に移る",
-            ),
+            Message("when httpd has failed three times, the address goes with it"),
             stays_colocated,
         ),
     ),
@@ -72,37 +66,29 @@ FINISH: Final = TaskExercise(
             "one-server-unprepared",
             lambda s: get_site_node(s) in NODES and not has_status_page(s),
             Message(
-                en="They are together, on the one node where that works. What does the cluster fetch to see whether Apache is "
-                "well? Compare the two servers.",
-                ja="一緒になりましたが、動けるのは片方のノードだけです。Apache が正常かどうかを、クラスタは何を見て確かめるのでしょう。"
-                "2 台のサーバを比べてみてください。",
+                "They are together, on the one node where that works. What does the cluster fetch to see whether Apache is "
+                "well? Compare the two servers."
             ),
         ),
         Misconception(
             "repaired-not-told",
             lambda s: has_status_page(s) and any(get_fail_count(s, "httpd", node) for node in NODES),
             Message(
-                en="Both servers are in order now. But the cluster remembers that httpd has failed, and holds it against a node.",
-                ja="2 台ともきちんと準備できました。しかしクラスタは httpd が失敗したことを覚えていて、そのノードを避けています。",
+                "Both servers are in order now. But the cluster remembers that httpd has failed, and holds it against a node."
             ),
         ),
         Misconception(
             "together-by-hand",
             lambda s: get_site_node(s) in NODES and not stays_colocated(s),
             Message(
-                en="They are together because somebody has put them there. Let httpd fail three times: who tells the address to "
-                "go along?",
-                ja="いま一緒にいるのは、手でそう置いたからです。httpd を 3 回落としてみてください。一緒に移るようアドレスに伝えるものは"
-                "ありますか。",
+                "They are together because somebody has put them there. Let httpd fail three times: who tells the address to "
+                "go along?"
             ),
         ),
         Misconception(
             "too-weak",
             lambda s: bool(list_constraints(s, "rsc_colocation", "vip", "httpd")) and get_site_node(s) not in NODES,
-            Message(
-                en="There is a wish that they be together. What runs has a stronger one: to stay where it is.",
-                ja="「一緒に」という希望はあります。でも動いているリソースには、それより強く「その場にとどまる」という設定があります。",
-            ),
+            Message("There is a wish that they be together. What runs has a stronger one: to stay where it is."),
         ),
     ),
 )

@@ -6,7 +6,7 @@ from typing import Final
 from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import tried
 from hasim.course.tutorial import NODES
-from hasim.i18n.message import Message
+from hasim.i18n import Message
 from hasim.session import Session
 
 CONF: Final = """\
@@ -81,14 +81,11 @@ def has_firewall(session: Session) -> bool:
 
 SILENCE: Final = TaskExercise(
     name="installation/silence",
-    title=Message(en="Exercise 1: both healthy, both alone", ja="演習 1: どちらも正常、どちらも 1 台だけ"),
+    title=Message("Exercise 1: both healthy, both alone"),
     text=Message(
-        en="Packages and `corosync.conf` are in place, Pacemaker was started on both nodes, and each sees only itself. Make "
+        "Packages and `corosync.conf` are in place, Pacemaker was started on both nodes, and each sees only itself. Make "
         "one cluster of them. node2 must keep its firewall (it is policy), and after a power cut of both machines the "
-        "cluster must come back by itself. (*Check* tries the power cut on a copy.)",
-        ja="パッケージも `corosync.conf` も揃い、両ノードで Pacemaker を起動しましたが、どちらにも自分しか見えません。1 つの"
-        "クラスタにしてください。node2 のファイアウォールは動かしたままにすること（規則です）。また、2 台とも停電しても、"
-        "クラスタが自分で復旧するようにしてください。（「答え合わせ」は、コピーの上で停電を試します。）",
+        "cluster must come back by itself. (*Check* tries the power cut on a copy.)"
     ),
     setup=ExerciseSetup(
         "bare",
@@ -102,12 +99,12 @@ SILENCE: Final = TaskExercise(
     ),
     goals=(
         TaskGoal(
-            Message(en="both nodes are online in one cluster", ja="両ノードが 1 つのクラスタでオンライン"),
+            Message("both nodes are online in one cluster"),
             is_one_cluster,
         ),
-        TaskGoal(Message(en="the firewall runs on node2", ja="node2 でファイアウォールが動いている"), has_firewall),
+        TaskGoal(Message("the firewall runs on node2"), has_firewall),
         TaskGoal(
-            Message(en="the cluster comes back after a power cut", ja="停電のあと、クラスタが自分で復旧する"),
+            Message("the cluster comes back after a power cut"),
             lambda s: is_one_cluster(simulate_blackout(s)) and has_firewall(simulate_blackout(s)),
         ),
     ),
@@ -116,45 +113,38 @@ SILENCE: Final = TaskExercise(
             "firewall-off",
             lambda s: not has_firewall(s),
             Message(
-                en="They hear each other, because the firewall is gone. But it has to stay. What does the cluster need it to let "
-                "through?",
-                ja="つながったのは、ファイアウォールが止まったからです。しかし、動かしておくのが規則です。クラスタのために、何を許可すれば"
-                "よいのでしょう。",
+                "They hear each other, because the firewall is gone. But it has to stay. What does the cluster need it to let "
+                "through?"
             ),
         ),
         Misconception(
             "not-at-boot",
             lambda s: is_one_cluster(s) and any(simulate_blackout(s).view(node) is None for node in NODES),
             Message(
-                en="It works now. After the power cut the cluster software was not started on every node: who should have done "
-                "that?",
-                ja="いまは動いています。でも停電のあと、クラスタソフトの起動しなかったノードがあります。起動するのは誰の役目でしょう。",
+                "It works now. After the power cut the cluster software was not started on every node: who should have done "
+                "that?"
             ),
         ),
         Misconception(
             "open-until-the-next-start",
             lambda s: is_one_cluster(s) and not is_one_cluster(simulate_blackout(s)),
             Message(
-                en="The firewall lets them through now, but after the power cut it had forgotten that. Where does it keep what it "
-                "is to remember?",
-                ja="いまは通信できますが、停電のあと、ファイアウォールの許可は消えていました。次の起動にも効く許可は、どこに"
-                "書くのでしょう。",
+                "The firewall lets them through now, but after the power cut it had forgotten that. Where does it keep what it "
+                "is to remember?"
             ),
         ),
         Misconception(
             "only-after-the-next-start",
             lambda s: has_firewall(s) and not is_one_cluster(s) and is_one_cluster(simulate_blackout(s)),
             Message(
-                en="After the power cut it would work: the firewall has been told what to remember, but it has not read that yet.",
-                ja="停電のあとなら通じます。許可は設定に書かれましたが、ファイアウォールがまだ読み直していません。",
+                "After the power cut it would work: the firewall has been told what to remember, but it has not read that yet."
             ),
         ),
         Misconception(
             "still-closed",
             lambda s: has_firewall(s) and not is_one_cluster(s),
             Message(
-                en="Each still sees only itself, although ping works. Which layer lets a ping pass and drops the rest?",
-                ja="ping は通るのに、どちらにもまだ自分しか見えません。ping だけ通して残りを捨てるのは、どの層でしょう。",
+                "Each still sees only itself, although ping works. Which layer lets a ping pass and drops the rest?"
             ),
         ),
     ),
@@ -182,12 +172,10 @@ def is_encrypted(session: Session) -> bool:
 
 KEYS: Final = TaskExercise(
     name="installation/keys",
-    title=Message(en="Exercise 2: encrypted and alone", ja="演習 2: 暗号化したら 1 台だけ"),
+    title=Message("Exercise 2: encrypted and alone"),
     text=Message(
-        en="Encryption is switched on, every node has a key, everything was started, there is no firewall. Still each node "
-        "is alone. Make one cluster of them, encrypted.",
-        ja="暗号化は有効、どのノードにも鍵があり、すべて起動済み、ファイアウォールもありません。それでも、どちらも 1 台だけです。"
-        "暗号化したまま、1 つのクラスタにしてください。",
+        "Encryption is switched on, every node has a key, everything was started, there is no firewall. Still each node "
+        "is alone. Make one cluster of them, encrypted."
     ),
     setup=ExerciseSetup(
         "bare",
@@ -201,38 +189,27 @@ KEYS: Final = TaskExercise(
     ),
     goals=(
         TaskGoal(
-            Message(en="both nodes are online in one cluster", ja="両ノードが 1 つのクラスタでオンライン"),
+            Message("both nodes are online in one cluster"),
             is_one_cluster,
         ),
-        TaskGoal(Message(en="encryption is on", ja="暗号化は有効"), is_encrypted),
-        TaskGoal(
-            Message(en="both nodes have the same key", ja="両ノードの鍵が同じ"), lambda s: len(read_authkeys(s)) == 1
-        ),
+        TaskGoal(Message("encryption is on"), is_encrypted),
+        TaskGoal(Message("both nodes have the same key"), lambda s: len(read_authkeys(s)) == 1),
     ),
     misconceptions=(
         Misconception(
             "in-the-clear",
             lambda s: not is_encrypted(s),
-            Message(
-                en="Without a cipher the keys do not matter, that is true. But it was asked for.",
-                ja="暗号化しなければ鍵は関係ない、そのとおりです。でも求められているのは暗号化です。",
-            ),
+            Message("Without a cipher the keys do not matter, that is true. But it was asked for."),
         ),
         Misconception(
             "copied-but-not-read",
             lambda s: len(read_authkeys(s)) == 1 and not is_one_cluster(s),
-            Message(
-                en="The keys are the same now. When does Corosync read its key?",
-                ja="鍵は同じになりました。Corosync が鍵を読むのは、いつでしょう。",
-            ),
+            Message("The keys are the same now. When does Corosync read its key?"),
         ),
         Misconception(
             "each-its-own",
             lambda s: len(read_authkeys(s)) > 1,
-            Message(
-                en="Compare the checksums of what must be equal on both nodes.",
-                ja="両ノードで同じでなければならないもののチェックサムを比べてみてください。",
-            ),
+            Message("Compare the checksums of what must be equal on both nodes."),
         ),
     ),
 )

@@ -5,7 +5,7 @@ from typing import Final
 from hasim.course.predicates import get_location, get_roles
 from hasim.course.question import NOWHERE, Distractor, QuizExercise
 from hasim.course.tutorial import kill_httpd
-from hasim.i18n.message import Message
+from hasim.i18n import Message
 from hasim.session import Session
 
 
@@ -17,14 +17,11 @@ def get_reported_location(session: Session) -> str:
 
 TRUTH: Final = QuizExercise(
     name="screens/truth",
-    title=Message(en="Exercise 1: the screen and the truth", ja="演習 1: 画面と実際"),
+    title=Message("Exercise 1: the screen and the truth"),
     text=Message(
-        en="The cluster of lesson 1, the site on node1, no fencing. On node1 the process `corosync` is killed (`kill -9`); "
+        "The cluster of lesson 1, the site on node1, no fencing. On node1 the process `corosync` is killed (`kill -9`); "
         "the other processes are left alone. A minute later, node2's screen shows node1 as OFFLINE. Where does httpd "
-        "**truly** run then?",
-        ja="レッスン 1 のクラスタで、サイトは node1、フェンシングはありません。node1 で `corosync` のプロセスだけが `kill -9` "
-        "されました。ほかのプロセスはそのままです。1 分後、node2 の画面では node1 は OFFLINE です。このとき httpd が"
-        "**実際に**動いているのはどこでしょう。",
+        "**truly** run then?"
     ),
     inputs=({"at": "node1", "run": "kill -9 $(pidof corosync)"}, {"wait": 60}),
     options=lambda session: ("node1", "node2", "node1,node2", NOWHERE),
@@ -35,18 +32,15 @@ TRUTH: Final = QuizExercise(
             "the-screen-is-the-truth",
             lambda before, after: get_reported_location(after),
             Message(
-                en="That is what node2's screen says. What does node2 really know about the processes on a node from which it "
-                "hears nothing?",
-                ja="それは node2 の画面に出ていることです。応答のないノードのプロセスについて、node2 に何が"
-                "分かるのでしょうか。",
+                "That is what node2's screen says. What does node2 really know about the processes on a node from which it "
+                "hears nothing?"
             ),
         ),
         Distractor(
             "nothing-happened",
             lambda before, after: ",".join(sorted(get_roles(before, "httpd"))),
             Message(
-                en="On node1 httpd does go on: nobody has stopped it. But node2 has noticed something, and drawn a conclusion.",
-                ja="node1 の httpd は確かに動き続けます。誰も止めていませんから。でも node2 は変化に気づき、判断を下しました。",
+                "On node1 httpd does go on: nobody has stopped it. But node2 has noticed something, and drawn a conclusion."
             ),
         ),
     ),
@@ -54,9 +48,9 @@ TRUTH: Final = QuizExercise(
 
 AT_ONCE, NEXT_MONITOR, THRESHOLD = "at once", "next monitor", "third time"
 LABELS: Final = {
-    AT_ONCE: Message(en="within a second", ja="1 秒以内"),
-    NEXT_MONITOR: Message(en="within ten seconds", ja="10 秒以内"),
-    THRESHOLD: Message(en="later", ja="もっと後"),
+    AT_ONCE: Message("within a second"),
+    NEXT_MONITOR: Message("within ten seconds"),
+    THRESHOLD: Message("later"),
 }
 
 
@@ -69,33 +63,25 @@ def classify_detection_delay(before: Session, after: Session) -> str:
 
 SOON: Final = QuizExercise(
     name="screens/soon",
-    title=Message(en="Exercise 2: how soon?", ja="演習 2: いつ気づくか"),
+    title=Message("Exercise 2: how soon?"),
     text=Message(
-        en="httpd on node1 is killed (its monitor has `interval=10s`). How soon does the cluster know? Let it happen on the "
-        "Board, and look for the first sign in the log of node1.",
-        ja="node1 の httpd が落とされます（監視は `interval=10s`）。クラスタが知るのは、どのくらいあとでしょう。ボードで実際に"
-        "起こして、node1 のログに最初の兆候を探してみましょう。",
+        "httpd on node1 is killed (its monitor has `interval=10s`). How soon does the cluster know? Let it happen on the "
+        "Board, and look for the first sign in the log of node1."
     ),
     inputs=kill_httpd("node1"),
     options=lambda session: tuple(LABELS),
     truth=classify_detection_delay,
-    words=lambda answer, lang: LABELS[answer].render(lang, {}) if answer in LABELS else answer,
+    words=lambda answer, lang: LABELS[answer].render(lang) if answer in LABELS else answer,
     distractors=(
         Distractor(
             "the-cluster-sees-processes",
             lambda before, after: AT_ONCE,
-            Message(
-                en="That would be so if the cluster were told when a process ends. Who looks, and how often?",
-                ja="プロセスの終了が知らされるのなら、そうでしょう。見に行くのは誰で、どのくらいの頻度ですか。",
-            ),
+            Message("That would be so if the cluster were told when a process ends. Who looks, and how often?"),
         ),
         Distractor(
             "threshold-delays-detection",
             lambda before, after: THRESHOLD,
-            Message(
-                en="migration-threshold decides when a node is given up, not when a failure is noticed.",
-                ja="migration-threshold が決めるのは、いつ別のノードへ移すかであって、いつ故障に気づくかではありません。",
-            ),
+            Message("migration-threshold decides when a node is given up, not when a failure is noticed."),
         ),
     ),
 )

@@ -6,7 +6,7 @@ from typing import Final
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import get_location, list_constraints, list_locations, simulate_crash, tried
 from hasim.course.question import Distractor, QuizExercise, where
-from hasim.i18n.message import Message
+from hasim.i18n import Message
 from hasim.session import Session
 
 DNS_CONFIG: Final = """\
@@ -44,35 +44,26 @@ def survive_node_loss(session: Session) -> bool:
 
 APART: Final = TaskExercise(
     name="together/apart",
-    title=Message(en="Exercise 1: two baskets", ja="演習 1: 別々のノードに"),
+    title=Message("Exercise 1: two baskets"),
     text=Message(
-        en="Two name servers, `dns1` and `dns2`, both like node1, and so both run there: if node1 dies, both are gone for "
+        "Two name servers, `dns1` and `dns2`, both like node1, and so both run there: if node1 dies, both are gone for "
         "a while. Let them run on **different** nodes as long as there are two. But if only one node is left, both "
         "shall run on it: two name servers in one basket are better than one. Leave the two location constraints alone. "
-        "(*Check* tries it with each node dead.)",
-        ja="ネームサーバの `dns1` と `dns2` はどちらも node1 を優先するので、両方とも node1 で動いています。node1 が落ちると、"
-        "しばらく両方とも使えません。ノードが 2 台あるあいだは**別々の**ノードで動かしてください。ただし 1 台しか残って"
-        "いないときは、両方ともそこで動かします。1 つのかごに 2 つでも、1 つよりはましだからです。2 つの location 制約は"
-        "そのままにしておいてください。（「答え合わせ」は、各ノードを落として実際に試します。）",
+        "(*Check* tries it with each node dead.)"
     ),
     setup=ExerciseSetup("two-servers", ({"settle": True},), {"configure": DNS_CONFIG}),
     goals=(
+        TaskGoal(Message("dns1 and dns2 run on different nodes"), run_apart),
         TaskGoal(
-            Message(en="dns1 and dns2 run on different nodes", ja="dns1 と dns2 は別々のノードで動いている"), run_apart
-        ),
-        TaskGoal(
-            Message(en="if a node dies, both run on the other", ja="1 台落ちたら、両方とも残りのノードで動く"),
+            Message("if a node dies, both run on the other"),
             survive_node_loss,
         ),
         TaskGoal(
-            Message(
-                en="if one has to leave its node, the other one gives way",
-                ja="片方がいまのノードを離れるときは、もう片方が譲る",
-            ),
+            Message("if one has to leave its node, the other one gives way"),
             swap_on_ban,
         ),
         TaskGoal(
-            Message(en="both constraints for node1 are as they were", ja="node1 への 2 つの location 制約はそのまま"),
+            Message("both constraints for node1 are as they were"),
             lambda s: all(get_location_score(s, name) == "50" for name in ("fast-one", "fast-two")),
         ),
     ),
@@ -80,38 +71,30 @@ APART: Final = TaskExercise(
         Misconception(
             "never-together",
             lambda s: run_apart(s) and not survive_node_loss(s),
-            Message(
-                en="Apart they are. But what if one node is left? A score of -INFINITY means never, not even then.",
-                ja="別々にはなりました。でもノードが 1 台になったら? -INFINITY は「絶対に」です。そのときでさえも。",
-            ),
+            Message("Apart they are. But what if one node is left? A score of -INFINITY means never, not even then."),
         ),
         Misconception(
             "wishes-removed",
             lambda s: any(get_location_score(s, name) != "50" for name in ("fast-one", "fast-two")),
             Message(
-                en="One of the two wishes for node1 is not as it was. They belong to somebody else, and are no mistake: only "
-                "the sentence that both should not be in the same place is missing.",
-                ja="node1 への 2 つの希望のうち、元のままでないものがあります。それはほかの人のもので、間違いでもありません。"
-                "足りないのは「同じ所にいないこと」という一文だけです。",
+                "One of the two wishes for node1 is not as it was. They belong to somebody else, and are no mistake: only "
+                "the sentence that both should not be in the same place is missing."
             ),
         ),
         Misconception(
             "too-weak",
             lambda s: bool(list_constraints(s, "rsc_colocation", "dns1", "dns2")) and not run_apart(s),
             Message(
-                en="There is a colocation, but the scores still add up in favour of being together. Do the sum for each "
-                "node: what speaks for it, what against? And mind the sign.",
-                ja="コロケーションはあります。しかし合計すると、まだ一緒にいるほうのスコアが高いのです。ノードごとに、加点と減点を"
-                "足してみてください。符号にも注意。",
+                "There is a colocation, but the scores still add up in favour of being together. Do the sum for each "
+                "node: what speaks for it, what against? And mind the sign."
             ),
         ),
         Misconception(
             "pinned-apart",
             lambda s: len(list_constraints(s, "rsc_location")) > 2 and not list_constraints(s, "rsc_colocation"),
             Message(
-                en="You have told each where to be. Say what you really want instead: that they should not be in the same "
-                "place, wherever that is.",
-                ja="それぞれに居場所を指定しましたね。本当に言いたいのは「場所はどこでも、同じ所にいないこと」のはずです。",
+                "You have told each where to be. Say what you really want instead: that they should not be in the same "
+                "place, wherever that is."
             ),
         ),
     ),
@@ -135,13 +118,10 @@ STOP_APP: Final = ({"at": "node1", "run": "crm resource stop app"}, {"settle": T
 
 DIRECTION: Final = QuizExercise(
     name="together/direction",
-    title=Message(en="Exercise 2: read it again", ja="演習 2: もう一度よく読む"),
+    title=Message("Exercise 2: read it again"),
     text=Message(
-        en="The configuration has `order sequence Mandatory: db app` and `colocation together inf: db app`. Somebody stops "
-        "`app` for an update. Where will `db` run meanwhile? (At the moment both run on the same node: see the Board.)",
-        ja="設定には `order sequence Mandatory: db app` と `colocation together inf: db app` があります。更新のため、"
-        "誰かが `app` を止めました。そのあいだ `db` はどこで動くでしょう。（いまは両方とも同じノードで動いています。"
-        "ボードを見てください。）",
+        "The configuration has `order sequence Mandatory: db app` and `colocation together inf: db app`. Somebody stops "
+        "`app` for an update. Where will `db` run meanwhile? (At the moment both run on the same node: see the Board.)"
     ),
     setup=ExerciseSetup("two-servers", ({"settle": True},), {"configure": CHAIN_CONFIG}),
     inputs=STOP_APP,
@@ -153,19 +133,14 @@ DIRECTION: Final = QuizExercise(
             "same-direction-in-both",
             lambda before, after: get_location(before, "db"),
             Message(
-                en="In the order db comes first and needs nobody. But read the colocation as a sentence: who goes where "
-                "whom is?",
-                ja="order では db が先で、誰にも依存しません。では colocation を文として読んでみてください。"
-                "誰のいる所に、誰が行くのでしょう。",
+                "In the order db comes first and needs nobody. But read the colocation as a sentence: who goes where "
+                "whom is?"
             ),
         ),
         Distractor(
             "it-moves-away",
             lambda before, after: next(node for node in before.nodes if node != get_location(before, "db")),
-            Message(
-                en="On the other node there is no app either. What would the colocation say there?",
-                ja="もう一方のノードにも app はいません。そこで colocation はどう働くでしょう。",
-            ),
+            Message("On the other node there is no app either. What would the colocation say there?"),
         ),
     ),
 )

@@ -7,7 +7,7 @@ from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import get_location, get_site_node, list_constraints, tried
 from hasim.course.question import Distractor, QuizExercise, where
 from hasim.course.tutorial import get_peer
-from hasim.i18n.message import Message
+from hasim.i18n import Message
 from hasim.session import Session
 
 GATEWAY: Final = "192.168.0.1"
@@ -42,21 +42,19 @@ def bans_by_rule(session: Session) -> bool:
 
 BEST: Final = TaskExercise(
     name="network/best",
-    title=Message(en="Exercise 1: the better connected", ja="演習 1: よりつながっているほうへ"),
+    title=Message("Exercise 1: the better connected"),
     text=Message(
-        en="The cluster of lesson 1 once more, with its rule. Change it so that the site always goes to the node that reaches "
-        "the gateway, **and** keeps running where it is when nobody reaches it. (*Check* tries both, on both nodes.)",
-        ja="レッスン 1 のクラスタを、ルールもそのままで用意しました。サイトが必ずゲートウェイに届くノードへ行き、**しかも**誰も"
-        "届かないときには、その場で動き続けるように変えてください。（「答え合わせ」は、両方のノードで両方の場合を試します。）",
+        "The cluster of lesson 1 once more, with its rule. Change it so that the site always goes to the node that reaches "
+        "the gateway, **and** keeps running where it is when nobody reaches it. (*Check* tries both, on both nodes.)"
     ),
     goals=(
-        TaskGoal(Message(en="the site runs", ja="サイトは動いている"), lambda s: bool(get_site_node(s))),
+        TaskGoal(Message("the site runs"), lambda s: bool(get_site_node(s))),
         TaskGoal(
-            Message(en="it leaves a node that loses the gateway", ja="ゲートウェイを見失ったノードからは移る"),
+            Message("it leaves a node that loses the gateway"),
             follows_connectivity,
         ),
         TaskGoal(
-            Message(en="it runs on when nobody reaches the gateway", ja="誰もゲートウェイに届かなくても動き続ける"),
+            Message("it runs on when nobody reaches the gateway"),
             survives_gateway_loss,
         ),
     ),
@@ -65,35 +63,28 @@ BEST: Final = TaskExercise(
             "never-instead-of-better-not",
             lambda s: follows_connectivity(s) and not survives_gateway_loss(s),
             Message(
-                en="When the gateway dies, the rule still says never, to every node. What would say: rather the other one?",
-                ja="ゲートウェイが落ちると、ルールはやはりすべてのノードに「絶対だめ」と言います。「できればもう一方」と言うには?",
+                "When the gateway dies, the rule still says never, to every node. What would say: rather the other one?"
             ),
         ),
         Misconception(
             "no-rule-no-eyes",
             lambda s: not list_constraints(s, "rsc_location", "web") and not follows_connectivity(s),
-            Message(
-                en="The site no longer stops, but nothing listens to the attribute any more, either.",
-                ja="止まらなくはなりましたが、属性に耳を傾けるものも何もなくなりました。",
-            ),
+            Message("The site no longer stops, but nothing listens to the attribute any more, either."),
         ),
         Misconception(
             "limit-never-reached",
             lambda s: survives_gateway_loss(s) and not follows_connectivity(s) and bans_by_rule(s),
             Message(
-                en="The rule still says never below its limit. Which number does a node have that has lost the gateway and "
-                "nothing else?",
-                ja="ルールはまだ、しきい値未満なら「絶対だめ」と言います。ゲートウェイだけを見失ったノードの数は、いくつになりますか。",
+                "The rule still says never below its limit. Which number does a node have that has lost the gateway and "
+                "nothing else?"
             ),
         ),
         Misconception(
             "stickier-than-the-net",
             lambda s: survives_gateway_loss(s) and not follows_connectivity(s),
             Message(
-                en="The wish is there, but it is outbid when it comes to leaving. Add up what keeps the site where it is: "
-                "every member of the group counts.",
-                ja="希望はありますが、いざ離れる段になると競り負けます。サイトをその場に引き留めているものを合計してみて"
-                "ください。グループのメンバーは全員が数に入ります。",
+                "The wish is there, but it is outbid when it comes to leaving. Add up what keeps the site where it is: "
+                "every member of the group counts."
             ),
         ),
     ),
@@ -101,14 +92,11 @@ BEST: Final = TaskExercise(
 
 FLICKER: Final = QuizExercise(
     name="network/flicker",
-    title=Message(en="Exercise 2: a flicker", ja="演習 2: 一瞬の途切れ"),
+    title=Message("Exercise 2: a flicker"),
     text=Message(
-        en="The cluster of lesson 1: `ping` is monitored every 10 seconds, three pings a round, `dampen=5s`. The site runs on "
+        "The cluster of lesson 1: `ping` is monitored every 10 seconds, three pings a round, `dampen=5s`. The site runs on "
         "node1, and resource-stickiness is INFINITY. node1 loses the gateway for **one minute**, then reaches it again. "
-        "Where is the site ten minutes later?",
-        ja="レッスン 1 のクラスタです。`ping` の監視は 10 秒ごと、1 回に 3 発、`dampen=5s`。サイトは node1 で動いていて、"
-        "resource-stickiness は INFINITY です。node1 が **1 分間**だけゲートウェイを見失い、そのあと復旧しました。10 分後、"
-        "サイトはどこにありますか。",
+        "Where is the site ten minutes later?"
     ),
     inputs=(
         lose_gateway("node1"),
@@ -124,17 +112,13 @@ FLICKER: Final = QuizExercise(
             "resources-go-home",
             lambda before, after: get_location(before, "vip"),
             Message(
-                en="When node1 is allowed again: what does INFINITY say about leaving the node where the site runs by then?",
-                ja="node1 が再び許されたとき、サイトはそのとき別のノードで動いています。stickiness が INFINITY なら、離れるでしょうか。",
+                "When node1 is allowed again: what does INFINITY say about leaving the node where the site runs by then?"
             ),
         ),
         Distractor(
             "lost-means-stopped",
             lambda before, after: "nowhere",
-            Message(
-                en="The rule forbids the nodes that do not reach the gateway. Which one still did?",
-                ja="ルールが禁じるのは、ゲートウェイに届かないノードです。届いていたのは?",
-            ),
+            Message("The rule forbids the nodes that do not reach the gateway. Which one still did?"),
         ),
     ),
 )

@@ -6,7 +6,7 @@ from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, Ta
 from hasim.course.predicates import get_cib, get_cluster_option, get_location, get_site_node, has_event
 from hasim.course.question import Distractor, QuizExercise, where
 from hasim.course.tutorial import get_peer
-from hasim.i18n.message import Message
+from hasim.i18n import Message
 from hasim.session import Session
 
 CUT: Final = {"fault": "cut", "between": ["node1", "node2"]}
@@ -53,29 +53,23 @@ def is_fencing_enabled(session: Session) -> bool:
 
 BUILD: Final = TaskExercise(
     name="fencing/build",
-    title=Message(en="Exercise 1: one copy, whatever happens", ja="演習 1: 何があっても 1 つだけ"),
+    title=Message("Exercise 1: one copy, whatever happens"),
     text=Message(
-        en="The cluster of lesson 1, as it is found in the wild: no fencing, quorum ignored. At 192.168.0.250 there is a "
+        "The cluster of lesson 1, as it is found in the wild: no fencing, quorum ignored. At 192.168.0.250 there is a "
         "power switch of the kind `fence_apc`: outlet 1 is node1, outlet 2 is node2, user and password are `apc`. Make the "
         "cluster such that a cut between the nodes never leads to two copies of the site, that it comes to rest afterwards, "
-        "and that the site survives the loss of its node. (*Check* tries it all.)",
-        ja="世間でよく見かける構成、レッスン 1 のクラスタです。フェンシングなし、クォーラムは無視。192.168.0.250 に `fence_apc` "
-        "で使える電源スイッチがあり、1 番の口が node1、2 番が node2、ユーザもパスワードも `apc` です。ノード間が切れても"
-        "サイトが決して二重にならず、そのあと安定し、サイトのあるノードが落ちてもサイトが生き残るようにしてください。"
-        "（「答え合わせ」がすべて試します。）",
+        "and that the site survives the loss of its node. (*Check* tries it all.)"
     ),
     goals=(
-        TaskGoal(Message(en="the site runs", ja="サイトは動いている"), lambda s: bool(get_site_node(s))),
-        TaskGoal(Message(en="a cut never leads to two copies", ja="切断しても決して二重にならない"), keeps_one_copy),
+        TaskGoal(Message("the site runs"), lambda s: bool(get_site_node(s))),
+        TaskGoal(Message("a cut never leads to two copies"), keeps_one_copy),
+        TaskGoal(Message("after a cut the cluster comes to rest"), settles_after_cut),
         TaskGoal(
-            Message(en="after a cut the cluster comes to rest", ja="切断のあと、クラスタは安定する"), settles_after_cut
-        ),
-        TaskGoal(
-            Message(en="the site survives the loss of its node", ja="サイトのあるノードが落ちても、サイトは生き残る"),
+            Message("the site survives the loss of its node"),
             fails_over,
         ),
         TaskGoal(
-            Message(en="the power switch is in charge", ja="電源スイッチがフェンシングを受け持っている"),
+            Message("the power switch is in charge"),
             lambda s: is_fencing_enabled(s) and "fence_apc" in list_fence_agents(s),
         ),
     ),
@@ -87,52 +81,39 @@ BUILD: Final = TaskExercise(
                 and bool({"fence_dummy", "null"} & set(list_fence_agents(s)))
                 and not keeps_one_copy(s)
             ),
-            Message(
-                en="The device says that it has fenced, and the cluster believes it. Did anything lose its power?",
-                ja="装置は「フェンスした」と言い、クラスタは信じました。本当に何かの電源が切れましたか。",
-            ),
+            Message("The device says that it has fenced, and the cluster believes it. Did anything lose its power?"),
         ),
         Misconception(
             "shooting-for-ever",
             lambda s: is_fencing_enabled(s) and bool(list_fence_agents(s)) and not settles_after_cut(s),
             Message(
-                en="They shoot at each other for ever: the one that comes back is alone, and acts as if that did not "
-                "matter. What makes it think so?",
-                ja="互いにフェンスし続けています。起動したノードが、1 台だけなのに動き出すからです。そうさせている設定は何でしょう。",
+                "They shoot at each other for ever: the one that comes back is alone, and acts as if that did not "
+                "matter. What makes it think so?"
             ),
         ),
         Misconception(
             "never-switched-on",
             lambda s: bool(list_fence_agents(s)) and not is_fencing_enabled(s),
-            Message(
-                en="There is a device, but the cluster is told not to use any.",
-                ja="装置はありますが、クラスタは「使うな」と言われています。",
-            ),
+            Message("There is a device, but the cluster is told not to use any."),
         ),
         Misconception(
             "cannot-fence",
             lambda s: is_fencing_enabled(s) and not fails_over(s),
             Message(
-                en="The cluster wants to fence and cannot, so the lost node stays unclean and nothing is started. Which node "
-                "can your device fence, and by which plug? Ask stonith_admin.",
-                ja="フェンスしたいのにできないので、落ちたノードは unclean のまま、何も起動しません。その装置はどのノードを、"
-                "どの口でフェンスできるのでしょう。stonith_admin に聞いてみてください。",
+                "The cluster wants to fence and cannot, so the lost node stays unclean and nothing is started. Which node "
+                "can your device fence, and by which plug? Ask stonith_admin."
             ),
         ),
         Misconception(
             "stop-without-fencing",
             lambda s: not list_fence_agents(s) and get_cluster_option(s, "no-quorum-policy") != "ignore",
-            Message(
-                en="You have changed what a side without quorum does. But with two_node, is there a side without?",
-                ja="クォーラムのない側の振る舞いを変えましたね。でも two_node では、クォーラムのない側がありますか。",
-            ),
+            Message("You have changed what a side without quorum does. But with two_node, is there a side without?"),
         ),
         Misconception(
             "nothing-to-fence-with",
             lambda s: not list_fence_agents(s),
             Message(
-                en="There is nothing yet with which a node could be switched off. First the device, then the permission.",
-                ja="ノードの電源を切る手段がまだありません。まず装置、それから許可です。",
+                "There is nothing yet with which a node could be switched off. First the device, then the permission."
             ),
         ),
     ),
@@ -145,14 +126,11 @@ ADD_FENCE_DEVICE: Final = (
 
 UNREACHABLE: Final = QuizExercise(
     name="fencing/unreachable",
-    title=Message(en="Exercise 2: the cable in the cellar", ja="演習 2: 地下室のケーブル"),
+    title=Message("Exercise 2: the cable in the cellar"),
     text=Message(
-        en="Fencing is configured, with the power switch as its only device, and it worked when it was tested. Last week "
+        "Fencing is configured, with the power switch as its only device, and it worked when it was tested. Last week "
         "somebody unplugged the switch's network cable. Now node1, where the site runs, loses power. Where does `vip` run "
-        "when all has settled?",
-        ja="フェンシングは設定済みで、装置は電源スイッチだけ、試したときは動きました。ところが先週、誰かがスイッチのネットワーク"
-        "ケーブルを抜いてしまいました。そしていま、サイトの動いている node1 が停電で落ちます。安定したとき、`vip` はどこで"
-        "動いているでしょう。",
+        "when all has settled?"
     ),
     setup=ExerciseSetup(
         inputs=(
@@ -172,18 +150,13 @@ UNREACHABLE: Final = QuizExercise(
             "lost-is-dead",
             lambda before, after: get_peer(get_location(before, "vip")),
             Message(
-                en="You know that node1 is off. What does node2 know, and what must it be sure of before it starts anything?",
-                ja="node1 が止まっていることを、あなたは知っています。では node2 は何を知っていて、起動する前に何を確信して"
-                "いなければなりませんか。",
+                "You know that node1 is off. What does node2 know, and what must it be sure of before it starts anything?"
             ),
         ),
         Distractor(
             "what-the-screen-says",
             lambda before, after: get_location(before, "vip"),
-            Message(
-                en="crm_mon on node2 will say so, with a word behind it. But the machine has no power.",
-                ja="node2 の crm_mon にはそう出るでしょう。ある言葉を添えて。でもそのマシンには電気が来ていません。",
-            ),
+            Message("crm_mon on node2 will say so, with a word behind it. But the machine has no power."),
         ),
     ),
 )

@@ -5,7 +5,7 @@ from typing import Final
 from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import get_location, get_roles, get_view, list_constraints, tried
 from hasim.course.question import Distractor, QuizExercise
-from hasim.i18n.message import Message
+from hasim.i18n import Message
 from hasim.session import Session
 
 CREATE_DATA_DIRS: Final = "mkdir -p /var/lib/pgsql/data /var/lib/pgsql/tmp; echo 15 > /var/lib/pgsql/data/PG_VERSION"
@@ -71,34 +71,25 @@ def starts_vip_after_promotion(session: Session) -> bool:
 
 FOLLOW: Final = TaskExercise(
     name="clones/follow",
-    title=Message(en="Exercise 1: follow the primary", ja="演習 1: プライマリについていく"),
+    title=Message("Exercise 1: follow the primary"),
     text=Message(
-        en="The pair replicates, but nothing ties the address `vip` to it. Applications write through `vip`, so it must "
+        "The pair replicates, but nothing ties the address `vip` to it. Applications write through `vip`, so it must "
         "always be where `pg` is **promoted**, also after a crash of the primary, and it must not answer before the "
-        "promotion is done. (*Check* crashes the primary on a copy.)",
-        ja="ペアは複製できていますが、アドレス `vip` はそれと結び付いていません。アプリケーションは `vip` を通して書き込むので、"
-        "`vip` はいつも `pg` が**昇格している**ノードになければなりません。プライマリのクラッシュ後も同じです。また、昇格が"
-        "終わる前に応答してはいけません。（「答え合わせ」は、コピーしたクラスタでプライマリをクラッシュさせます。）",
+        "promotion is done. (*Check* crashes the primary on a copy.)"
     ),
     setup=build_setup(PGSQL_CONFIG, "crm configure location elsewhere vip 50: node2"),
     goals=(
         TaskGoal(
-            Message(
-                en="vip is with the primary, whatever happens to it",
-                ja="プライマリに何が起きても、vip はそのそばにある",
-            ),
+            Message("vip is with the primary, whatever happens to it"),
             is_vip_on_primary,
         ),
-        TaskGoal(Message(en="vip comes after the promotion", ja="vip は昇格のあとに動く"), starts_vip_after_promotion),
+        TaskGoal(Message("vip comes after the promotion"), starts_vip_after_promotion),
     ),
     misconceptions=(
         Misconception(
             "tail-wags-the-dog",
             lambda s: any(each.get("rsc") == "pgs" for each in list_constraints(s, "rsc_colocation", "vip", "pgs")),
-            Message(
-                en="You have told the database to follow the address. Which of the two knows where the good data is?",
-                ja="データベースがアドレスについていくことになっています。良いデータがどこにあるかを知っているのは、どちらですか。",
-            ),
+            Message("You have told the database to follow the address. Which of the two knows where the good data is?"),
         ),
         Misconception(
             "any-instance-will-do",
@@ -106,10 +97,7 @@ FOLLOW: Final = TaskExercise(
                 each.get("with-rsc-role") not in ("Promoted", "Master")
                 for each in list_constraints(s, "rsc_colocation", "vip", "pgs")
             ),
-            Message(
-                en="vip is now with pgs, but pgs runs on both nodes. Which instance do you mean?",
-                ja="vip は pgs と一緒になりましたが、pgs は両方のノードで動いています。どのインスタンスのことですか。",
-            ),
+            Message("vip is now with pgs, but pgs runs on both nodes. Which instance do you mean?"),
         ),
         Misconception(
             "then-means-promote-too",
@@ -118,10 +106,8 @@ FOLLOW: Final = TaskExercise(
                 for each in list_constraints(s, "rsc_order", "vip", "pgs")
             ),
             Message(
-                en="The order names an action for the first. Where none is named for the second, it is the same one: but an "
-                "address is never promoted.",
-                ja="order には、先のものの動作が書かれています。後のものの動作を書かなければ、同じ動作とみなされます。"
-                "でも、アドレスが昇格することはありません。",
+                "The order names an action for the first. Where none is named for the second, it is the same one: but an "
+                "address is never promoted."
             ),
         ),
         Misconception(
@@ -130,28 +116,20 @@ FOLLOW: Final = TaskExercise(
                 bool(list_constraints(s, "rsc_order", "vip", "pgs"))
                 and not list_constraints(s, "rsc_colocation", "vip", "pgs")
             ),
-            Message(
-                en="You have said when vip starts, but nobody has said where. An order works across nodes.",
-                ja="vip が「いつ」起動するかは決まりましたが、「どこで」は誰も言っていません。order はノードをまたいでも効きます。",
-            ),
+            Message("You have said when vip starts, but nobody has said where. An order works across nodes."),
         ),
         Misconception(
             "answers-too-early",
             lambda s: is_vip_on_primary(s) and not starts_vip_after_promotion(s),
             Message(
-                en="The place is right. But after a crash, vip answers while the standby is still a standby, and writes fail. "
-                "Where is one thing; when is another.",
-                ja="場所は正しくなりました。しかしクラッシュのあと、スタンバイがまだスタンバイのうちに vip が応答し、書き込みが失敗"
-                "します。「どこで」と「いつ」は別のことです。",
+                "The place is right. But after a crash, vip answers while the standby is still a standby, and writes fail. "
+                "Where is one thing; when is another."
             ),
         ),
         Misconception(
             "pinned",
             lambda s: len(list_constraints(s, "rsc_location", "vip")) > 1 or get_location(s, "vip") == get_primary(s),
-            Message(
-                en="At the moment they are together, but by luck or by name of a node. What if the primary moves?",
-                ja="いまは一緒ですが、偶然か、ノード名で指定したからです。プライマリが移ったらどうなりますか。",
-            ),
+            Message("At the moment they are together, but by luck or by name of a node. What if the primary moves?"),
         ),
     ),
 )
@@ -169,12 +147,10 @@ def spoken(answer: str, lang: str) -> str:
 
 RETURNS: Final = QuizExercise(
     name="clones/returns",
-    title=Message(en="Exercise 2: the return of the primary", ja="演習 2: プライマリの帰還"),
+    title=Message("Exercise 2: the return of the primary"),
     text=Message(
-        en="The complete pair, node1 is primary. node1 loses power, and comes back ten minutes later; its services start. "
-        "Nobody does anything else. What is `pg` on node1 then?",
-        ja="完成したペアで、プライマリは node1 です。node1 が停電で落ち、10 分後に復旧し、サービスも起動しました。ほかには誰も何も"
-        "していません。このとき node1 の `pg` は何になっていますか。",
+        "The complete pair, node1 is primary. node1 loses power, and comes back ten minutes later; its services start. "
+        "Nobody does anything else. What is `pg` on node1 then?"
     ),
     setup=build_setup(PGSQL_CONFIG + VIP_CONSTRAINTS),
     inputs=(
@@ -191,18 +167,15 @@ RETURNS: Final = QuizExercise(
             "takes-its-role-back",
             lambda before, after: get_role_on_node1(before),
             Message(
-                en="Two primaries, or the new one demoted for the sake of the old? Whose promotion score is higher by then?",
-                ja="プライマリが 2 つ? それとも古いほうのために新しいほうが降格? そのときの昇格スコアは、どちらが高いでしょう。",
+                "Two primaries, or the new one demoted for the sake of the old? Whose promotion score is higher by then?"
             ),
         ),
         Distractor(
             "just-follows",
             lambda before, after: "Unpromoted",
             Message(
-                en="That would be nice. But the last thing that node1 was sure of is that it was the primary. What did the "
-                "agent leave on its disk, and who has removed it?",
-                ja="そうなれば楽なのですが。node1 が最後に確信していたのは、自分がプライマリだということです。エージェントは"
-                "ディスクに何を残し、誰がそれを消したでしょう。",
+                "That would be nice. But the last thing that node1 was sure of is that it was the primary. What did the "
+                "agent leave on its disk, and who has removed it?"
             ),
         ),
     ),
@@ -210,22 +183,20 @@ RETURNS: Final = QuizExercise(
 
 REJOIN: Final = TaskExercise(
     name="clones/rejoin",
-    title=Message(en="Exercise 3: a pair again", ja="演習 3: もう一度ペアに"),
+    title=Message("Exercise 3: a pair again"),
     text=Message(
-        en="The primary on node1 has crashed, node2 has taken over. A colleague has rebuilt the data on node1 and left the "
-        "rest to you: make it a pair again, with node2 as primary and node1 streaming as its standby.",
-        ja="node1 のプライマリがクラッシュし、node2 が引き継ぎました。同僚が node1 のデータを作り直し、あとは任せると言っています。"
-        "node2 がプライマリ、node1 がそのスタンバイとして同期している、元どおりのペアにしてください。",
+        "The primary on node1 has crashed, node2 has taken over. A colleague has rebuilt the data on node1 and left the "
+        "rest to you: make it a pair again, with node2 as primary and node1 streaming as its standby."
     ),
     setup=build_setup(PGSQL_CONFIG + VIP_CONSTRAINTS, "pkill -9 postgres"),
     goals=(
-        TaskGoal(Message(en="node2 is the primary", ja="node2 がプライマリ"), lambda s: get_primary(s) == "node2"),
+        TaskGoal(Message("node2 is the primary"), lambda s: get_primary(s) == "node2"),
         TaskGoal(
-            Message(en="node1 follows as a standby", ja="node1 はスタンバイとして動いている"),
+            Message("node1 follows as a standby"),
             lambda s: get_role_on_node1(s) == "Unpromoted",
         ),
         TaskGoal(
-            Message(en="no failures are remembered", ja="失敗の記録が残っていない"),
+            Message("no failures are remembered"),
             lambda s: not get_view(s).failcounts,
         ),
     ),
@@ -234,25 +205,22 @@ REJOIN: Final = TaskExercise(
             "lost-the-primary",
             lambda s: get_primary(s) != "node2",
             Message(
-                en="The good data was on node2, and now it is not the primary any more. Start over: nothing has to move.",
-                ja="良いデータは node2 にあったのに、もうプライマリではありません。最初からやり直しましょう。何も移す必要はありません。",
+                "The good data was on node2, and now it is not the primary any more. Start over: nothing has to move."
             ),
         ),
         Misconception(
             "forgotten-not-repaired",
             lambda s: s.world.machines["node1"].files.is_file(LOCK),
             Message(
-                en="The start on node1 is refused before PostgreSQL is even tried. The failed action in crm_mon tells why.",
-                ja="node1 での起動は、PostgreSQL を試すより前に拒否されています。理由は crm_mon の失敗した操作に出ています。",
+                "The start on node1 is refused before PostgreSQL is even tried. The failed action in crm_mon tells why."
             ),
         ),
         Misconception(
             "nobody-told-the-cluster",
             lambda s: not s.world.machines["node1"].files.is_file(LOCK) and bool(get_view(s).failcounts),
             Message(
-                en="The way is free, but the cluster still remembers that a start on node1 has failed, and that is enough for "
-                "it never to try again.",
-                ja="道は空きましたが、クラスタは node1 での起動が失敗したことを覚えていて、それだけで二度と試しません。",
+                "The way is free, but the cluster still remembers that a start on node1 has failed, and that is enough for "
+                "it never to try again."
             ),
         ),
     ),

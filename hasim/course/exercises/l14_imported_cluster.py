@@ -11,7 +11,7 @@ from hasim.course.predicates import (
     list_locations,
 )
 from hasim.course.question import Distractor, QuizExercise, where
-from hasim.i18n.message import Message
+from hasim.i18n import Message
 from hasim.importers import parse_config
 from hasim.session import Session
 
@@ -60,30 +60,28 @@ def survives_loss_of(session: Session, node: str) -> bool:
 
 SIGN: Final = TaskExercise(
     name="own/sign",
-    title=Message(en="Exercise 1: sign it?", ja="演習 1: 承認しますか"),
+    title=Message("Exercise 1: sign it?"),
     text=Message(
-        en="This configuration was reviewed, signed, and has run for a year on alpha. Ask it what nobody has asked: what if "
-        "alpha dies? Change it until the ERP system (`erp`) survives the loss of **either** node. Fencing stays on.",
-        ja="この設定はレビューを通って承認され、1 年間 alpha で動いてきました。誰も尋ねなかったことを尋ねてください。alpha が落ちた"
-        "ら? **どちらの**ノードを失っても ERP システム（`erp`）が生き残るまで、設定を直してください。フェンシングは有効のままです。",
+        "This configuration was reviewed, signed, and has run for a year on alpha. Ask it what nobody has asked: what if "
+        "alpha dies? Change it until the ERP system (`erp`) survives the loss of **either** node. Fencing stays on."
     ),
     setup=build_setup(DEFECTIVE_CONFIG),
     goals=(
-        TaskGoal(Message(en="the ERP system runs", ja="ERP システムは動いている"), is_erp_running),
+        TaskGoal(Message("the ERP system runs"), is_erp_running),
         TaskGoal(
-            Message(en="it survives the loss of alpha", ja="alpha を失っても生き残る"),
+            Message("it survives the loss of alpha"),
             lambda s: survives_loss_of(s, "alpha"),
         ),
         TaskGoal(
-            Message(en="it survives the loss of beta", ja="beta を失っても生き残る"),
+            Message("it survives the loss of beta"),
             lambda s: survives_loss_of(s, "beta"),
         ),
         TaskGoal(
-            Message(en="whichever node is lost can be fenced", ja="どちらのノードを失っても、フェンスできる"),
+            Message("whichever node is lost can be fenced"),
             lambda s: all(can_be_fenced(s, node) for node in s.nodes),
         ),
         TaskGoal(
-            Message(en="fencing is on", ja="フェンシングは有効"),
+            Message("fencing is on"),
             lambda s: get_cluster_option(s, "stonith-enabled") in ("", "true"),
         ),
     ),
@@ -92,28 +90,23 @@ SIGN: Final = TaskExercise(
             "switched-the-safety-off",
             lambda s: get_cluster_option(s, "stonith-enabled") == "false",
             Message(
-                en="Without fencing it moves, yes: also when the other node is alive and still writing to the same disk.",
-                ja="フェンシングがなければ確かに移ります。相手が生きていて、同じディスクに書き込んでいるときにも。",
+                "Without fencing it moves, yes: also when the other node is alive and still writing to the same disk."
             ),
         ),
         Misconception(
             "nobody-can-fence-alpha",
             lambda s: not list_cli_constraints(s) and not can_be_fenced(s, "alpha"),
             Message(
-                en="The way to beta is free, but after the loss alpha stays UNCLEAN and nothing starts. Which device may fence "
-                "alpha? Read what each says about its targets.",
-                ja="beta への道は空きました。しかし alpha を失うと UNCLEAN のまま、何も起動しません。alpha をフェンスできる装置は"
-                "どれでしょう。それぞれの対象ノードの設定を読んでみてください。",
+                "The way to beta is free, but after the loss alpha stays UNCLEAN and nothing starts. Which device may fence "
+                "alpha? Read what each says about its targets."
             ),
         ),
         Misconception(
             "an-old-order",
             lambda s: bool(list_cli_constraints(s)),
             Message(
-                en="alpha could be lost a hundred times, and erp would not go to beta. Somebody once gave an order. Its name "
-                "begins as all such orders do.",
-                ja="alpha が何回落ちても、erp は beta へ行きません。かつて誰かが指示を出したからです。その名前は、この種の指示に共通の"
-                "文字で始まります。",
+                "alpha could be lost a hundred times, and erp would not go to beta. Somebody once gave an order. Its name "
+                "begins as all such orders do."
             ),
         ),
     ),
@@ -121,12 +114,10 @@ SIGN: Final = TaskExercise(
 
 BACKUP: Final = QuizExercise(
     name="own/backup",
-    title=Message(en="Exercise 2: and the backup?", ja="演習 2: バックアップは?"),
+    title=Message("Exercise 2: and the backup?"),
     text=Message(
-        en="The ERP system runs on alpha and the backup on beta: `colocation backup-elsewhere -inf: backup erp`. Fencing is "
-        "in order. alpha burns down and does not come back. Where does `backup` run?",
-        ja="ERP システムは alpha、バックアップは beta で動いています。`colocation backup-elsewhere -inf: backup erp`。フェンシング"
-        "は正常です。alpha が焼けて、戻ってきません。`backup` はどこで動くでしょう。",
+        "The ERP system runs on alpha and the backup on beta: `colocation backup-elsewhere -inf: backup erp`. Fencing is "
+        "in order. alpha burns down and does not come back. Where does `backup` run?"
     ),
     setup=build_setup(ANTI_COLOCATED_CONFIG),
     inputs=({"fault": "power-off", "node": "alpha"}, {"wait": 30}),
@@ -137,15 +128,12 @@ BACKUP: Final = QuizExercise(
         Distractor(
             "it-was-there-first",
             lambda before, after: get_location(before, "backup"),
-            Message(
-                en="It is there already, and well. But who comes to beta now, and which of the two must give way?",
-                ja="もうそこで正常に動いています。では、これから beta に来るのは誰で、譲らなければならないのはどちらでしょう。",
-            ),
+            Message("It is there already, and well. But who comes to beta now, and which of the two must give way?"),
         ),
         Distractor(
             "they-change-places",
             lambda before, after: get_location(before, "vip"),
-            Message(en="That node has no power.", ja="そのノードには電気が来ていません。"),
+            Message("That node has no power."),
         ),
     ),
 )

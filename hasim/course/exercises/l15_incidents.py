@@ -18,16 +18,14 @@ from hasim.course.predicates import (
     tried,
 )
 from hasim.course.tutorial import NODES, kill_httpd
-from hasim.i18n.message import Message
+from hasim.i18n import Message
 from hasim.session import Session
 
 SITE_UP: Final = TaskGoal(
-    Message(en="the site is up, all of it, on one node", ja="サイトが丸ごと、1 台のノードで動いている"),
+    Message("the site is up, all of it, on one node"),
     lambda s: bool(get_site_node(s)),
 )
-NO_FAILURES: Final = TaskGoal(
-    Message(en="no failures are remembered", ja="失敗の記録が残っていない"), lambda s: not get_view(s).failcounts
-)
+NO_FAILURES: Final = TaskGoal(Message("no failures are remembered"), lambda s: not get_view(s).failcounts)
 
 
 def fails_over_both_ways(session: Session) -> bool:
@@ -53,12 +51,10 @@ def has_node_ban(session: Session) -> bool:
 
 NO_FAILOVER: Final = TaskExercise(
     name="incidents/no-failover",
-    title=Message(en="Incident 1", ja="障害 1"),
+    title=Message("Incident 1"),
     text=Message(
-        en="Bring the site back, and see to it that the **next** failover comes, from either node. (*Check* lets httpd die "
-        "three times on each node, on a copy.)",
-        ja="サイトを復旧し、**次の**フェイルオーバーはどちらのノードからでも起きるようにしてください。（「答え合わせ」は、"
-        "コピーしたクラスタで、両方のノードの httpd を 3 回ずつ落とします。）",
+        "Bring the site back, and see to it that the **next** failover comes, from either node. (*Check* lets httpd die "
+        "three times on each node, on a copy.)"
     ),
     setup=ExerciseSetup(
         inputs=(
@@ -71,7 +67,7 @@ NO_FAILOVER: Final = TaskExercise(
         SITE_UP,
         NO_FAILURES,
         TaskGoal(
-            Message(en="it fails over from either node", ja="どちらのノードからもフェイルオーバーする"),
+            Message("it fails over from either node"),
             fails_over_both_ways,
         ),
     ),
@@ -80,36 +76,30 @@ NO_FAILOVER: Final = TaskExercise(
             "moved-on-top",
             lambda s: bool(list_cli_constraints(s)),
             Message(
-                en="Now there is one more order in the configuration. What did it say about node2 before you gave it?",
-                ja="設定に指示がもう 1 つ増えました。その前から、node2 については何と書かれていましたか。",
+                "Now there is one more order in the configuration. What did it say about node2 before you gave it?"
             ),
         ),
         Misconception(
             "cleaned-the-symptom",
             lambda s: has_node_ban(s) and get_location(s, "httpd") == "node1",
             Message(
-                en="It runs again, on node1, as it did yesterday. Why did it not go to node2 last night, and would it go there "
-                "now?",
-                ja="また node1 で動いています。昨日までと同じように。ではなぜ昨夜、node2 に移らなかったのでしょう。いまなら"
-                "移りますか。",
+                "It runs again, on node1, as it did yesterday. Why did it not go to node2 last night, and would it go there "
+                "now?"
             ),
         ),
         Misconception(
             "nowhere-to-go",
             lambda s: has_node_ban(s) and not list_locations(s, "httpd"),
             Message(
-                en="httpd runs nowhere, although node2 is well. Look for the reason on each node by itself: it is not the "
-                "same on both.",
-                ja="node2 は正常なのに、httpd はどこでも動いていません。理由をノードごとに調べてください。2 台で違います。",
+                "httpd runs nowhere, although node2 is well. Look for the reason on each node by itself: it is not the "
+                "same on both."
             ),
         ),
         Misconception(
             "up-but-scarred",
             lambda s: not has_node_ban(s) and bool(get_view(s).failcounts),
             Message(
-                en="The site is up and the way is free. But one node still counts as broken. How often may httpd fail there?",
-                ja="サイトは動き、移れるようにもなりました。しかし片方のノードには、まだ故障の記録が残っています。そこであと何回"
-                "落ちることができますか。",
+                "The site is up and the way is free. But one node still counts as broken. How often may httpd fail there?"
             ),
         ),
     ),
@@ -126,11 +116,8 @@ def simulate_cleanup(session: Session) -> Session:
 
 HALF_ALIVE: Final = TaskExercise(
     name="incidents/half-alive",
-    title=Message(en="Incident 2", ja="障害 2"),
-    text=Message(
-        en="Bring the site back, so that it survives the death of either node. (*Check* tries it.)",
-        ja="サイトを復旧し、どちらのノードが落ちても生き残るようにしてください。（「答え合わせ」が試します。）",
-    ),
+    title=Message("Incident 2"),
+    text=Message("Bring the site back, so that it survives the death of either node. (*Check* tries it.)"),
     setup=ExerciseSetup(
         inputs=(
             {"at": "node2", "run": "crm node standby node1"},
@@ -143,11 +130,11 @@ HALF_ALIVE: Final = TaskExercise(
         SITE_UP,
         NO_FAILURES,
         TaskGoal(
-            Message(en="both nodes may run it", ja="両方のノードで動かせる"),
+            Message("both nodes may run it"),
             are_all_online,
         ),
         TaskGoal(
-            Message(en="it survives the death of either node", ja="どちらのノードが落ちても生き残る"),
+            Message("it survives the death of either node"),
             survives_node_loss,
         ),
     ),
@@ -156,9 +143,8 @@ HALF_ALIVE: Final = TaskExercise(
             "cleanup-repairs-nothing",
             lambda s: not list_locations(s, "httpd") and any(get_fail_count(s, "httpd", node) for node in NODES),
             Message(
-                en="It fails to start wherever it is tried, however often the failures are forgotten. What does httpd itself say "
-                "about its configuration?",
-                ja="失敗を何度忘れさせても、どこで試しても起動に失敗します。httpd 自身に、設定を検査させてみましたか。",
+                "It fails to start wherever it is tried, however often the failures are forgotten. What does httpd itself say "
+                "about its configuration?"
             ),
         ),
         Misconception(
@@ -166,10 +152,7 @@ HALF_ALIVE: Final = TaskExercise(
             lambda s: (
                 len(list_locations(s, "httpd")) == 1 and any(get_node_state(s, node) == "standby" for node in NODES)
             ),
-            Message(
-                en="The site is up on one leg. One entry of the change log was not quite done.",
-                ja="サイトは片足で立っています。変更記録の 1 件は、本当は完了していませんでした。",
-            ),
+            Message("The site is up on one leg. One entry of the change log was not quite done."),
         ),
         Misconception(
             "repaired-not-told",
@@ -177,17 +160,15 @@ HALF_ALIVE: Final = TaskExercise(
                 any(get_fail_count(s, "httpd", node) for node in NODES) and survives_node_loss(simulate_cleanup(s))
             ),
             Message(
-                en="The cause is removed on both nodes, but the cluster still remembers failed starts, and will not try again "
-                "where it does.",
-                ja="原因は両方のノードで取り除かれました。しかしクラスタは起動の失敗をまだ覚えていて、そのノードでは試そうとしません。",
+                "The cause is removed on both nodes, but the cluster still remembers failed starts, and will not try again "
+                "where it does."
             ),
         ),
         Misconception(
             "the-other-node-too",
             lambda s: len(list_locations(s, "httpd")) == 1 and not survives_node_loss(s),
             Message(
-                en="It runs here. Would it run there? A change that was made on both nodes has to be repaired on both.",
-                ja="こちらでは動いています。あちらでも動くでしょうか。両方で行われた変更は、両方で直さなければなりません。",
+                "It runs here. Would it run there? A change that was made on both nodes has to be repaired on both."
             ),
         ),
     ),
@@ -195,11 +176,9 @@ HALF_ALIVE: Final = TaskExercise(
 
 NETWORK: Final = TaskExercise(
     name="incidents/network-is-fine",
-    title=Message(en="Incident 3", ja="障害 3"),
+    title=Message("Incident 3"),
     text=Message(
-        en="Bring the site back. If one node really loses the gateway, the site must still leave it. (*Check* tries it.)",
-        ja="サイトを復旧してください。片方のノードが本当にゲートウェイを見失ったら、サイトはこれまでどおりそこを離れなければなりません。"
-        "（「答え合わせ」が試します。）",
+        "Bring the site back. If one node really loses the gateway, the site must still leave it. (*Check* tries it.)"
     ),
     setup=ExerciseSetup(
         inputs=(
@@ -211,13 +190,11 @@ NETWORK: Final = TaskExercise(
     goals=(
         SITE_UP,
         TaskGoal(
-            Message(
-                en="both nodes are known to reach the gateway", ja="両ノードともゲートウェイに届いていると分かっている"
-            ),
+            Message("both nodes are known to reach the gateway"),
             lambda s: all(get_ping_score(s, node) >= 1000 for node in NODES),
         ),
         TaskGoal(
-            Message(en="the site leaves a node that loses the gateway", ja="ゲートウェイを見失ったノードからは移る"),
+            Message("the site leaves a node that loses the gateway"),
             lambda s: follows_connectivity(s),
         ),
     ),
@@ -226,8 +203,7 @@ NETWORK: Final = TaskExercise(
             "blinded",
             lambda s: bool(list_locations(s, "httpd")) and not list_constraints(s, "rsc_location", "web"),
             Message(
-                en="The site runs, because nobody asks about the network any more. Was the question wrong, or the answer?",
-                ja="サイトは動いています。ネットワークについて尋ねる者がいなくなったからです。間違っていたのは質問ですか、答えですか。",
+                "The site runs, because nobody asks about the network any more. Was the question wrong, or the answer?"
             ),
         ),
         Misconception(
@@ -237,17 +213,13 @@ NETWORK: Final = TaskExercise(
                 and bool(list_locations(s, "httpd"))
                 and not follows_connectivity(s)
             ),
-            Message(
-                en="Both nodes reach what they ping. Would they not reach it just the same if the gateway were gone?",
-                ja="両ノードとも、ping の相手には届いています。でもそれは、ゲートウェイがなくなっても届く相手ではありませんか。",
-            ),
+            Message("Both nodes reach what they ping. Would they not reach it just the same if the gateway were gone?"),
         ),
         Misconception(
             "right-question-wrong-host",
             lambda s: any(get_ping_score(s, node) == 0 for node in NODES),
             Message(
-                en="Both nodes say that they reach nothing. Type the ping yourself, to whom they ping. Whose address is that?",
-                ja="両ノードとも、どこにも届かないと言っています。同じ相手に、自分で ping してみてください。それは誰のアドレスですか。",
+                "Both nodes say that they reach nothing. Type the ping yourself, to whom they ping. Whose address is that?"
             ),
         ),
     ),

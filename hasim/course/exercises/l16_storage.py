@@ -5,7 +5,7 @@ from typing import Final
 from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import find_element, get_cib, get_cluster_option, get_fail_count, get_location, tried
 from hasim.course.question import NOWHERE, Distractor, QuizExercise, where
-from hasim.i18n.message import Message
+from hasim.i18n import Message
 from hasim.session import Session
 
 FENCING: Final = """\
@@ -66,12 +66,10 @@ def is_colocated(session: Session) -> bool:
 
 ORDER: Final = TaskExercise(
     name="storage/order",
-    title=Message(en="Exercise 1: the wrong way round", ja="演習 1: 順番が逆"),
+    title=Message("Exercise 1: the wrong way round"),
     text=Message(
-        en="A colleague has built a file server: volume group `disk`, file system `fs`, address `vip`. It has never run. Make it "
-        "run, and see to it that it survives the loss of either node.",
-        ja="同僚がファイルサーバを作りました。ボリュームグループ `disk`、ファイルシステム `fs`、アドレス `vip` です。しかし、一度も動いたことが"
-        "ありません。動かしてください。どちらのノードを失っても、動き続けなければなりません。",
+        "A colleague has built a file server: volume group `disk`, file system `fs`, address `vip`. It has never run. Make it "
+        "run, and see to it that it survives the loss of either node."
     ),
     setup=ExerciseSetup(
         "two-servers",
@@ -79,15 +77,13 @@ ORDER: Final = TaskExercise(
         {"configure": FENCING},
     ),
     goals=(
+        TaskGoal(Message("the file server runs on one node"), is_colocated),
         TaskGoal(
-            Message(en="the file server runs on one node", ja="ファイルサーバが 1 台のノードで動いている"), is_colocated
-        ),
-        TaskGoal(
-            Message(en="either node can take it over", ja="どちらのノードもそれを引き継げる"),
+            Message("either node can take it over"),
             fails_over,
         ),
         TaskGoal(
-            Message(en="lost nodes are still fenced", ja="応答しないノードは、これまでどおりフェンスされる"),
+            Message("lost nodes are still fenced"),
             lambda s: get_cluster_option(s, "stonith-enabled") == "true" and find_element(s, "switch") is not None,
         ),
     ),
@@ -96,8 +92,7 @@ ORDER: Final = TaskExercise(
             "switched-the-safety-off",
             lambda s: get_cluster_option(s, "stonith-enabled") != "true",
             Message(
-                en="Now nothing keeps two nodes from mounting the same disk. Fencing was not the reason why the file server did not run.",
-                ja="これで、2 台が同じディスクをマウントするのを止めるものがなくなりました。動かなかった原因は、フェンシングではありません。",
+                "Now nothing keeps two nodes from mounting the same disk. Fencing was not the reason why the file server did not run."
             ),
         ),
         Misconception(
@@ -107,25 +102,20 @@ ORDER: Final = TaskExercise(
                 and any(get_fail_count(s, name, node) for name in ("fs", "disk") for node in s.nodes)
             ),
             Message(
-                en="The order is right now. But the cluster remembers the failures, and will not try again by itself.",
-                ja="順番は正しくなりました。しかしクラスタは失敗を覚えていて、自分からはもう試しません。",
+                "The order is right now. But the cluster remembers the failures, and will not try again by itself."
             ),
         ),
         Misconception(
             "cleaned-the-symptom",
             lambda s: _is_misordered(s),
-            Message(
-                en="It fails again wherever it is tried. What has to be there before a file system can be mounted?",
-                ja="どこで試しても失敗します。ファイルシステムをマウントする前に、何がなければなりませんか。",
-            ),
+            Message("It fails again wherever it is tried. What has to be there before a file system can be mounted?"),
         ),
         Misconception(
             "on-its-own",
             lambda s: get_location(s, "fs") != NOWHERE and not (is_colocated(s) and fails_over(s)),
             Message(
-                en="It is mounted for now. What makes sure that the volume, the file system and the address stay together after "
-                "the next failure?",
-                ja="今はマウントされています。次に故障が起きても 3 つが同じノードで動くことを、何が保証しますか。",
+                "It is mounted for now. What makes sure that the volume, the file system and the address stay together after "
+                "the next failure?"
             ),
         ),
     ),
@@ -146,12 +136,10 @@ def _list_group_members(session: Session) -> list[list[str]]:
 
 BLIND: Final = QuizExercise(
     name="storage/blind",
-    title=Message(en="Exercise 2: is it mounted?", ja="演習 2: マウントされているか"),
+    title=Message("Exercise 2: is it mounted?"),
     text=Message(
-        en="node1 runs a group: the file system `fs`, made directly on the partition `/dev/sdb1`, and the address `vip`. Then node1 "
-        "loses its connection to the disk. The monitor of `fs` only looks at the list of mounts. Where will vip run ten minutes later?",
-        ja="node1 でグループが動いています。パーティション `/dev/sdb1` に直接作ったファイルシステム `fs` と、アドレス `vip` です。node1 から"
-        "ディスクに届かなくなりました。`fs` の監視は、マウントの一覧を調べるだけです。10 分後、vip はどこで動いているでしょう。",
+        "node1 runs a group: the file system `fs`, made directly on the partition `/dev/sdb1`, and the address `vip`. Then node1 "
+        "loses its connection to the disk. The monitor of `fs` only looks at the list of mounts. Where will vip run ten minutes later?"
     ),
     setup=ExerciseSetup(
         "two-servers",
@@ -174,17 +162,13 @@ BLIND: Final = QuizExercise(
             "the-disk-is-watched",
             lambda before, after: "node2",
             Message(
-                en="That would be right if the monitor read from the disk. What does a list of mounts say about a cable?",
-                ja="監視がディスクを読んでいれば、そうなります。マウントの一覧を見て、ケーブルの状態が分かりますか。",
+                "That would be right if the monitor read from the disk. What does a list of mounts say about a cable?"
             ),
         ),
         Distractor(
             "a-lost-disk-stops-it",
             lambda before, after: NOWHERE,
-            Message(
-                en="Somebody would have to notice first. Who looks, and at what?",
-                ja="その前に、誰かが気づかなければなりません。誰が、何を見ていますか。",
-            ),
+            Message("Somebody would have to notice first. Who looks, and at what?"),
         ),
     ),
 )

@@ -6,7 +6,7 @@ from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, Ta
 from hasim.course.predicates import get_location, list_locations, tried
 from hasim.course.question import NOWHERE, Distractor, QuizExercise
 from hasim.course.tutorial import NODES, get_peer
-from hasim.i18n.message import Message
+from hasim.i18n import Message
 from hasim.session import Session
 
 CLUSTER: Final = """\
@@ -36,12 +36,13 @@ def alerts_on_loss(session: Session, lost: str) -> bool:
 
 TOLD: Final = TaskExercise(
     name="links/told",
-    title=Message(en="Exercise 1: nobody was told", ja="演習 1: 誰も知らせてくれない"),
+    title=Message("Exercise 1: nobody was told"),
     text=Message(
-        en=f"Last night node1 died, node2 took over, and nobody was told, although an alert is configured. Its program `{ALERT_AGENT}` should "
-        f"write a line to `{LOG}`. Find out why it did not, and see to it that the loss of either node is reported.",
-        ja="昨夜 node1 が落ち、node2 が引き継ぎましたが、誰にも知らせは届きませんでした。アラートは設定してあります。そのプログラム "
-        f"`{ALERT_AGENT}` は、`{LOG}` に 1 行書くはずでした。原因を見つけ、どちらのノードを失っても知らせが残るようにしてください。",
+        "Last night node1 died, node2 took over, and nobody was told, although an alert is configured. Its "
+        "program `{alert_agent}` should write a line to `{log}`. Find out why it did not, and see to it that "
+        "the loss of either node is reported.",
+        alert_agent=ALERT_AGENT,
+        log=LOG,
     ),
     setup=ExerciseSetup(
         "two-servers",
@@ -55,53 +56,42 @@ TOLD: Final = TaskExercise(
     ),
     goals=(
         TaskGoal(
-            Message(en="the loss of node1 is reported", ja="node1 を失うと、知らせが残る"),
+            Message("the loss of node1 is reported"),
             lambda s: alerts_on_loss(s, "node1"),
         ),
         TaskGoal(
-            Message(en="the loss of node2 is reported", ja="node2 を失うと、知らせが残る"),
+            Message("the loss of node2 is reported"),
             lambda s: alerts_on_loss(s, "node2"),
         ),
-        TaskGoal(
-            Message(en="the address is up", ja="アドレスは動いている"), lambda s: len(list_locations(s, "vip")) == 1
-        ),
+        TaskGoal(Message("the address is up"), lambda s: len(list_locations(s, "vip")) == 1),
     ),
     misconceptions=(
         Misconception(
             "only-where-i-was",
             lambda s: any(alerts_on_loss(s, node) for node in NODES),
             Message(
-                en="The loss of one of the two would be reported. Who calls the program: the node that is lost, or the one that notices it?",
-                ja="片方なら知らせが残ります。プログラムを呼ぶのは、落ちたノードですか、それに気づいたノードですか。",
+                "The loss of one of the two would be reported. Who calls the program: the node that is lost, or the one that notices it?"
             ),
         ),
         Misconception(
             "there-is-not-enough",
             lambda s: all(s.world.machines[node].files.is_file(ALERT_AGENT) for node in NODES),
-            Message(
-                en="The program is on both nodes now, and still nothing is written. Try to run it yourself.",
-                ja="プログラムは両方のノードにありますが、まだ何も書かれません。自分で実行してみてください。",
-            ),
+            Message("The program is on both nodes now, and still nothing is written. Try to run it yourself."),
         ),
         Misconception(
             "configured-is-not-enough",
             lambda s: not s.world.machines["node2"].files.is_file(ALERT_AGENT),
-            Message(
-                en="The configuration is the same on both nodes. Are the files that it names on both, too?",
-                ja="設定は両方のノードで同じです。設定に書かれているファイルは、両方にありますか。",
-            ),
+            Message("The configuration is the same on both nodes. Are the files that it names on both, too?"),
         ),
     ),
 )
 
 ONE_LEFT: Final = QuizExercise(
     name="links/one-left",
-    title=Message(en="Exercise 2: one left", ja="演習 2: 残り 1 本"),
+    title=Message("Exercise 2: one left"),
     text=Message(
-        en="Two nodes, two links between them, no fencing; the address vip is on node1. A month ago the first link was cut, and nothing "
-        "happened. Tonight the second one is cut. On which nodes will vip be?",
-        ja="ノードは 2 台、あいだのリンクは 2 本、フェンシングはありません。アドレス vip は node1 にあります。1 か月前に 1 本目のリンクが切れましたが、"
-        "何も起きませんでした。今夜、2 本目も切れました。vip はどのノードにあるでしょう。",
+        "Two nodes, two links between them, no fencing; the address vip is on node1. A month ago the first link was cut, and nothing "
+        "happened. Tonight the second one is cut. On which nodes will vip be?"
     ),
     setup=ExerciseSetup(
         "two-servers",
@@ -116,18 +106,12 @@ ONE_LEFT: Final = QuizExercise(
         Distractor(
             "two-links-always-help",
             lambda before, after: "node1",
-            Message(
-                en="That was so after the first cut. Over which link would the nodes talk now?",
-                ja="1 本目のときはそうでした。今度は、どのリンクで通信するのですか。",
-            ),
+            Message("That was so after the first cut. Over which link would the nodes talk now?"),
         ),
         Distractor(
             "it-moves-away",
             lambda before, after: "node2",
-            Message(
-                en="node2 does take it. Who tells node1 to let it go?",
-                ja="node2 は確かに引き継ぎます。node1 に手放すよう伝えるのは誰ですか。",
-            ),
+            Message("node2 does take it. Who tells node1 to let it go?"),
         ),
     ),
 )

@@ -5,7 +5,7 @@ from typing import Final
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import get_fail_count, get_location, list_locations
 from hasim.course.question import Distractor, QuizExercise, where
-from hasim.i18n.message import Message
+from hasim.i18n import Message
 from hasim.session import Session
 
 KEY: Final = "/etc/pacemaker/authkey"
@@ -26,12 +26,10 @@ def has_same_key(session: Session) -> bool:
 
 SAME_KEY: Final = TaskExercise(
     name="remote/key",
-    title=Message(en="Exercise 1: web1 stays offline", ja="演習 1: web1 がオフラインのまま"),
+    title=Message("Exercise 1: web1 stays offline"),
     text=Message(
-        en="`web1` was reinstalled last night. Since then the cluster cannot connect to it, although ping works, and `app` runs on "
-        "another node. Bring `app` back to web1.",
-        ja="昨夜 `web1` を再インストールしました。それ以来、ping は通るのにクラスタからは接続できず、`app` は別のノードで動いています。"
-        "`app` を web1 に戻してください。",
+        "`web1` was reinstalled last night. Since then the cluster cannot connect to it, although ping works, and `app` runs on "
+        "another node. Bring `app` back to web1."
     ),
     setup=ExerciseSetup(
         "two-servers",
@@ -44,11 +42,9 @@ SAME_KEY: Final = TaskExercise(
         {"remotes": ["web1"]},
     ),
     goals=(
+        TaskGoal(Message("app runs on web1"), lambda s: get_location(s, "app") == "web1"),
         TaskGoal(
-            Message(en="app runs on web1", ja="app は web1 で動いている"), lambda s: get_location(s, "app") == "web1"
-        ),
-        TaskGoal(
-            Message(en="the cluster is connected to web1", ja="クラスタは web1 につながっている"),
+            Message("the cluster is connected to web1"),
             lambda s: (
                 len(list_locations(s, "web1")) == 1
                 and not any(get_fail_count(s, "web1", node) for node in ("node1", "node2"))
@@ -60,16 +56,14 @@ SAME_KEY: Final = TaskExercise(
             "cleaned-the-symptom",
             lambda s: not has_same_key(s),
             Message(
-                en="The connection is tried and refused, again and again. How do the cluster and web1 recognise each other?",
-                ja="何度試しても、接続は拒否されます。クラスタと web1 は、何を使って互いを確かめるのでしょう。",
+                "The connection is tried and refused, again and again. How do the cluster and web1 recognise each other?"
             ),
         ),
         Misconception(
             "repaired-not-told",
             has_same_key,
             Message(
-                en="web1 would accept the connection now. But the cluster remembers the failures, and does not try again.",
-                ja="web1 は接続を受け付けるようになりました。しかしクラスタは失敗を覚えていて、もう試しません。",
+                "web1 would accept the connection now. But the cluster remembers the failures, and does not try again."
             ),
         ),
     ),
@@ -77,12 +71,10 @@ SAME_KEY: Final = TaskExercise(
 
 QUORUM: Final = QuizExercise(
     name="remote/quorum",
-    title=Message(en="Exercise 2: three of five", ja="演習 2: 5 台のうち 3 台"),
+    title=Message("Exercise 2: three of five"),
     text=Message(
-        en="Three nodes with Corosync, node1 to node3, and two remote nodes, web1 and web2. `no-quorum-policy` is not set, and there is no fencing. "
-        "`app` runs on web1. node2 and node3 lose power: three of five machines are left. Where will app run?",
-        ja="Corosync のあるノードが node1 から node3 までの 3 台、リモートノードが web1 と web2 の 2 台です。`no-quorum-policy` は未設定で、"
-        "フェンシングはありません。`app` は web1 で動いています。node2 と node3 の電源が落ち、5 台のうち 3 台が残りました。app はどこで動くでしょう。",
+        "Three nodes with Corosync, node1 to node3, and two remote nodes, web1 and web2. `no-quorum-policy` is not set, and there is no fencing. "
+        "`app` runs on web1. node2 and node3 lose power: three of five machines are left. Where will app run?"
     ),
     setup=ExerciseSetup(
         "two-servers",
@@ -102,18 +94,12 @@ QUORUM: Final = QuizExercise(
         Distractor(
             "machines-vote",
             lambda before, after: "web1",
-            Message(
-                en="Three of five would be a majority, if all of them had a vote. Who has one?",
-                ja="全員に票があるなら、5 台のうち 3 台は過半数です。票を持っているのは誰ですか。",
-            ),
+            Message("Three of five would be a majority, if all of them had a vote. Who has one?"),
         ),
         Distractor(
             "the-last-member-takes-it",
             lambda before, after: "node1",
-            Message(
-                en="node1 is alive. Count its votes: what does it do without quorum?",
-                ja="node1 は生きています。票を数えてください。クォーラムがないとき、何をしますか。",
-            ),
+            Message("node1 is alive. Count its votes: what does it do without quorum?"),
         ),
     ),
 )

@@ -52,7 +52,7 @@ def grade_session(learner: str, text: str, *, exam: int = PRACTICE_EXAM, lang: s
     found = SessionGrade(learner)
     try:
         if text.count("\n") > MAX_INPUTS:
-            return replace(found, remark=translate("grade.long", lang, most=MAX_INPUTS))
+            return replace(found, remark=translate("grade.long", lang, count=MAX_INPUTS))
         text = drop_partial_line(text)
         head, _ = parse_session_file(text)
         found = replace(found, exercise=str(head.get("exercise", "")))

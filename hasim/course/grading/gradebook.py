@@ -54,7 +54,7 @@ def summarize_learning_gain(learners: Sequence[LearnerGrades], lang: str = "en")
     if not both:
         return ""
     before, after = (round(100 * sum(column) / len(both)) for column in zip(*both, strict=True))
-    return translate("test.summary", lang, before=before, after=after, learners=len(both))
+    return translate("test.summary", lang, before=before, after=after, count=len(both))
 
 
 def _score_test(learner: LearnerGrades, moment: str) -> float | None:

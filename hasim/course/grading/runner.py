@@ -90,7 +90,7 @@ def _grade_in_subprocess(path: Path, rules: GradingOptions) -> SessionGrade:
     # -P: do not import modules from the current folder.
     root = str(Path(__file__).parents[3])
     command = [sys.executable, "-P", "-c", CHILD, root, str(path), json.dumps(asdict(rules))]
-    slow = SessionGrade("", remark=translate("grade.slow", rules.lang, seconds=rules.seconds))
+    slow = SessionGrade("", remark=translate("grade.slow", rules.lang, count=rules.seconds))
     try:
         done = subprocess.run(
             command, stdin=subprocess.DEVNULL, capture_output=True, timeout=rules.seconds * TIMEOUT_FACTOR, check=False

@@ -121,7 +121,7 @@ def _collect_files(learner: str, places: Iterable[Path], lang: str) -> LearnerSu
             inner[:] = sorted(name for name in inner if name not in IGNORED)
             files += [Path(folder, name) for name in sorted(names) if name.endswith(SESSION_SUFFIX)]
             if len(files) > MAX_FILES:
-                remarks.append(translate("grade.many", lang, most=MAX_FILES))
+                remarks.append(translate("grade.many", lang, count=MAX_FILES))
                 break
     return LearnerSubmission(learner, tuple(files[:MAX_FILES]), tuple(remarks))
 

@@ -85,7 +85,7 @@ class RemedySearchResult:
 
     def format_notes(self, lang: str = "en") -> list[str]:
         """Remarks about the result besides the offers, as sentences."""
-        names = {"resource": self.resource, "node": self.node, "tried": self.trial_count, "most": MAX_CHANGES}
+        names = {"resource": self.resource, "node": self.node, "count": self.trial_count, "most": MAX_CHANGES}
         if self.is_satisfied:
             return [translate("whatif.already", lang, **names)]
         found = [] if self.remedies else [translate("whatif.nothing", lang, **names)]

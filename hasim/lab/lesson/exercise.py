@@ -75,7 +75,7 @@ class ExercisePanel:
 
     def __init__(self, asked: Exercise, lang: str, *, help: FeedbackLevel = FeedbackLevel.ALL) -> None:
         self.exercise, self.lang, self.feedback = asked, lang, help
-        name = asked.title.render(lang, {}).partition(":")[0]
+        name = asked.title.render(lang).partition(":")[0]
         self.board = Board(asked.setup.create_session(lang, asked.name), lang=lang, title=name)
         self.board.outage_search.disable()
         self._answers = self._create_choices() if isinstance(asked, QuizExercise) else None
@@ -207,8 +207,8 @@ class ExercisePanel:
         update_traits(self._page, value=page if html else "")
 
     def _ipython_display_(self) -> None:
-        heading = f"**{self.exercise.title.render(self.lang, {})}**"
-        _ipython.display(_ipython.Markdown(f"{heading}\n\n{self.exercise.text.render(self.lang, {})}"))
+        heading = f"**{self.exercise.title.render(self.lang)}**"
+        _ipython.display(_ipython.Markdown(f"{heading}\n\n{self.exercise.text.render(self.lang)}"))
         _ipython.display(self.widget)
         self.board._ipython_display_()
 
@@ -233,7 +233,7 @@ def render_result(
         rows = [render_line(text, DONE if met else OPEN) for text, met in verdict.goals]
     else:
         key = "exercise.done" if verdict.done else "exercise.partly"
-        head = translate(key, lang, met=verdict.goals_met, of=len(verdict.goals))
+        head = translate(key, lang, met=verdict.goals_met, count=len(verdict.goals))
         rows = [_render_goal(text, met, lang) for text, met in verdict.goals]
     hint = (
         render_line(translate("exercise.hint", lang, hint=verdict.hint), HINT)

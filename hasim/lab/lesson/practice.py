@@ -28,7 +28,7 @@ def practice(*, lang: str | None = None, today: date | None = None) -> ExerciseP
     due = [each for each in waiting if each.day <= now]
     if due:
         first = due[0]
-        head = translate("practice.due" if len(due) > 1 else "practice.due.one", spoken, number=len(due))
+        head = translate("practice.due", spoken, count=len(due))
         head += " " + translate("practice.again", spoken, days=(now - first.last_attempt).days)
         asked = load_exercises(now.toordinal())[first.exercise]  # one that makes its own clusters makes another one
         made = create_panel(asked, spoken, FEEDBACK_BY_STREAK[min(first.streak, len(FEEDBACK_BY_STREAK) - 1)])

@@ -48,8 +48,8 @@ class PrePostTestPanel:
         number = len(self.answers)
         asked = self._questions[number]
         place = translate("test.place", self.lang, number=number + 1, all=len(self._questions))
-        text = re.sub(r"`(.+?)`", r"<code>\1</code>", escape(asked.text.render(self.lang, {})))
-        self._set_html(f"<div>{place}</div><b>{escape(asked.title.render(self.lang, {}))}</b><p>{text}</p>")
+        text = re.sub(r"`(.+?)`", r"<code>\1</code>", escape(asked.text.render(self.lang)))
+        self._set_html(f"<div>{place}</div><b>{escape(asked.title.render(self.lang))}</b><p>{text}</p>")
         options = asked.options(asked.setup.create_session(self.lang))
         choices = [create_button(asked.words(each, self.lang), lambda each=each: self.answer(each)) for each in options]  # type: ignore[misc]
         dispose(self._row)
@@ -88,7 +88,7 @@ class PrePostTestPanel:
                 "test.truth", self.lang, answer=asked.words(answer, self.lang), truth=asked.words(truth, self.lang)
             )
             more = "" if answer == truth else " " + translate("test.lesson", self.lang, number=lesson)
-            title = asked.title.render(self.lang, {})
+            title = asked.title.render(self.lang)
             rows.append(
                 render_line(
                     f"{'✔' if answer == truth else '✘'} {title}: {said}{more}", DONE if answer == truth else OPEN

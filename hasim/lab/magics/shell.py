@@ -93,7 +93,7 @@ def write(line: str, cell: str) -> None:
     with session.undo_group():
         for node in nodes:
             result = session.write(node, path, cell)
-            saved = translate("magic.saved", session.lang, node=node, path=path, lines=len(cell.splitlines()))
+            saved = translate("magic.saved", session.lang, node=node, path=path, count=len(cell.splitlines()))
             outcome.lines.append((result.stderr or saved).rstrip("\n"))
             print(outcome.lines[-1])
         _finish(outcome)

@@ -331,4 +331,4 @@ class BoardController:
 
     def _settle(self) -> None:
         if not self.session.settle():
-            self.outcome.error = translate("board.unsettled", self.lang, seconds=600)
+            self.outcome.error = translate("board.unsettled", self.lang, count=600)

@@ -140,7 +140,7 @@ def _render_table(events: Iterable[EventRow], passing: int, of: int, lang: str) 
     rows = [_render_row(each, lang) for each in events]
     names = [translate(f"panel.events.{name}", lang) for name in ("time", "node", "kind", "what")]
     head = "".join(f'<th scope="col" {CELL}>{escape(name)}</th>' for name in names)
-    count = translate("panel.events.count", lang, shown=passing, all=of)
+    count = translate("panel.events.count", lang, shown=passing, count=of)
     if passing > len(rows):
         count += translate("panel.events.last", lang, count=len(rows))
     hint = translate("panel.events.hint", lang) if rows else ""

@@ -97,7 +97,7 @@ def _render_log(machine: Machine, before: Machine, path: str, wanted: str, lang:
     fresh = sum(new for new, _ in passing)
     shown = islice(passing, max(0, len(passing) - MAX_LINES), None)
     rows = "".join(_render_line(new, line, lang) for new, line in shown)
-    count = translate("panel.logs.count", lang, passing=len(passing), all=len(lines), new=fresh)
+    count = translate("panel.logs.count", lang, passing=len(passing), count=len(lines), new=fresh)
     off = "" if machine.on else translate("panel.logs.off", lang)
     empty = escape(translate("panel.logs.empty", lang)) if not rows else ""
     name = escape(path or translate("panel.logs.journal", lang))

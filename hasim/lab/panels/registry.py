@@ -1,6 +1,6 @@
 """The table of the Board's panels, in the order of their buttons.
 
-A panel's name is its key in `hasim.i18n.lab.panels`.
+A panel's name is part of its message key.
 """
 
 from collections.abc import Callable, Mapping
@@ -49,7 +49,7 @@ PANELS: Mapping[str, Callable[[Any, str], DrawerPanel]] = {
 """The class of each panel, which is called with a Board and a language."""
 
 GROUPS: Mapping[str, str] = {"why": "understand", "operate": "act", "events": "look", "teach": "session"}
-"""The first panel of each group of buttons, and the group's name (in `hasim.i18n.lab.panels`, as "drawer...")."""
+"""The first panel of each group of buttons, and the group's name (a "drawer.*" message)."""
 
 
 def create_panel_factories(board: "Board") -> dict[str, Callable[[], DrawerPanel]]:

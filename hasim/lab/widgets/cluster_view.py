@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 STATIC = Path(__file__).parents[1] / "static"
 SCRIPT = "".join((STATIC / name).read_text(encoding="utf-8") for name in ("timeline.js", "live.js"))
 LABEL_KEYS = ("region", "visitor", "gateway", "network", "nowhere", "again", "keep", "hint")
-"""The texts that the picture needs: keys of `hasim.i18n.lab.live`."""
+"""The keys of the messages that the cluster view needs."""
 
 SEND_DELAY = 0.002
 """Seconds that the kernel's other thread gets to send the first frame, before the rest of the step is computed."""

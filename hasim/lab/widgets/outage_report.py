@@ -26,7 +26,7 @@ def _describe_progress(hunt: BackgroundSearch, lang: str) -> str:
         return translate("weak.idle", lang)
     search = check.trace_search
     if hunt.is_finished:
-        return translate("weak.ended", lang, length=check.max_depth)
+        return translate("weak.ended", lang, count=check.max_depth)
     if not search.injection_count:
         key = "weak.faults" if hunt.is_running else "weak.stopped.faults"
         return translate(key, lang, done=len(check.failover_table), count=check.fault_count)
@@ -34,7 +34,7 @@ def _describe_progress(hunt: BackgroundSearch, lang: str) -> str:
         "weak.series" if hunt.is_running else "weak.stopped.series",
         lang,
         length=search.depth,
-        tried=search.injection_count,
+        count=search.injection_count,
     )
 
 

@@ -6,14 +6,14 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Final
 
-from hasim.i18n import translate
+from hasim.i18n import join_sentences, translate
 from hasim.pacemaker import World
 from hasim.pacemaker.http_client import find_client_outages
 from hasim.session.steps import Step, replay_snapshots
 from hasim.views.animation.caption_context import CaptionContext, build_caption_context, format_nodes
 from hasim.views.animation.captions import CAUSE, SHUTDOWN_KEYS, STEP, Caption, EventCaptioner
 from hasim.views.animation.keyframes import Keyframe, select_keyframes
-from hasim.views.animation.sentences import join_clauses, join_sentences
+from hasim.views.animation.sentences import join_clauses
 from hasim.views.animation.serialize import serialize_view
 from hasim.views.animation.summary import EndpointViews, locate_resources, reconcile_start, summarize
 from hasim.views.cluster import ClusterView, InstanceView
@@ -23,8 +23,6 @@ STEP_END_MS: Final = 300
 """If the last shot of a step is less than this (in simulated ms) before the end, it shows the end of the step."""
 MIN_REPORTED_GAP_MS: Final = 1500
 """Simulated ms from which a frame's text mentions the time since the one before; the film does not wait for it."""
-MS_PER_CHARACTER: Final = {"en": 30, "ja": 50}
-"""Ms for which a frame is shown for each letter of its text."""
 MIN_FRAME_MS, MAX_FRAME_MS, MIN_RECOVERY_FRAME_MS = 800, 2000, 1500
 """The least and greatest ms for which a frame is shown, and the least if clients are served again."""
 MAX_REPLAYED_EVENTS: Final = 600
@@ -223,7 +221,7 @@ def _assign_durations(frames: Sequence[AnimationFrame], lang: str) -> Iterator[A
         now = _is_served(frame.view)
         least = MIN_RECOVERY_FRAME_MS if now and not served else MIN_FRAME_MS
         served = now
-        pauses.append(min(MAX_FRAME_MS, max(least, MS_PER_CHARACTER[lang] * len(frame.text))))
+        pauses.append(min(MAX_FRAME_MS, max(least, int(translate("film.ms_per_character", lang)) * len(frame.text))))
     share = min(1, MAX_ANIMATION_MS / sum(pauses))
     for frame, pause in zip(frames, pauses, strict=True):
         yield replace(frame, pause=int(pause * share))

@@ -11,15 +11,15 @@ from typing import Final
 from hasim.cib import INFINITY, Cib, Unsupported
 from hasim.explain.cause import Cause
 from hasim.explain.explanation import Explanation
-from hasim.i18n import translate
+from hasim.i18n import join_sentences, translate
 from hasim.importers.cib_explainer import CibExplainer
 from hasim.importers.pe_inputs import RecordedIncident, RecordedTransition
 from hasim.pacemaker.cluster_status import read_cib_status
 from hasim.views.animation.caption_context import CaptionContext, build_caption_context
 from hasim.views.animation.captions import CAUSE, RESULT, STEP, Caption
-from hasim.views.animation.frames import MS_PER_CHARACTER, AnimationFrame
+from hasim.views.animation.frames import AnimationFrame
 from hasim.views.animation.input_captions import caption_config_changes
-from hasim.views.animation.sentences import join_clauses, join_sentences
+from hasim.views.animation.sentences import join_clauses
 from hasim.views.cluster import MEMBER_STATES, ClusterView
 from hasim.views.collect import build_cluster_view
 
@@ -68,7 +68,7 @@ def _select_cibs(decided: RecordedTransition, news: str, why: str) -> Iterator[t
 
 
 def _compute_duration(words: str, lang: str) -> int:
-    return min(MAX_FRAME_MS, max(MIN_FRAME_MS, MS_PER_CHARACTER[lang] * len(words)))
+    return min(MAX_FRAME_MS, max(MIN_FRAME_MS, int(translate("film.ms_per_character", lang)) * len(words)))
 
 
 def _explain_transition(decided: RecordedTransition, lang: str, zone: tzinfo) -> Iterator[Explanation]:

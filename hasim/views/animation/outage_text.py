@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.i18n import format_list, translate
+from hasim.i18n import format_list, join_sentences, translate
 from hasim.views.animation.caption_context import CaptionContext, format_nodes
-from hasim.views.animation.sentences import join_sentences
 from hasim.views.cluster import ABSENT_STATES, CLONE, FENCE, MEMBER_STATES, ClusterView, ResourceView
 
 

@@ -1,8 +1,8 @@
-"""Joins clauses to sentences.
+"""Join caption clauses into sentences, in the style that the catalog entry ``film.clause.style`` selects.
 
-A clause is written as in the middle of a sentence. An English one is in the past tense. A Japanese one ends in the form
-that can be followed by a comma or completed by ました; text after a | is placed after that ending. A clause that ends
-in a full stop is a sentence of its own.
+Independent clauses, as in English, are joined with semicolons. Chained clauses, as in Japanese, are stems that the
+catalog completes as a continued or a final clause; text after "|" follows the ending. In both styles, a clause that
+ends in a full stop is a sentence of its own.
 """
 
 from __future__ import annotations
@@ -11,40 +11,48 @@ import re
 from collections.abc import Collection, Iterable
 from typing import Final
 
-MAX_JA_CLAUSES: Final = 3
-"""The greatest number of Japanese clauses in one sentence."""
-JA_PAST_ENDING: Final = "ました"
-JA_SPACE: Final = re.compile(r"(?<=[\u3000-\u9fff\uff00-\uffef]) (?=[\u3000-\u9fff\uff00-\uffef])")
-"""A space between two Japanese characters, left by a template that expected a Latin name."""
+from hasim.i18n import join_sentences, translate
+
+MAX_CHAINED_CLAUSES: Final = 3
+"""The maximum number of chained clauses in one sentence."""
+CJK_SPACE: Final = re.compile(r"(?<=[\u3000-\u9fff\uff00-\uffef]) (?=[\u3000-\u9fff\uff00-\uffef])")
+"""A space between two CJK characters, left by a template that expected a Latin name."""
+
+
+def has_chained_clauses(lang: str) -> bool:
+    """Return whether the clauses of a language are stems that need an ending."""
+    return translate("film.clause.style", lang) == "chained"
 
 
 def join_clauses(clauses: Iterable[str], lang: str, names: Collection[str] = ()) -> str:
-    """The clauses as finished text; a sentence that begins with one of the `names` does not capitalise it."""
-    found = [each for each in dict.fromkeys(clauses) if each]
-    if lang != "ja":
-        finished: list[str] = []
-        for clause in found:
-            if finished and not finished[-1].endswith(".") and not clause.endswith("."):
-                finished[-1] += f"; {clause}"
-            else:
-                finished.append(_capitalize(clause, names))
-        return join_sentences((f"{each.removesuffix('.')}." for each in finished), lang)
-    made, open_ = "", 0
-    for index, clause in enumerate(found, 1):
-        stem, _, remark = clause.partition("|")
-        open_ += 1
-        if stem.endswith("。"):
-            made, open_ = made + stem, 0
-        elif open_ == MAX_JA_CLAUSES or index == len(found) or found[index].endswith("。"):
-            made, open_ = f"{made}{stem}{JA_PAST_ENDING}{remark}。", 0
+    """Join distinct clauses into sentences. A sentence that starts with one of the `names` is not capitalized."""
+    distinct = [clause for clause in dict.fromkeys(clauses) if clause]
+    if has_chained_clauses(lang):
+        return _chain_clauses(distinct, lang)
+    sentences: list[str] = []
+    for clause in distinct:
+        if sentences and not sentences[-1].endswith(".") and not clause.endswith("."):
+            sentences[-1] += f"; {clause}"
         else:
-            made += f"{stem}{remark}、"
-    return JA_SPACE.sub("", made)
+            sentences.append(_capitalize(clause, names))
+    return join_sentences((f"{sentence.removesuffix('.')}." for sentence in sentences), lang)
 
 
-def join_sentences(finished: Iterable[str], lang: str) -> str:
-    """Finished sentences, one after the other."""
-    return ("" if lang == "ja" else " ").join(filter(None, finished))
+def _chain_clauses(clauses: list[str], lang: str) -> str:
+    full_stop = translate("sentence.end", lang)
+    sentences: list[str] = []
+    chain: list[str] = []
+    for index, clause in enumerate(clauses, 1):
+        stem, _, remark = clause.partition("|")
+        if stem.endswith(full_stop):
+            sentences.append("".join([*chain, stem]))
+            chain = []
+        elif len(chain) + 1 == MAX_CHAINED_CLAUSES or index == len(clauses) or clauses[index].endswith(full_stop):
+            sentences.append("".join([*chain, translate("film.clause.final", lang, stem=stem, remark=remark)]))
+            chain = []
+        else:
+            chain.append(translate("film.clause.continued", lang, stem=stem, remark=remark))
+    return CJK_SPACE.sub("", join_sentences(sentences, lang))
 
 
 def _capitalize(words: str, names: Collection[str]) -> str:

@@ -6,11 +6,11 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from hasim.i18n import translate
+from hasim.i18n import join_sentences, translate
 from hasim.pacemaker.http_client import ClientOutage
 from hasim.views.animation.caption_context import CaptionContext, format_distinct_nodes, format_nodes
 from hasim.views.animation.captions import CAUSE, Caption
-from hasim.views.animation.sentences import join_clauses, join_sentences
+from hasim.views.animation.sentences import has_chained_clauses, join_clauses
 from hasim.views.cluster import MEMBER_STATES, ClusterView
 
 Locations = Mapping[str, frozenset[str]]
@@ -87,7 +87,7 @@ def summarize(
     if not any(told):
         return ""
     felt = _describe_client_impact(ends, missed, lang)
-    if lang == "ja":  # a separate sentence for clients: one would be too long
+    if has_chained_clauses(lang):  # A single sentence would be too long.
         return join_sentences([join_clauses(told, lang, names), join_clauses([felt], lang)], lang)
     return join_clauses([*told, felt], lang, names)
 
@@ -192,7 +192,8 @@ def _describe_results(
         )
         full = failure is not None and key in ("over", "gone") and failure["count"] >= failure["limit"]
         if failure is not None and (full or (key == "again" and killed)):
-            key, values = f"{key}.failure", values | {each: str(failure[each]) for each in ("count", "limit")}
+            count = failure["limit" if full else "count"]
+            key, values = f"{key}.failure", values | {"count": str(count), "limit": str(failure["limit"])}
         yield translate(f"film.result.{key}", lang, **values)
     if not groups and not _find_inquorate_nodes(ends):
         if not any(line.key in REACTION_KEYS | SIDE_EFFECT_KEYS for line in merged):

@@ -7,7 +7,7 @@ import pytest
 from hasim.cib import Cib
 from hasim.course import get_exercise, grade_session
 from hasim.course.exercise import TaskExercise, TaskGoal
-from hasim.i18n.message import Message
+from hasim.i18n import Message
 from tests.support.exercise_cases import cases
 
 NAME = "failover/bring-back"
@@ -128,7 +128,7 @@ def test_the_same_work_has_the_same_mark_however_long_it_took() -> None:
 
 
 def test_a_task_that_begins_with_all_goals_met_gives_no_points_for_losing_one(monkeypatch: pytest.MonkeyPatch) -> None:
-    words = Message(en="leave it alone", ja="触らない")
+    words = Message("leave it alone")
     task = TaskExercise(
         "leave", words, words, goals=(TaskGoal(words, lambda session: not session.history),), misconceptions=()
     )

@@ -2,7 +2,7 @@
 
 import pytest
 
-from hasim.i18n import CATALOGUE
+from hasim.i18n import has_message
 from hasim.lab.panels.commands import KINDS
 from hasim.session import Session
 from hasim.tools.equivalents import CommandLanguage, translate_change, translate_runtime_command
@@ -46,7 +46,7 @@ def test_the_tables_are_whole() -> None:
     for kind, table in (("node", NODE_VERBS), ("resource", RESOURCE_VERBS), ("cluster", CLUSTER_VERBS)):
         assert len({each.key for each in table}) == len(table)
         for each in table:
-            assert {f"verb.{kind}.{each.key}", f"verb.{kind}.{each.key}.tip"} <= CATALOGUE.keys()
+            assert all(map(has_message, {f"verb.{kind}.{each.key}", f"verb.{kind}.{each.key}.tip"}))
             assert each.runs_on in ("", "target", *each.arguments)
 
 

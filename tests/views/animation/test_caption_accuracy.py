@@ -9,7 +9,7 @@ from typing import Final
 import pytest
 
 from hasim.analysis.faults import Disturbance, build_inputs, iter_admin_actions, iter_major_faults, iter_minor_faults
-from hasim.i18n.film import MESSAGES
+from hasim.i18n import get_template
 from hasim.pacemaker.cluster_status import find_running
 from hasim.session import Session
 from hasim.views.animation import ClusterAnimation
@@ -33,8 +33,8 @@ def _pattern(template: str) -> re.Pattern[str]:
     return re.compile("".join(f"(?P<{p}>.+)" if n % 2 else re.escape(p) for n, p in enumerate(parts)), re.IGNORECASE)
 
 
-SAID: Final = {key: _pattern(MESSAGES[f"film.{key}"].en) for key in ("too", "live", "briefly")} | {
-    key: _pattern(MESSAGES[f"film.result.{key}"].en) for key in RUNS
+SAID: Final = {key: _pattern(get_template(f"film.{key}", "en")) for key in ("too", "live", "briefly")} | {
+    key: _pattern(get_template(f"film.result.{key}", "en")) for key in RUNS
 }
 
 

@@ -4,7 +4,7 @@ import re
 from pathlib import Path
 
 import hasim.views.animation
-from hasim.i18n import CATALOGUE
+from hasim.i18n import has_message
 
 LINE = re.compile(r'\b(?:Line|make)\(\s*"([\w.-]+)"')
 CHOICE = re.compile(r'\b(?:Line|make)\(\s*"([\w.-]+)" if [^"]* else "([\w.-]+)"')
@@ -15,4 +15,4 @@ def test_each_key_is_in_the_catalogue() -> None:
     source = "\n".join(path.read_text(encoding="utf-8") for path in folder.glob("*.py"))
     keys = {*LINE.findall(source), *(key for pair in CHOICE.findall(source) for key in pair)}
     assert len(keys) > 20
-    assert {f"film.{key}" for key in keys} - CATALOGUE.keys() == set()
+    assert [] == [key for key in keys if not has_message(f"film.{key}")]

@@ -1,1 +1,0 @@
-"""The messages of the Board and its panels."""

@@ -1,0 +1,109 @@
+"""Look up and format translated messages."""
+
+from collections.abc import Iterable, Sequence
+from functools import reduce
+
+from hasim.i18n.catalog import load_catalog
+
+
+def translate(key: str, lang: str, **fields: object) -> str:
+    """Return a message in the given language, or in English if it is not translated.
+
+    Parameters
+    ----------
+    key : str
+        The ``msgid`` of the message in the English catalog.
+    lang : str
+        One of `LANGUAGES`.
+    **fields
+        Values for the placeholders of the message. `count` also selects the plural form.
+
+    Returns
+    -------
+    str
+        The formatted message.
+
+    Raises
+    ------
+    KeyError
+        If the key is unknown or a field is missing.
+    ValueError
+        If the language is unknown.
+
+    Examples
+    --------
+    >>> translate("film.names.nodes", "en", count=3)
+    '3 nodes'
+    """
+    count = str(fields.get("count", 1))
+    # gettext has plural rules for integers only. Other values, such as "1.5", take the form of 2.
+    return get_template(key, lang, int(count) if count.isdecimal() else 2).format_map(fields)
+
+
+def get_template(key: str, lang: str, count: int = 1) -> str:
+    """Return the unformatted message in its plural form for `count`. Raise KeyError for an unknown key."""
+    template = _find_template(key, lang, count) or _find_template(key, "en", count)
+    if template is None:
+        raise KeyError(key)
+    return template
+
+
+def has_message(key: str) -> bool:
+    """Return whether a message with this key exists."""
+    return _find_template(key, "en", 1) is not None
+
+
+def _find_template(key: str, lang: str, count: int) -> str | None:
+    catalog = load_catalog(lang)
+    # For an entry without plural forms, ngettext returns its first argument if count is 1, otherwise its second.
+    template = catalog.ngettext(key, "", count)
+    if template == (key if count == 1 else ""):
+        template = catalog.gettext(key)
+    return template if key and template != key else None
+
+
+def format_list(items: Sequence[str], lang: str) -> str:
+    """Join items as running text, such as "a, b and c"."""
+    if len(items) < 2:
+        return "".join(items)
+    return translate("list.separator", lang).join(items[:-1]) + translate("list.last_separator", lang) + items[-1]
+
+
+def join_sentences(sentences: Iterable[str], lang: str) -> str:
+    """Join complete sentences with the spacing of the language, skipping empty ones."""
+    parts = list(filter(None, sentences)) or [""]
+    return reduce(lambda first, second: translate("sentence.pair", lang, first=first, second=second), parts)
+
+
+class Message:
+    """An English text that is translated when it is displayed.
+
+    Parameters
+    ----------
+    text : str
+        The English text, which is also the ``msgid``. It must be a string literal, so that Babel can extract it.
+    **fields
+        Values for the placeholders of the text.
+
+    Examples
+    --------
+    >>> Message("the site runs on {home}", home="node1").render("en")
+    'the site runs on node1'
+    """
+
+    def __init__(self, text: str, /, **fields: object) -> None:
+        self.text = text
+        self.fields = fields
+
+    def __repr__(self) -> str:
+        return f"Message({self.render('en')!r})"
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Message) and (self.text, self.fields) == (other.text, other.fields)
+
+    def __hash__(self) -> int:
+        return hash(self.text)
+
+    def render(self, lang: str, _unused: object = None) -> str:
+        """Return the formatted text in `lang`, or in English if it is not translated."""
+        return load_catalog(lang).gettext(self.text).format_map(self.fields)
