@@ -1,4 +1,4 @@
-# ruff: noqa: E501, W291
+# ruff: noqa: W291
 """Lines for crm, one a run: every level, every kind of object, every verb that works on a file, right and wrong ones.
 
 A line that begins with ``<`` is a dialogue instead: its pieces are typed one after the other at crm's prompt.
