@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from hasim.analysis.fault_injection import SETTLE, InjectionResult, ServiceOutcome, ServiceVerdict, inject_disturbance
+from hasim.analysis.fault_injection import InjectionResult, ServiceOutcome, ServiceVerdict, inject_disturbance
 from hasim.analysis.faults import Disturbance, build_inputs, iter_admin_actions
 from hasim.analysis.mitigations import run_commands
 from hasim.analysis.state_space import StateSpace
@@ -24,8 +24,8 @@ from hasim.linux.shell_quoting import quote_command
 from hasim.pacemaker.cluster_status import get_current_cib
 from hasim.pacemaker.services import ADDRESSES, Service, ServiceMonitor
 from hasim.pacemaker.world import MutableCluster, World
-from hasim.session.inputs import SessionInput, parse_input
-from hasim.session.steps import run_step
+from hasim.session.inputs import SessionInput
+from hasim.session.sandbox import Sandbox
 
 SET_STICKINESS: Final = "crm configure rsc_defaults resource-stickiness=100"
 """More than 0 is enough where nothing pulls; most preferences are no stronger than that."""
@@ -143,28 +143,25 @@ def _find_interrupted_nodes(
     start: World, events: Sequence[Disturbance], services: Sequence[Service], name: str
 ) -> tuple[tuple[str, ...], FaultTrace | None]:
     """The machines on which a clone's instance stopped for events on another one; and the way there."""
-    world = start
     inputs: list[tuple[SessionInput, ...]] = []
-    lost: dict[str, None] = {}
-    index = next(number for number, one in enumerate(services) if one.name == name)
-    watcher = ServiceMonitor(services)
-    had = set(watcher.assess(start.machines, start.network)[index].by) - {each.node for each in events}
+    lost: set[str] = set()
+    index = [service.name for service in services].index(name)
+    monitor = ServiceMonitor(services)
+    bystanders = set(monitor.assess(start.machines, start.network)[index].by) - {event.node for event in events}
 
-    def look(stage: MutableCluster) -> bool:
-        by = watcher.assess(stage.machines, stage.network)[index].by
-        lost.update(dict.fromkeys(each for each in had if each not in by))
+    def observe(stage: MutableCluster) -> bool:
+        lost.update(bystanders.difference(monitor.assess(stage.machines, stage.network)[index].by))
         return False
 
+    world = start
     for event in events:
-        given = build_inputs(world, event)
-        if not given:
+        sandbox = Sandbox(world, observe)
+        if not (event_inputs := build_inputs(world, event)):
             return (), None
-        played: list[SessionInput] = []
-        for data in (*given, SETTLE):
-            step = run_step(world, parse_input(dict(data), world.nodes), look)
-            world = step.world
-            played.append(step.input)
-        inputs.append(tuple(played))
+        sandbox.apply(*event_inputs)
+        sandbox.settle()
+        world = sandbox.world
+        inputs.append(sandbox.inputs)
     outcome = ServiceOutcome(name, ServiceVerdict.RECOVERS, tuple(sorted(lost)))
     return tuple(sorted(lost)), FaultTrace(tuple(events), (outcome,), tuple(inputs))
 

@@ -11,18 +11,18 @@ from hasim.cib import Cib, CibError, parse_xml
 from hasim.explain.wording import describe_reason
 from hasim.linux.time_formats import get_timezone
 from hasim.pacemaker import World
-from hasim.pacemaker.cluster_status import ClusterStatus, read_status
+from hasim.pacemaker.cluster_status import read_status
 from hasim.pacemaker.scheduler import schedule
 from hasim.pacemaker.scheduler.summary import ResourceRow
 from hasim.session import CommandResult, Session
-from hasim.session.inputs import RunAction, SessionInput, SettleAction, WriteAction
-from hasim.session.steps import run_step
+from hasim.session.sandbox import Sandbox
 
 CRM_PATH, XML_PATH, CIB_COPY_PATH = "/root/cluster.crm", "/root/configuration.xml", "/root/cluster.xml"
 """Files on the node: the edited text as crm statements or as XML, and the copy of the CIB on which it is tried."""
 
 UPDATE_COMMAND = f"crm configure load update {CRM_PATH}"
 _COPY = f"cibadmin --query > {CIB_COPY_PATH} && CIB_file={CIB_COPY_PATH}"
+_SHOW_COPY = f"CIB_file={CIB_COPY_PATH} crm configure show"
 _REPLACE = "cibadmin --replace --scope configuration --xml-file"
 PREPARE = {False: f"{_COPY} crm configure load replace {CRM_PATH}", True: f"{_COPY} {_REPLACE} {XML_PATH}"}
 """The command that makes the copy, from crm statements (False) or from XML (True)."""
@@ -75,72 +75,37 @@ class DryRun:
         return bool(self.command)
 
 
-class Bench:
-    """A copy of the world in which commands can be tried."""
-
-    def __init__(self, world: World, node: str) -> None:
-        self.world, self.node = world, node
-
-    def run(self, line: str) -> CommandResult:
-        """Run a command line on the node."""
-        return self._play(RunAction(self.node, line))
-
-    def write(self, path: str, text: str) -> None:
-        """Save a file on the node."""
-        self._play(WriteAction(self.node, path, text))
-
-    def settle(self) -> None:
-        """Let time pass until nothing is under way."""
-        self._play(SettleAction())
-
-    def view(self) -> ClusterStatus | None:
-        """The cluster as the node sees it."""
-        return read_status(self.world, self.node)
-
-    def _play(self, action: RunAction | WriteAction | SettleAction) -> CommandResult:
-        step = run_step(self.world, SessionInput(action))
-        self.world = step.world
-        return step.result
-
-
 def read_configuration(session: Session, node: str, *, xml: bool) -> str:
     """The configuration on the node, as crm statements or as XML."""
     line = "cibadmin --query --scope configuration" if xml else "crm configure show"
-    return Bench(session.world, node).run(line).stdout
+    return Sandbox(session.world).run(node, line).stdout
 
 
 def dry_run_config(session: Session, node: str, text: str, *, xml: bool) -> DryRun:
     """Try a whole configuration, without changing the session."""
     path = XML_PATH if xml else CRM_PATH
     before = read_configuration(session, node, xml=False)
-    bench = Bench(session.world, node)
-    bench.write(path, text)
-    prepared = bench.run(PREPARE[xml])
+    offline, live = _write_file(session, node, path, text), _write_file(session, node, path, text)
+    prepared = offline.run(node, PREPARE[xml])
     if prepared.exit:
         return DryRun(node, path, text, before, _join_output(prepared))
-    after = bench.run(f"CIB_file={CIB_COPY_PATH} crm configure show").stdout
+    after = offline.run(node, _SHOW_COPY).stdout
     line = UPDATE_COMMAND if not xml and _is_update_sufficient(session, node, text, after) else STORE[xml]
-    live = Bench(session.world, node)
-    live.write(path, text)
-    stored = live.run(line)
+    stored = live.run(node, line)
     if stored.exit:
         return DryRun(node, path, text, before, _join_output(stored))
-    verified = bench.run(f"crm_verify -VV --xml-file {CIB_COPY_PATH}")
-    simulated = bench.run(f"crm_simulate --simulate --xml-file {CIB_COPY_PATH}")
+    verified = _join_output(offline.run(node, f"crm_verify -VV --xml-file {CIB_COPY_PATH}"))
+    summary = _extract_summary(offline.run(node, f"crm_simulate --simulate --xml-file {CIB_COPY_PATH}"))
     live.settle()
-    fates = _assess_impacts(session, bench, live)
-    return DryRun(
-        node,
-        path,
-        text,
-        before,
-        _join_output(stored),
-        line,
-        after,
-        _join_output(verified),
-        _extract_summary(simulated),
-        fates,
-    )
+    fates = _assess_impacts(session, node, offline.world, live.world)
+    return DryRun(node, path, text, before, _join_output(stored), line, after, verified, summary, fates)
+
+
+def _write_file(session: Session, node: str, path: str, text: str) -> Sandbox:
+    """Create a sandbox in which the node has this file."""
+    sandbox = Sandbox(session.world)
+    sandbox.apply({"at": node, "write": path, "text": text})
+    return sandbox
 
 
 def _join_output(result: CommandResult) -> str:
@@ -150,11 +115,8 @@ def _join_output(result: CommandResult) -> str:
 
 def _is_update_sufficient(session: Session, node: str, text: str, wanted: str) -> bool:
     """Whether the well-known `crm configure load update` is enough, because the new text removes nothing."""
-    bench = Bench(session.world, node)
-    bench.write(CRM_PATH, text)
-    if bench.run(f"{_COPY} {UPDATE_COMMAND}").exit:
-        return False
-    return bench.run(f"CIB_file={CIB_COPY_PATH} crm configure show").stdout == wanted
+    sandbox = _write_file(session, node, CRM_PATH, text)
+    return not sandbox.run(node, f"{_COPY} {UPDATE_COMMAND}").exit and sandbox.run(node, _SHOW_COPY).stdout == wanted
 
 
 def _extract_summary(simulated: CommandResult) -> str:
@@ -163,11 +125,11 @@ def _extract_summary(simulated: CommandResult) -> str:
     return found[1] if found else simulated.stderr
 
 
-def _assess_impacts(session: Session, bench: Bench, live: Bench) -> tuple[ResourceImpact, ...]:
-    now, then = session.view(bench.node), live.view()
+def _assess_impacts(session: Session, node: str, offline: World, live: World) -> tuple[ResourceImpact, ...]:
+    now, then = session.view(node), read_status(live, node)
     if now is None or then is None:
         return ()
-    rows = _schedule_copy(session, bench)
+    rows = _schedule_copy(session, node, offline)
     return tuple(
         ResourceImpact(
             name,
@@ -184,10 +146,10 @@ def _find_new_failures(now: dict[str, int], then: dict[str, int]) -> tuple[str, 
     return tuple(node for node, count in then.items() if count > now.get(node, 0))
 
 
-def _schedule_copy(session: Session, bench: Bench) -> tuple[ResourceRow, ...]:
+def _schedule_copy(session: Session, node: str, offline: World) -> tuple[ResourceRow, ...]:
     """The scheduler's actions for the copy of the CIB."""
     try:
-        cib = Cib.parse(bench.world.machines[bench.node].files.read(CIB_COPY_PATH))
+        cib = Cib.parse(offline.machines[node].files.read(CIB_COPY_PATH))
     except (OSError, CibError):
         return ()
     return schedule(cib, int(session.timestamp()), zone=get_timezone(session.world.timezone)).summary.resources

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum
 from functools import partial
-from typing import Any, Final
+from typing import Final
 
 from hasim.analysis.faults import Disturbance, build_inputs
 from hasim.analysis.livelock import LivelockDetector
@@ -14,10 +14,9 @@ from hasim.linux.fast_replace import replace
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
 from hasim.pacemaker.services import PartKind, Service, ServiceMonitor, ServiceState
 from hasim.pacemaker.world import MutableCluster, World
-from hasim.session.inputs import SessionInput, parse_input
-from hasim.session.steps import run_step
+from hasim.session.inputs import SessionInput
+from hasim.session.sandbox import Sandbox
 
-SETTLE: Final = {"settle": True}
 IDLE_THRESHOLD_MS: Final = 240_000
 """A cluster that never settles, but in which nothing has been done for so many ms, only waits for a slow monitor."""
 MAX_SELF_RECOVERY_MS: Final = 3_600_000
@@ -130,51 +129,43 @@ def _measure_impact(trial: InjectionResult) -> tuple[int, int]:
 def _inject_once(world: World, event: Disturbance, services: Sequence[Service]) -> InjectionResult | None:
     """The same with the DC that there is."""
     clock = DowntimeMeter(ServiceMonitor(services), world)
-    inputs: list[SessionInput] = []
+    sandbox = Sandbox(world, clock.observe)
     restless: int | None = None
     for _ in range(event.times):
-        given = build_inputs(world, event)
-        if not given:
+        inputs = build_inputs(sandbox.world, event)
+        if not inputs:
             break
-        for data in given:
-            done = run_step(world, _given(data, world), clock.observe)
-            if "run" in data and done.result.exit:
-                return None
-            world = done.world
-            inputs.append(done.input)
+        if not sandbox.apply(*inputs):
+            return None
         circle = LivelockDetector()
-        rest = run_step(world, _given(SETTLE, world), partial(_observe, clock, circle))
-        world = rest.world
-        inputs.append(rest.input)
-        since = circle.start_ms if circle.start_ms is not None else world.time - IDLE_THRESHOLD_MS
-        restless = since if not rest.settled and _has_activity(world, ACTIVITY_KINDS, since) else None
-    if not inputs:
+        settled = sandbox.settle(partial(_observe, clock, circle))
+        since = circle.start_ms if circle.start_ms is not None else sandbox.world.time - IDLE_THRESHOLD_MS
+        restless = since if not settled and _has_activity(sandbox.world, ACTIVITY_KINDS, since) else None
+    if not sandbox.steps:
         return None
-    outcomes = tuple(_assess_outcomes(services, clock, world, restless))
-    trial = InjectionResult(event, world, tuple(inputs), outcomes, tuple(each.by for each in clock.initial))
-    return (
-        _await_self_recovery(trial, clock, services)
-        if any(each.verdict is ServiceVerdict.DOWN for each in outcomes)
-        else trial
-    )
+    outcomes = tuple(_assess_outcomes(services, clock, sandbox.world, restless))
+    trial = InjectionResult(event, sandbox.world, sandbox.inputs, outcomes, tuple(state.by for state in clock.initial))
+    if any(outcome.verdict is ServiceVerdict.DOWN for outcome in outcomes):
+        return _await_self_recovery(trial, sandbox, clock, services)
+    return trial
 
 
-def _await_self_recovery(trial: InjectionResult, clock: DowntimeMeter, services: Sequence[Service]) -> InjectionResult:
+def _await_self_recovery(
+    trial: InjectionResult, sandbox: Sandbox, clock: DowntimeMeter, services: Sequence[Service]
+) -> InjectionResult:
     """What becomes of an outage if nobody comes: a failure may expire, or a connection be tried again.
 
     Of all that it comes to within :data:`MAX_SELF_RECOVERY_MS` ms the best counts; the trial itself where nothing is mended.
     """
-    world, inputs, best = trial.world, trial.inputs, trial
+    best = trial
     for _ in range(MAX_RECHECKS):
-        due = min((one.time for one in world.agenda if one.kind == "recheck"), default=None)
+        due = min((one.time for one in sandbox.world.agenda if one.kind == "recheck"), default=None)
         if due is None or due > trial.world.time + MAX_SELF_RECOVERY_MS:
             break
-        for data in ({"wait": (due - world.time) / 1000}, SETTLE):
-            done = run_step(world, _given(data, world), clock.observe)
-            world, inputs = done.world, (*inputs, done.input)
-        later = replace(
-            trial, world=world, inputs=inputs, outcomes=tuple(_assess_outcomes(services, clock, world, None))
-        )
+        sandbox.apply({"wait": (due - sandbox.world.time) / 1000})
+        sandbox.settle()
+        outcomes = tuple(_assess_outcomes(services, clock, sandbox.world, None))
+        later = replace(trial, world=sandbox.world, inputs=sandbox.inputs, outcomes=outcomes)
         if len(later.outages) < len(best.outages):
             best = later
         if not best.outages:
@@ -184,10 +175,6 @@ def _await_self_recovery(trial: InjectionResult, clock: DowntimeMeter, services:
 
 def _observe(clock: DowntimeMeter, circle: LivelockDetector, stage: MutableCluster) -> bool:
     return clock.observe(stage) or circle.detect(stage)
-
-
-def _given(data: Any, world: World) -> SessionInput:
-    return parse_input(dict(data), world.machines)
 
 
 def _has_activity(world: World, kinds: frozenset[str], since: int) -> bool:

@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
-from typing import Any, Final
+from collections.abc import Sequence
+from typing import Final
 
-from hasim.analysis.fault_injection import SETTLE
 from hasim.pacemaker.cluster_status import read_statuses
 from hasim.pacemaker.corosync.conf import PATH
 from hasim.pacemaker.fencing.hardware import POWER_SWITCH
 from hasim.pacemaker.world import World
-from hasim.session.inputs import parse_input
+from hasim.session.sandbox import Sandbox
 from hasim.session.scenarios.options import QNETD_ADDRESS
-from hasim.session.steps import run_step
 
 FENCE_DEVICE_ID: Final = "check-fencing"
 STOP_WITHOUT_QUORUM: Final = "crm configure property no-quorum-policy=stop"
@@ -33,25 +31,12 @@ quorum {{
 
 def run_commands(world: World, lines: Sequence[tuple[str, str]]) -> World | None:
     """The world after these command lines; None where one of them is refused."""
-    first = next(iter(read_statuses(world)), "")
-    for at, line in lines:
-        if not (at or first):
+    sandbox, member = Sandbox(world), next(iter(read_statuses(world)), "")
+    for node, line in lines:
+        if not (node or member) or not sandbox.apply({"at": node or member, "run": line}):
             return None
-        found = _given(world, [{"at": at or first, "run": line}])
-        if found is None:
-            return None
-        world = found
-    return world
-
-
-def _given(world: World, inputs: Iterable[Mapping[str, Any]]) -> World | None:
-    """The world at rest after these inputs; None where a command line is refused."""
-    for data in (*inputs, SETTLE):
-        step = run_step(world, parse_input(dict(data), world.nodes))
-        if "run" in data and step.result.exit:
-            return None
-        world = step.world
-    return world
+        sandbox.settle()
+    return sandbox.world
 
 
 def add_fencing(world: World) -> World | None:
@@ -71,11 +56,11 @@ def add_quorum_device(world: World) -> World | None:
     if len(read_statuses(world)) < len(world.nodes):
         return None
     files = {name: world.machines[name].files.read(PATH).partition("quorum {")[0] for name in world.nodes}
-    return _given(
-        world,
-        [
-            *({"at": name, "run": "systemctl stop pacemaker corosync"} for name in world.nodes),
-            *({"at": name, "write": PATH, "text": text + QUORUM_DEVICE} for name, text in files.items()),
-            *({"at": name, "run": "systemctl start corosync pacemaker"} for name in world.nodes),
-        ],
+    sandbox = Sandbox(world)
+    succeeded = sandbox.apply(
+        *({"at": name, "run": "systemctl stop pacemaker corosync"} for name in world.nodes),
+        *({"at": name, "write": PATH, "text": text + QUORUM_DEVICE} for name, text in files.items()),
+        *({"at": name, "run": "systemctl start corosync pacemaker"} for name in world.nodes),
+        {"settle": True},
     )
+    return sandbox.world if succeeded else None

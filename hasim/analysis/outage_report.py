@@ -196,7 +196,11 @@ def build_report(
         reason = causes.get(number, Diagnosis())
         told.append(
             ExplainedFinding(
-                found[number], reason.cause, reason.prevention, check.dump_finding(found[number]), grouped_under=like
+                found[number],
+                reason.cause,
+                reason.prevention,
+                check.dump_trace(found[number].trace),
+                grouped_under=like,
             )
         )
     search = check.trace_search

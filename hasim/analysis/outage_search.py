@@ -62,9 +62,9 @@ class OutageSearch:
     """
 
     def __init__(self, session: Session, executor: Executor | None = None) -> None:
+        self.session = session = session.fork()
         session.wait(WARMUP_SECONDS)
         session.settle()
-        self._session = session
         self._runner = InjectionRunner(session, executor)
         self.nodes = session.nodes
         self.services = self._runner.state_space.services
@@ -80,7 +80,7 @@ class OutageSearch:
     @property
     def initial_world(self) -> World:
         """The cluster at rest, before anything happens to it."""
-        return self._session.world
+        return self.session.world
 
     @property
     def failover_table(self) -> tuple[FailoverRow, ...]:
@@ -93,7 +93,7 @@ class OutageSearch:
         Gives what each event does, first those of the table, and each way to an outage, as they come. Between two of
         them the check may rest for as long as one likes.
         """
-        world = self._session.world
+        world = self.session.world
         single = [*iter_major_faults(world), *iter_minor_faults(world)]
         self.fault_count, self.max_depth = len(single), longest
         for _, event, reached in self._runner.inject_all((FaultTrace(), event) for event in single):
@@ -132,15 +132,11 @@ class OutageSearch:
         """The worlds before each event of a finding, and the last one."""
         return self._runner.state_space.list_worlds(finding.trace.events)
 
-    def dump_finding(self, finding: OutageFinding) -> str:
-        """The finding as the text of a session file, to be played, filmed, or tried on real machines."""
-        return self.dump_trace(finding.trace)
-
     def dump_trace(self, way: FaultTrace) -> str:
         """A way from the start of this check as the text of a session file."""
-        inputs = [each.input for each in self._session.history]
+        inputs = [each.input for each in self.session.history]
         inputs += [each for event in way.inputs for each in event]
-        return format_session_file(self._session.header, [SessionInput(each.action) for each in inputs])
+        return format_session_file(self.session.header, [SessionInput(each.action) for each in inputs])
 
 
 HARMLESS_CONFLICTS: Final = (PartKind.PROGRAM,)

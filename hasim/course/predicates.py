@@ -5,8 +5,7 @@ They read the state of the model, never what was typed, because there is more th
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
-from typing import Any
+from collections.abc import Iterable
 
 from hasim.cib import INFINITY, Cib, Element
 from hasim.course.exercise import NoClusterError
@@ -16,6 +15,7 @@ from hasim.pacemaker.cluster_status import ClusterStatus, find_running
 from hasim.pacemaker.http_client import OK, request_page
 from hasim.pacemaker.world import MutableCluster
 from hasim.session import Session
+from hasim.session.sandbox import simulate
 from hasim.session.scenarios.options import VIRTUAL_ADDRESS
 
 __all__ = [
@@ -45,7 +45,6 @@ __all__ = [
     "simulate_crash",
     "simulate_crash_and_return",
     "survives_node_loss",
-    "tried",
     "was_multiple_active",
 ]
 
@@ -193,33 +192,19 @@ def has_event(session: Session, kind: str, *, since: int = 0, **details: object)
     )
 
 
-def tried(session: Session, *inputs: Mapping[str, Any]) -> Session:
-    """The session after these inputs, on a branch where the cluster settles after each of them.
-
-    With it, a goal can be about the future ("when node1 dies, ...") and still be judged by the model.
-    """
-    branch = session.fork("tried")
-    for each in inputs:
-        branch.apply(each)
-        branch.settle()
-    return branch
-
-
 def simulate_crash(session: Session, node: str) -> Session:
     """The session after a crash of the node, tried on a branch."""
-    return tried(session, {"fault": "power-off", "node": node})
+    return simulate(session, {"fault": "power-off", "node": node})
 
 
 def simulate_crash_and_return(session: Session, node: str) -> Session:
     """The session after a crash of the node and its return, tried on a branch."""
-    return tried(session, {"fault": "power-off", "node": node}, {"fault": "power-on", "node": node})
+    return simulate(session, {"fault": "power-off", "node": node}, {"fault": "power-on", "node": node})
 
 
 def can_be_fenced(session: Session, node: str) -> bool:
     """Whether the node really loses its power when it is cut off, whatever a fence device claims to have done."""
-    branch = session.fork("cut off")
-    branch.apply({"fault": "unplug", "node": node})
-    branch.apply({"wait": 60})
+    branch = simulate(session, {"fault": "unplug", "node": node}, {"wait": 60}, settle=False)
     before, after = (each.world.machines[node] for each in (session, branch))
     return not after.on or after.booted > before.booted
 

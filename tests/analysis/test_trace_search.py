@@ -102,7 +102,7 @@ def two_processes() -> Iterator[Executor]:
 def test_parallel_search_matches_serial(two_processes: Executor) -> None:
     alone, together = create_search(TINY), create_search(TINY, two_processes)
     for search in (alone, together):
-        list(search.run(2, lambda search=search: search.tried < 60))  # type: ignore[misc]
+        list(search.run(2, lambda search=search: search.injection_count < 60))  # type: ignore[misc]
     assert together.traces == alone.traces
     assert (together.injection_count, together.depth, together.unexpanded) == (
         alone.injection_count,

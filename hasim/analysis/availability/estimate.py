@@ -122,7 +122,7 @@ def estimate_availability(
     >>> [(one.name, one.available > 0.99) for one in found.services]
     [('web', True)]
     """
-    check = OutageSearch(session.fork("availability"))
+    check = OutageSearch(session)
     rates = rates or FailureRates()
     states = SteadyStateGraph(check.initial_world, check.services)
     played: list[YearTotals] = []

@@ -7,11 +7,11 @@ makes thousands of years a matter of seconds.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Mapping, Sequence
+from collections.abc import Hashable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Final
 
-from hasim.analysis.fault_injection import ACTIVITY_KINDS, IDLE_THRESHOLD_MS, SETTLE, DowntimeMeter
+from hasim.analysis.fault_injection import ACTIVITY_KINDS, IDLE_THRESHOLD_MS, DowntimeMeter
 from hasim.analysis.faults import Disturbance, build_inputs
 from hasim.cib.duration import parse_duration
 from hasim.pacemaker.cluster_status import (
@@ -23,9 +23,8 @@ from hasim.pacemaker.cluster_status import (
     unpack_cached,
 )
 from hasim.pacemaker.services import PartKind, Service, ServiceMonitor
-from hasim.pacemaker.world import MutableCluster, World
-from hasim.session.inputs import parse_input
-from hasim.session.steps import run_step
+from hasim.pacemaker.world import World
+from hasim.session.sandbox import Sandbox
 
 PHASE_COUNT: Final = 5
 GOLDEN_RATIO: Final = 0.618034
@@ -74,11 +73,11 @@ class SteadyStateGraph:
         """What a failure does in a state, at one of :data:`PHASE_COUNT` moments; None where it cannot happen."""
         key = event, phase
         if key not in state.changes:
-            world = state.world
+            sandbox = Sandbox(state.world)
             if phase and self._interval:
-                world = _play(world, {"wait": round(self._interval * (phase * GOLDEN_RATIO % 1), 1)})[0]
-            given = build_inputs(world, event)
-            state.changes[key] = self._simulate(world, given) if given else None
+                sandbox.apply({"wait": round(self._interval * (phase * GOLDEN_RATIO % 1), 1)})
+            given = build_inputs(sandbox.world, event)
+            state.changes[key] = self._simulate(sandbox.world, given) if given else None
         return state.changes[key]
 
     def repair(self, state: SteadyState, events: Sequence[Disturbance]) -> StateChange:
@@ -115,12 +114,12 @@ class SteadyStateGraph:
 
     def _simulate(self, world: World, given: Sequence[Mapping[str, Any]]) -> StateChange:
         """Play inputs, each until the cluster is at rest."""
-        watcher = ServiceMonitor(self.services)
-        clock, begun = DowntimeMeter(watcher, world), world.time
-        settled = True
+        clock, begun = DowntimeMeter(ServiceMonitor(self.services), world), world.time
+        sandbox, settled = Sandbox(world, clock.observe), True
         for data in given:
-            world, _ = _play(world, data, clock.observe)
-            world, settled = _play(world, SETTLE, clock.observe)
+            sandbox.apply(data)
+            settled = sandbox.settle()
+        world = sandbox.world
         restless = not settled and any(
             one.kind in ACTIVITY_KINDS and one.time > world.time - IDLE_THRESHOLD_MS for one in world.records
         )
@@ -167,13 +166,6 @@ def _freeze(value: object) -> Hashable:
     if isinstance(value, Mapping):
         return frozenset((name, _freeze(each)) for name, each in value.items() if each != {})
     return tuple(map(_freeze, value)) if isinstance(value, tuple) else value
-
-
-def _play(
-    world: World, data: Mapping[str, Any], each: Callable[[MutableCluster], bool] | None = None
-) -> tuple[World, bool]:
-    step = run_step(world, parse_input(dict(data), world.nodes), each)
-    return step.world, step.settled
 
 
 def _concatenate(one: StateChange, other: StateChange) -> StateChange:

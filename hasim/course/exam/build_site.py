@@ -6,10 +6,11 @@ from dataclasses import dataclass
 
 from hasim.course.exam.variants import build_setup, choose_variant
 from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
-from hasim.course.predicates import get_location, get_serving_node, list_locations, simulate_crash_and_return, tried
+from hasim.course.predicates import get_location, get_serving_node, list_locations, simulate_crash_and_return
 from hasim.course.tutorial import NODES, get_peer, kill_httpd
 from hasim.i18n import Message
 from hasim.session import Session
+from hasim.session.sandbox import simulate
 
 RECOVERY_SECONDS = 16
 """Seconds after which a lost resource with a monitor every ten seconds has been missed and started again."""
@@ -34,8 +35,8 @@ class SiteSpecification:
 
     def is_ordered(self, session: Session) -> bool:
         """Whether stopping the address stops the web server, and stopping the web server leaves the address."""
-        without_address = tried(session, {"at": "node1", "run": f"crm resource stop {self.address}"})
-        without_server = tried(session, {"at": "node1", "run": f"crm resource stop {self.server}"})
+        without_address = simulate(session, {"at": "node1", "run": f"crm resource stop {self.address}"})
+        without_server = simulate(session, {"at": "node1", "run": f"crm resource stop {self.server}"})
         return (
             not list_locations(without_address, self.server)
             and not list_locations(without_server, self.server)
@@ -49,11 +50,9 @@ class SiteSpecification:
             self.address: {"at": self.home, "run": f"ip addr del {self.ip}/24 dev ens33"},
         }
         for part, loss in losses.items():
-            branch = session.fork("loss")
-            branch.apply(loss)
-            lost = not list_locations(branch, part)
-            branch.apply({"wait": RECOVERY_SECONDS})
-            if not (lost and self.get_active_node(branch)):
+            broken = simulate(session, loss, settle=False)
+            later = simulate(broken, {"wait": RECOVERY_SECONDS}, settle=False)
+            if list_locations(broken, part) or not self.get_active_node(later):
                 return False
         return True
 
@@ -62,7 +61,7 @@ class SiteSpecification:
         if self.get_active_node(session) != self.home:
             return False
         ends = [
-            self.get_active_node(tried(session, *kill_httpd(self.home, times)))
+            self.get_active_node(simulate(session, *kill_httpd(self.home, times)))
             for times in (self.crashes - 1, self.crashes)
         ]
         return ends == [self.home, get_peer(self.home)]
@@ -144,7 +143,7 @@ def build_task(number: int) -> TaskExercise:
             ),
             Misconception(
                 "no-threshold",
-                lambda s: one.get_active_node(tried(s, *kill_httpd(one.home, one.crashes))) == one.home,
+                lambda s: one.get_active_node(simulate(s, *kill_httpd(one.home, one.crashes))) == one.home,
                 Message("It is repaired in place for ever."),
             ),
             Misconception(

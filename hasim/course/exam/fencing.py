@@ -15,12 +15,12 @@ from hasim.course.predicates import (
     get_cluster_option,
     get_location,
     list_locations,
-    tried,
     was_multiple_active,
 )
 from hasim.i18n import Message
 from hasim.pacemaker.cluster_status import get_current_cib
 from hasim.session import Session
+from hasim.session.sandbox import simulate
 
 CONFIGURATION = """\
 property stonith-enabled=false no-quorum-policy=ignore
@@ -43,14 +43,14 @@ class ExclusiveService:
         """Whether cutting off any node leads to exactly one copy of the service, and never to two."""
         if not all(can_be_fenced(session, node) for node in session.nodes):
             return False
-        ends = [tried(session, {"fault": "unplug", "node": node}, {"wait": 60}) for node in session.nodes]
+        ends = [simulate(session, {"fault": "unplug", "node": node}, {"wait": 60}) for node in session.nodes]
         return all(len(list_locations(end, self.name)) == 1 and not was_multiple_active(end, self.name) for end in ends)
 
     def survives_stop_failure(self, session: Session) -> bool:
         """Whether the service runs on another node, and only there, after its stop has failed."""
         at = get_location(session, self.name)
         away = next(node for node in session.nodes if node != at)
-        after = list_locations(tried(session, {"at": away, "run": f"crm node standby {at}"}), self.name)
+        after = list_locations(simulate(session, {"at": away, "run": f"crm node standby {at}"}), self.name)
         return len(after) == 1 and after != [at]
 
     def is_unmodified(self, session: Session) -> bool:

@@ -3,10 +3,11 @@
 from typing import Final
 
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
-from hasim.course.predicates import get_fail_count, get_location, get_site_node, list_constraints, simulate_crash, tried
+from hasim.course.predicates import get_fail_count, get_location, get_site_node, list_constraints, simulate_crash
 from hasim.course.tutorial import NODES, kill_httpd
 from hasim.i18n import Message
 from hasim.session import Session
+from hasim.session.sandbox import simulate
 
 STATUS_CONF: Final = "/etc/httpd/conf.d/server-status.conf"
 PARTIAL_CONFIG: Final = """\
@@ -26,7 +27,7 @@ def fails_over(session: Session) -> bool:
 def stays_colocated(session: Session) -> bool:
     """Whether the address and the web server are still together after httpd has failed three times."""
     node = get_location(session, "httpd")
-    return node in NODES and get_site_node(tried(session, *kill_httpd(node, 3))) in NODES
+    return node in NODES and get_site_node(simulate(session, *kill_httpd(node, 3))) in NODES
 
 
 def has_status_page(session: Session) -> bool:

@@ -4,10 +4,10 @@ import re
 from typing import Final
 
 from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
-from hasim.course.predicates import tried
 from hasim.course.tutorial import NODES
 from hasim.i18n import Message
 from hasim.session import Session
+from hasim.session.sandbox import simulate
 
 CONF: Final = """\
 totem {
@@ -68,7 +68,7 @@ def is_one_cluster(session: Session) -> bool:
 
 def simulate_blackout(session: Session) -> Session:
     """The session after a power cut of both nodes, tried on a branch."""
-    return tried(
+    return simulate(
         session,
         *({"fault": kind, "node": node} for kind in ("power-off", "power-on") for node in NODES),
     )

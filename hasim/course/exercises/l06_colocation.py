@@ -4,10 +4,11 @@ from collections.abc import Mapping
 from typing import Final
 
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
-from hasim.course.predicates import get_location, list_constraints, list_locations, simulate_crash, tried
+from hasim.course.predicates import get_location, list_constraints, list_locations, simulate_crash
 from hasim.course.question import Distractor, QuizExercise, where
 from hasim.i18n import Message
 from hasim.session import Session
+from hasim.session.sandbox import simulate
 
 DNS_CONFIG: Final = """\
 property stonith-enabled=false no-quorum-policy=ignore
@@ -26,7 +27,7 @@ def run_apart(session: Session) -> bool:
 
 def swap_on_ban(session: Session) -> bool:
     """Whether each of them, if it is banned from its node, makes the other one give way."""
-    ends = {name: tried(session, _ban_from_current_node(session, name)) for name in ("dns1", "dns2")}
+    ends = {name: simulate(session, _ban_from_current_node(session, name)) for name in ("dns1", "dns2")}
     return all(run_apart(end) and get_location(end, name) != get_location(session, name) for name, end in ends.items())
 
 

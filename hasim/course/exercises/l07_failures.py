@@ -11,13 +11,13 @@ from hasim.course.predicates import (
     get_node_state,
     get_site_node,
     get_view,
-    tried,
     was_multiple_active,
 )
 from hasim.course.question import Distractor, QuizExercise, where
 from hasim.course.tutorial import get_peer, kill_httpd
 from hasim.i18n import Message
 from hasim.session import Session
+from hasim.session.sandbox import simulate
 
 HOUR: Final = 3600
 RECHECK: Final = 16 * 60
@@ -26,20 +26,20 @@ RECHECK: Final = 16 * 60
 
 def expires_failures(session: Session) -> bool:
     """Whether a failure still counts after half an hour, and is forgotten a bit more than an hour after it."""
-    soon = tried(session, kill_httpd("node1")[0], {"wait": HOUR / 2})
-    late = tried(soon, {"wait": HOUR / 2 + RECHECK})
+    soon = simulate(session, kill_httpd("node1")[0], {"wait": HOUR / 2})
+    late = simulate(soon, {"wait": HOUR / 2 + RECHECK})
     return get_fail_count(soon, "httpd", "node1") > 0 and get_fail_count(late, "httpd", "node1") == 0
 
 
 def fails_over(session: Session) -> bool:
     """Whether three crashes in a row still lead to the other node."""
-    return get_site_node(tried(session, *kill_httpd("node1", 3))) == "node2"
+    return get_site_node(simulate(session, *kill_httpd("node1", 3))) == "node2"
 
 
 def recovers_rare_crashes_in_place(session: Session) -> bool:
     """Whether crashes that are a day apart are all repaired in place."""
     day = ({"at": "node1", "run": "kill -9 $(cat /etc/httpd/run/httpd.pid)"}, {"wait": 24 * HOUR})
-    return get_site_node(tried(session, *day, *day, *day)) == "node1"
+    return get_site_node(simulate(session, *day, *day, *day)) == "node1"
 
 
 FORGIVE: Final = TaskExercise(
@@ -65,7 +65,7 @@ FORGIVE: Final = TaskExercise(
     misconceptions=(
         Misconception(
             "forgets-too-fast",
-            lambda s: get_fail_count(tried(s, kill_httpd("node1")[0], {"wait": HOUR / 2}), "httpd", "node1") == 0,
+            lambda s: get_fail_count(simulate(s, kill_httpd("node1")[0], {"wait": HOUR / 2}), "httpd", "node1") == 0,
             Message(
                 "The cluster forgets, but so fast that it is gone within half an hour. In which unit is the number that "
                 "you gave?"
@@ -136,7 +136,7 @@ op start timeout=30s interval=0 op stop timeout=10s interval=0 op monitor interv
 def moves_on_standby(session: Session) -> bool:
     """Whether `batch` moves to the other node when its node is put into standby."""
     at = get_location(session, "batch")
-    return get_location(tried(session, {"at": at, "run": f"crm node standby {at}"}), "batch") == get_peer(at)
+    return get_location(simulate(session, {"at": at, "run": f"crm node standby {at}"}), "batch") == get_peer(at)
 
 
 def has_failed_again(session: Session) -> bool:

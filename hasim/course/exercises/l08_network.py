@@ -4,11 +4,12 @@ from collections.abc import Mapping
 from typing import Any, Final
 
 from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
-from hasim.course.predicates import get_location, get_site_node, list_constraints, tried
+from hasim.course.predicates import get_location, get_site_node, list_constraints
 from hasim.course.question import Distractor, QuizExercise, where
 from hasim.course.tutorial import get_peer
 from hasim.i18n import Message
 from hasim.session import Session
+from hasim.session.sandbox import simulate
 
 GATEWAY: Final = "192.168.0.1"
 GATEWAY_DOWN: Final = {"fault": "host-down", "host": GATEWAY}
@@ -24,14 +25,14 @@ def follows_connectivity(session: Session) -> bool:
     first = get_site_node(session)
     if not first:
         return False
-    there = tried(session, lose_gateway(first))
-    back = tried(there, {"fault": "reachable", "node": first, "host": GATEWAY}, lose_gateway(get_peer(first)))
+    there = simulate(session, lose_gateway(first))
+    back = simulate(there, {"fault": "reachable", "node": first, "host": GATEWAY}, lose_gateway(get_peer(first)))
     return (get_site_node(there), get_site_node(back)) == (get_peer(first), first)
 
 
 def survives_gateway_loss(session: Session) -> bool:
     """Whether the site keeps running when no node reaches the gateway."""
-    return bool(get_site_node(tried(session, GATEWAY_DOWN)))
+    return bool(get_site_node(simulate(session, GATEWAY_DOWN)))
 
 
 def bans_by_rule(session: Session) -> bool:

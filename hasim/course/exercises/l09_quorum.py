@@ -3,10 +3,11 @@
 from typing import Final
 
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
-from hasim.course.predicates import get_cluster_option, get_location, list_locations, tried
+from hasim.course.predicates import get_cluster_option, get_location, list_locations
 from hasim.course.question import NOWHERE, Distractor, QuizExercise
 from hasim.i18n import Message
 from hasim.session import Session
+from hasim.session.sandbox import simulate
 
 NODES: Final = ["node1", "node2", "node3", "node4", "node5"]
 QUORUM_CONFIG: Final = """\
@@ -63,14 +64,14 @@ location home db 100: node3
 def is_never_multiple_active(session: Session) -> bool:
     """Whether cutting off any single node never leads to two copies."""
     return all(
-        len(list_locations(tried(session, {"fault": "unplug", "node": node}), "db")) <= 1 for node in session.nodes
+        len(list_locations(simulate(session, {"fault": "unplug", "node": node}), "db")) <= 1 for node in session.nodes
     )
 
 
 def survives_node_loss(session: Session) -> bool:
     """Whether db still runs somewhere when any one node is cut off or dead."""
     faults = [{"fault": kind, "node": node} for kind in ("unplug", "power-off") for node in session.nodes]
-    return all(list_locations(tried(session, each), "db") for each in faults)
+    return all(list_locations(simulate(session, each), "db") for each in faults)
 
 
 PROMISE: Final = TaskExercise(

@@ -8,6 +8,7 @@ from hasim.course.question import Distractor, QuizExercise, where
 from hasim.course.tutorial import get_peer
 from hasim.i18n import Message
 from hasim.session import Session
+from hasim.session.sandbox import simulate
 
 CUT: Final = {"fault": "cut", "between": ["node1", "node2"]}
 SWITCH: Final = "192.168.0.250"
@@ -15,9 +16,8 @@ SWITCH: Final = "192.168.0.250"
 
 def simulate_cut(session: Session) -> tuple[Session, bool]:
     """The session after a cut between the nodes, on a branch, and whether the cluster settles after it."""
-    branch = session.fork("cut")
-    branch.apply(CUT)
-    return branch, branch.settle()
+    branch = simulate(session, CUT)
+    return branch, branch.history[-1].settled
 
 
 def keeps_one_copy(session: Session) -> bool:
@@ -34,9 +34,7 @@ def settles_after_cut(session: Session) -> bool:
 
 def fails_over(session: Session) -> bool:
     """Whether the site survives the loss of the node where it runs."""
-    branch = session.fork("lost")
-    branch.apply({"fault": "power-off", "node": get_location(session, "vip")})
-    branch.settle()
+    branch = simulate(session, {"fault": "power-off", "node": get_location(session, "vip")})
     return bool(get_site_node(branch))
 
 

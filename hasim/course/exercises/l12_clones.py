@@ -3,10 +3,11 @@
 from typing import Final
 
 from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
-from hasim.course.predicates import get_location, get_roles, get_view, list_constraints, tried
+from hasim.course.predicates import get_location, get_roles, get_view, list_constraints
 from hasim.course.question import Distractor, QuizExercise
 from hasim.i18n import Message
 from hasim.session import Session
+from hasim.session.sandbox import simulate
 
 CREATE_DATA_DIRS: Final = "mkdir -p /var/lib/pgsql/data /var/lib/pgsql/tmp; echo 15 > /var/lib/pgsql/data/PG_VERSION"
 LOCK: Final = "/var/lib/pgsql/tmp/PGSQL.lock"
@@ -44,7 +45,7 @@ def get_primary(session: Session) -> str:
 
 def simulate_primary_crash(session: Session) -> Session:
     """The session after a crash of the primary's processes, tried on a branch."""
-    return tried(session, {"at": get_primary(session), "run": "pkill -9 postgres"})
+    return simulate(session, {"at": get_primary(session), "run": "pkill -9 postgres"})
 
 
 def is_vip_on_primary(session: Session) -> bool:

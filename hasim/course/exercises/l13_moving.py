@@ -11,12 +11,12 @@ from hasim.course.predicates import (
     list_cli_constraints,
     list_constraints,
     simulate_crash,
-    tried,
 )
 from hasim.course.question import Distractor, QuizExercise, where
 from hasim.course.tutorial import get_peer, kill_httpd
 from hasim.i18n import Message
 from hasim.session import Session
+from hasim.session.sandbox import simulate
 
 SET_FINITE_STICKINESS: Final = (
     {"at": "node1", "run": "crm configure rsc_defaults resource-stickiness=100"},
@@ -35,7 +35,7 @@ def is_safely_on_node2(session: Session) -> bool:
 
 def avoids_failback(session: Session) -> bool:
     """Whether, after a failover to node1 and the cleanup, the site stays on node1."""
-    failed = tried(session, *kill_httpd("node2", 3), {"at": "node1", "run": "crm resource cleanup web"})
+    failed = simulate(session, *kill_httpd("node2", 3), {"at": "node1", "run": "crm resource cleanup web"})
     return get_site_node(failed) == "node1"
 
 

@@ -14,6 +14,7 @@ from hasim.course.question import Distractor, QuizExercise, where
 from hasim.i18n import Message
 from hasim.importers import parse_config
 from hasim.session import Session
+from hasim.session.sandbox import simulate
 
 ERP: Final = """\
 node 1: alpha
@@ -42,10 +43,7 @@ def build_setup(text: str) -> ExerciseSetup:
 
 def simulate_power_loss(session: Session, node: str) -> Session:
     """The session 30 seconds after a node has lost power, on a branch."""
-    branch = session.fork("lost")
-    branch.apply({"fault": "power-off", "node": node})
-    branch.apply({"wait": 30})
-    return branch
+    return simulate(session, {"fault": "power-off", "node": node}, {"wait": 30}, settle=False)
 
 
 def is_erp_running(session: Session) -> bool:

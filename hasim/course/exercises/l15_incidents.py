@@ -15,11 +15,11 @@ from hasim.course.predicates import (
     list_constraints,
     list_locations,
     survives_node_loss,
-    tried,
 )
 from hasim.course.tutorial import NODES, kill_httpd
 from hasim.i18n import Message
 from hasim.session import Session
+from hasim.session.sandbox import simulate
 
 SITE_UP: Final = TaskGoal(
     Message("the site is up, all of it, on one node"),
@@ -33,10 +33,10 @@ def fails_over_both_ways(session: Session) -> bool:
     first = get_site_node(session)
     if not first:
         return False
-    second = tried(session, *kill_httpd(first, 3))
+    second = simulate(session, *kill_httpd(first, 3))
     there = get_site_node(second)
     cleaned = (
-        tried(second, {"at": there, "run": "crm resource cleanup web"}, *kill_httpd(there, 3))
+        simulate(second, {"at": there, "run": "crm resource cleanup web"}, *kill_httpd(there, 3))
         if there in NODES
         else second
     )
@@ -111,7 +111,7 @@ BREAK_HTTPD: Final = "echo 'VirtualHostt *:80' > /etc/httpd/conf.d/shop.conf"
 def simulate_cleanup(session: Session) -> Session:
     """The session after a cleanup of all failures, tried on a branch."""
     at = next((node for node in session.nodes if session.view(node) is not None), session.nodes[0])
-    return tried(session, {"at": at, "run": "crm resource cleanup web"})
+    return simulate(session, {"at": at, "run": "crm resource cleanup web"})
 
 
 HALF_ALIVE: Final = TaskExercise(
@@ -237,7 +237,7 @@ def follows_connectivity(session: Session) -> bool:
     node = get_site_node(session)
     if not node:
         return False
-    after = tried(session, {"fault": "unreachable", "node": node, "host": "192.168.0.1"}, {"wait": 60})
+    after = simulate(session, {"fault": "unreachable", "node": node, "host": "192.168.0.1"}, {"wait": 60})
     return get_site_node(after) not in (node, "")
 
 

@@ -3,10 +3,11 @@
 from typing import Final
 
 from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
-from hasim.course.predicates import find_element, get_cib, get_cluster_option, get_fail_count, get_location, tried
+from hasim.course.predicates import find_element, get_cib, get_cluster_option, get_fail_count, get_location
 from hasim.course.question import NOWHERE, Distractor, QuizExercise, where
 from hasim.i18n import Message
 from hasim.session import Session
+from hasim.session.sandbox import simulate
 
 FENCING: Final = """\
 property stonith-enabled=true
@@ -55,7 +56,7 @@ def load_config(text: str) -> Inputs:
 
 def fails_over(session: Session) -> bool:
     """Whether the file system is mounted on the other node after the loss of either node."""
-    ends = [tried(session, {"fault": "power-off", "node": node}) for node in session.nodes]
+    ends = [simulate(session, {"fault": "power-off", "node": node}) for node in session.nodes]
     return [get_location(end, "fs") for end in ends] == ["node2", "node1"] and get_location(ends[0], "vip") == "node2"
 
 

@@ -3,10 +3,11 @@
 from typing import Final
 
 from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
-from hasim.course.predicates import get_cluster_option, get_location, list_locations, tried
+from hasim.course.predicates import get_cluster_option, get_location, list_locations
 from hasim.course.question import Distractor, QuizExercise, where
 from hasim.i18n import Message
 from hasim.session import Session
+from hasim.session.sandbox import simulate
 
 NODES: Final = ("node1", "node2", "node3")
 CLUSTER: Final = """\
@@ -33,7 +34,7 @@ SET_WATCHDOG_TIMEOUT: Final[Inputs] = (
 def recovers_from_isolation(session: Session) -> bool:
     """Whether db goes on elsewhere when its node is cut off, and that node does not keep it."""
     home = get_location(session, "db")
-    after = tried(session, {"fault": "unplug", "node": home}) if home in NODES else None
+    after = simulate(session, {"fault": "unplug", "node": home}) if home in NODES else None
     return (
         after is not None and list_locations(after, "db") not in ([], [home]) and len(list_locations(after, "db")) == 1
     )

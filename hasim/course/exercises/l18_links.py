@@ -3,11 +3,12 @@
 from typing import Final
 
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
-from hasim.course.predicates import get_location, list_locations, tried
+from hasim.course.predicates import get_location, list_locations
 from hasim.course.question import NOWHERE, Distractor, QuizExercise
 from hasim.course.tutorial import NODES, get_peer
 from hasim.i18n import Message
 from hasim.session import Session
+from hasim.session.sandbox import simulate
 
 CLUSTER: Final = """\
 property stonith-enabled=false no-quorum-policy=ignore
@@ -29,7 +30,7 @@ def read_alert_log(session: Session, node: str) -> str:
 
 def alerts_on_loss(session: Session, lost: str) -> bool:
     """Whether the other node tells that this one was lost."""
-    after = tried(session, {"fault": "power-off", "node": lost})
+    after = simulate(session, {"fault": "power-off", "node": lost})
     new = read_alert_log(after, get_peer(lost)).removeprefix(read_alert_log(session, get_peer(lost)))
     return any(lost in line for line in new.splitlines())
 

@@ -48,7 +48,7 @@ def survives_single_faults(session: Session) -> bool:
     """Whether all services of the start are there, and no single fault takes one down: each is tried on a copy."""
     if not has_all_services(session):
         return False
-    check = OutageSearch(session.fork("tried"))
+    check = OutageSearch(session)
     return not any(trial.outages for trial in check.run(lambda: False, 1))  # type: ignore[union-attr]
 
 

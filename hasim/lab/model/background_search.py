@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Final
 
-from hasim.analysis import OutageFinding, OutageSearch
+from hasim.analysis import OutageSearch
 from hasim.analysis.diagnosis import TraceDiagnoser
+from hasim.analysis.outage_report import ExplainedFinding
 from hasim.analysis.outage_search import rank_findings
 from hasim.analysis.trace_search import FaultTrace
 from hasim.lab.model.playback import PlaybackLoop
@@ -22,15 +23,6 @@ TIME_BUDGET: Final = 30.0
 """Seconds of work after which it rests until somebody wants more."""
 MAX_FINDINGS: Final = 6
 """Findings that are shown."""
-
-
-@dataclass(frozen=True, slots=True)
-class PendingFinding:
-    """A finding with its cause, and what would have prevented it: None until that was tried, "" for nothing."""
-
-    finding: OutageFinding
-    why: str = ""
-    prevention: str | None = None
 
 
 class BackgroundSearch:
@@ -48,7 +40,8 @@ class BackgroundSearch:
         self.is_finished = False
         self.error: Exception | None = None
         self._lang, self._changed = lang, changed
-        self._explained: dict[object, PendingFinding] = {}
+        self._explained: dict[object, ExplainedFinding] = {}
+        self._mitigated: set[object] = set()
         self._steps = self._iter_steps()
         self._remaining_seconds = 0.0
         self._player = PlaybackLoop(changed)
@@ -88,15 +81,16 @@ class BackgroundSearch:
     # -- what is found ----------------------------------------------------------------------------------------------
 
     @property
-    def findings(self) -> list[PendingFinding]:
+    def findings(self) -> list[ExplainedFinding]:
         """The worst findings until now, the most frightening first."""
         findings = rank_findings(self.analysis.list_findings())[:MAX_FINDINGS] if self.analysis is not None else []
         return [
-            replace(self._explained.get(each.trace.events, PendingFinding(each)), finding=each) for each in findings
+            replace(self._explained.get(each.trace.events, ExplainedFinding(each)), finding=each) for each in findings
         ]
 
     def _iter_steps(self) -> Iterator[None]:
         check = self.analysis = OutageSearch(self.session)
+        self.session = check.session
         yield
         if not check.services:
             return
@@ -112,15 +106,16 @@ class BackgroundSearch:
         """Find the causes of what is shown; what would have helped takes longer, so all single faults come first."""
         for told in self.findings:
             way = told.finding.trace
-            if told.why and (told.prevention is not None or not thoroughly):
+            if told.cause and (way.events in self._mitigated or not thoroughly):
                 continue
             cause = TraceDiagnoser(way, check.list_worlds(told.finding), check.services, self._lang)
-            if not told.why:
-                told = self._explained[way.events] = replace(told, why=cause.cause)
+            if not told.cause:
+                told = self._explained[way.events] = replace(told, cause=cause.cause)
                 yield
-            if told.prevention is None and thoroughly:
+            if way.events not in self._mitigated and thoroughly:
                 words = ""
                 for each in cause.try_mitigations():
                     words = each
                     yield
                 self._explained[way.events] = replace(told, prevention=words)
+                self._mitigated.add(way.events)

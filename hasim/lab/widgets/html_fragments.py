@@ -7,8 +7,7 @@ from html import escape
 from hasim.i18n import translate
 from hasim.lab.model.user_actions import StepOutcome
 from hasim.session import Session
-from hasim.session.inputs import RunAction, SessionInput
-from hasim.session.steps import run_step
+from hasim.session.sandbox import Sandbox
 from hasim.views.palette import LIGHT
 
 PRE_ATTRIBUTES = (
@@ -49,9 +48,9 @@ def render_crm_mon(session: Session, lang: str) -> str:
     node = next((name for name in session.nodes if session.view(name) is not None), None)
     if node is None:
         return f"<div>{escape(translate('board.no_screen', lang))}</div>"
-    looked = run_step(session.world, SessionInput(RunAction(node, "crm_mon -Afr1")))
+    looked = Sandbox(session.world).run(node, "crm_mon -Afr1")
     title = escape(translate("board.screen", lang, node=node))
-    return f'<div>{title}</div><pre class="hasim-screen" {PRE_ATTRIBUTES}>{escape(looked.result.stdout)}</pre>'
+    return f'<div>{title}</div><pre class="hasim-screen" {PRE_ATTRIBUTES}>{escape(looked.stdout)}</pre>'
 
 
 LINK_STYLE = (

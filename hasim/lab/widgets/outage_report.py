@@ -7,8 +7,9 @@ from html import escape
 
 from hasim.analysis.failover_table import FailoverRow, FailoverRowGroup, group_rows
 from hasim.analysis.formatters.outages_text import describe_faults, describe_finding, describe_outcomes
+from hasim.analysis.outage_report import ExplainedFinding
 from hasim.i18n import translate
-from hasim.lab.model.background_search import BackgroundSearch, PendingFinding
+from hasim.lab.model.background_search import BackgroundSearch
 
 
 def render_search_status(hunt: BackgroundSearch, lang: str, *more: str) -> str:
@@ -46,11 +47,11 @@ def _describe_all_clear(hunt: BackgroundSearch, lang: str) -> str:
     return "" if any(each.finding.is_single_fault for each in hunt.findings) else translate("check.safe", lang)
 
 
-def render_finding(told: PendingFinding, lang: str) -> str:
+def render_finding(told: ExplainedFinding, lang: str) -> str:
     """What happens and what it ends in, the cause, and what would have prevented it."""
     parts = [f'<p class="hasim-weak-what">{escape(describe_finding(told.finding, lang))}</p>']
-    if told.why:
-        parts.append(f"<p>{escape(told.why)}</p>")
+    if told.cause:
+        parts.append(f"<p>{escape(told.cause)}</p>")
     if told.prevention:
         parts.append(f"<p>{escape(translate('check.prevent', lang, words=told.prevention))}</p>")
     if told.finding.similar:

@@ -17,8 +17,9 @@ from hasim.linux.time_formats import to_local_time
 
 if TYPE_CHECKING:
     from hasim.analysis import OutageFinding
+    from hasim.analysis.outage_report import ExplainedFinding
     from hasim.lab.board import Board
-    from hasim.lab.model.background_search import BackgroundSearch, PendingFinding
+    from hasim.lab.model.background_search import BackgroundSearch
 
 
 class OutageSearchControl:
@@ -123,14 +124,14 @@ REFRESH_INTERVAL: Final = 0.3
 class _FindingRow:
     """A finding, and the button that plays it."""
 
-    def __init__(self, box: SearchResultsBox, told: PendingFinding) -> None:
+    def __init__(self, box: SearchResultsBox, told: ExplainedFinding) -> None:
         self._box, self._told = box, told
         self._text = widgets.HTML()
         play = box.create_button("play", lambda: box.play(self._told), "play")
         self.widget = widgets.HBox([self._text, play])
         self.widget.add_class("hasim-weak-finding")
 
-    def show(self, told: PendingFinding) -> None:
+    def show(self, told: ExplainedFinding) -> None:
         """Show what is known of it by now."""
         self._told = told
         update_traits(self._text, value=render_finding(told, self._box.lang))
@@ -170,7 +171,7 @@ class SearchResultsBox:
     def _toggle(self) -> None:
         (self._search.stop if self._search.is_running else self._search.resume)()
 
-    def play(self, told: PendingFinding) -> None:
+    def play(self, told: ExplainedFinding) -> None:
         """Let a finding happen on the Board."""
         update_traits(self._seen, value=render_finding(told, self.lang))
         self._control.replay(told.finding, describe_finding(told.finding, self.lang))
