@@ -8,9 +8,10 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
+from rich.cells import cell_len
 
 from hasim.analysis.fault_injection import ServiceVerdict
-from hasim.analysis.formatters.outages_text import WIDTH, width, wrap_text
+from hasim.analysis.formatters.terminal import WIDTH, format_table, wrap_text
 from hasim.analysis.outage_report import build_report
 from hasim.analysis.outage_search import OutageSearch
 from hasim.analysis.static_failover import build_static_table
@@ -75,7 +76,7 @@ def test_saved_findings_replay(given: str, tmp_path: Path, capsys: pytest.Captur
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_output_fits_terminal(given: str, lang: str, capsys: pytest.CaptureFixture[str]) -> None:
     main(["check", given, "--seconds", "0", "--lang", lang])
-    assert max(width(line) for line in capsys.readouterr().out.splitlines()) <= WIDTH
+    assert max(cell_len(line) for line in capsys.readouterr().out.splitlines()) <= WIDTH
 
 
 def test_wrapping_follows_japanese_line_breaking_rules() -> None:
@@ -195,3 +196,10 @@ def test_invalid_baseline_is_named(given: str, tmp_path: Path, capsys: pytest.Ca
     baseline.write_text("no JSON")
     assert main(["check", given, "--baseline", str(baseline)]) == 65
     assert str(baseline) in capsys.readouterr().err
+
+
+def test_table_aligns_wide_characters_and_prints_markup_literally() -> None:
+    assert format_table([("故障", "[bold]a"), ("[b]", ":smile:")]) == ["故障  [bold]a", "[b]   :smile:"]
+    lines = format_table([("n" * 90, "m" * 90, "停止、" * 30)])
+    assert max(map(cell_len, lines)) <= WIDTH
+    assert ["".join(lines).count(character) for character in "nm停"] == [90, 90, 30]

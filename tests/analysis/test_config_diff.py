@@ -8,9 +8,10 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
+from rich.cells import cell_len
 
 from hasim.analysis.config_diff import ChangeKind, ConfigComparison, compare_configs, create_evaluators
-from hasim.analysis.formatters.outages_text import WIDTH, width
+from hasim.analysis.formatters.terminal import WIDTH
 from hasim.cli import main
 from hasim.importers import parse_config
 from hasim.session import Session
@@ -123,7 +124,7 @@ def test_japanese_output_fits_terminal(tmp_path: Path, capsys: pytest.CaptureFix
     old.write_text(OLD, encoding="utf-8")
     new.write_text(BANNED, encoding="utf-8")
     main(["check", str(old), str(new), "--lang", "ja"])
-    assert max(width(line) for line in capsys.readouterr().out.splitlines()) <= WIDTH
+    assert max(cell_len(line) for line in capsys.readouterr().out.splitlines()) <= WIDTH
 
 
 def test_static_configs_use_scheduler() -> None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, fields
 from math import isfinite
 from typing import Any, Final
@@ -11,7 +11,7 @@ from typing import Any, Final
 from hasim.analysis.availability.estimate import AvailabilityEstimate, ConfidenceInterval, estimate_availability
 from hasim.analysis.availability.failure_rates import DAY, HOUR, YEAR, FailureRates, parse_rates, serialize_rates
 from hasim.analysis.availability.sensitivity import SETTINGS, vary_setting
-from hasim.analysis.formatters.outages_text import width, wrap_text
+from hasim.analysis.formatters.terminal import format_table, wrap_text
 from hasim.i18n import LANGUAGES, format_list, translate
 from hasim.importers import ImportedConfig
 
@@ -118,30 +118,26 @@ def format_text(found: AvailabilityReport) -> str:
 def _iter_lines(found: AvailabilityReport, lang: str) -> Iterator[str]:
     now, chosen = found.current, found.options
     if not now.services:
-        yield from wrap_text(translate("years.none", lang), 0)
+        yield from wrap_text(translate("years.none", lang))
         return
-    yield from wrap_text(translate("years.head", lang, count=now.years, seed=chosen.seed), 0)
+    yield from wrap_text(translate("years.head", lang, count=now.years, seed=chosen.seed))
     if now.years < chosen.years:
-        yield from wrap_text(translate("years.stopped", lang, years=now.years, count=chosen.years), 0)
+        yield from wrap_text(translate("years.stopped", lang, years=now.years, count=chosen.years))
     yield from ["", translate("years.title.down", lang)]
     rows = []
     for one in now.services:
         more = translate("years.more", lang, percent=format_percent(one.availability), count=f"{one.outages:.2g}")
         rows.append((one.name, format_downtime(one.hours_down, lang), more))
-    yield from _format_columns(rows)
-    yield from wrap_text(translate("years.sure", lang), 0)
+    yield from format_table(rows)
+    yield from wrap_text(translate("years.sure", lang))
     for one in now.services:
         if one.concurrent_writes:
-            yield from wrap_text(
-                translate("years.torn", lang, service=one.name, count=f"{one.concurrent_writes:.2g}"), 0
-            )
+            yield from wrap_text(translate("years.torn", lang, service=one.name, count=f"{one.concurrent_writes:.2g}"))
     yield from ["", translate("years.title.causes", lang)]
-    yield from _format_columns(
-        [(one.name, _format_causes(one.causes, one.hours_down.mean, lang)) for one in now.services]
-    )
+    yield from format_table([(one.name, _format_causes(one.causes, one.hours_down.mean, lang)) for one in now.services])
     if found.variants:
         yield from ["", translate("years.title.setting", lang, setting=chosen.setting)]
-        yield from _format_columns(
+        yield from format_table(
             [
                 (label, one.name, format_downtime(one.hours_down, lang))
                 for label, of in found.list_estimates()
@@ -150,17 +146,7 @@ def _iter_lines(found: AvailabilityReport, lang: str) -> Iterator[str]:
         )
     yield from ["", translate("years.title.rates", lang)]
     yield from _format_rates(chosen.rates, lang)
-    yield from ["", translate("years.title.left", lang), *wrap_text(translate("years.left", lang), 0)]
-
-
-def _format_columns(rows: Sequence[Sequence[str]]) -> Iterator[str]:
-    """Rows with their columns below each other; the last one is wrapped where it does not fit."""
-    wide = [max(width(row[place]) for row in rows) + 2 for place in range(len(rows[0]) - 1)]
-    for row in rows:
-        left = "".join(cell + " " * (size - width(cell)) for cell, size in zip(row, wide, strict=False))
-        first, *rest = wrap_text(row[-1], sum(wide))
-        yield (left + first.lstrip()).rstrip()
-        yield from rest
+    yield from ["", translate("years.title.left", lang), *wrap_text(translate("years.left", lang))]
 
 
 def _format_causes(causes: Mapping[str, float], whole: float, lang: str) -> str:
@@ -182,10 +168,10 @@ def _format_rates(rates: FailureRates, lang: str) -> Iterator[str]:
             never.append(each.name)
             continue
         words = {"every": format_duration(rate.mttf, lang), "lasts": format_duration(rate.mttr, lang)}
-        yield from wrap_text(translate(f"years.rate.{each.name}", lang, **words), 0)
+        yield from wrap_text(translate(f"years.rate.{each.name}", lang, **words))
     if never:
-        yield from wrap_text(translate("years.rate.never", lang, names=format_list(never, lang)), 0)
-    yield from wrap_text(translate("years.means", lang), 0)
+        yield from wrap_text(translate("years.rate.never", lang, names=format_list(never, lang)))
+    yield from wrap_text(translate("years.means", lang))
 
 
 def format_downtime(given: ConfidenceInterval, lang: str) -> str:

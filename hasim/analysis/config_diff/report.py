@@ -20,7 +20,8 @@ from hasim.analysis.diagnosis import TraceDiagnoser
 from hasim.analysis.failover_table import FailoverRow, FailoverRowGroup
 from hasim.analysis.fault_injection import ServiceVerdict
 from hasim.analysis.formatters.outages_json_junit import build_testcase, format_testsuite
-from hasim.analysis.formatters.outages_text import describe_faults, format_names, wrap_text
+from hasim.analysis.formatters.outages_text import describe_faults, format_diagnosis, format_names
+from hasim.analysis.formatters.terminal import format_item, wrap_text
 from hasim.i18n import format_list, translate
 from hasim.importers import ImportedConfig
 
@@ -88,10 +89,10 @@ def _format_text(found: ConfigComparison, told: list[ExplainedChange], lang: str
 
 
 def _iter_lines(found: ConfigComparison, told: list[ExplainedChange], lang: str) -> Iterator[str]:
-    yield from wrap_text(_format_summary(found, lang), 0)
-    yield from wrap_text(translate("change.faults", lang, count=len(found.faults)), 0)
+    yield from wrap_text(_format_summary(found, lang))
+    yield from wrap_text(translate("change.faults", lang, count=len(found.faults)))
     for one in found.relocations:
-        yield from wrap_text(translate("change.moved", lang, service=one.service, old=one.old, new=one.new), 0)
+        yield from wrap_text(translate("change.moved", lang, service=one.service, old=one.old, new=one.new))
     number = 0
     for kind in ChangeKind:
         group = [each for each in told if each.change.kind is kind]
@@ -108,11 +109,11 @@ def _format_limits(found: ConfigComparison, lang: str) -> Iterator[str]:
     """What is in one of them only, and what was not compared."""
     for key, names in (("only.old", found.only_old), ("only.new", found.only_new), ("silent", found.inactive)):
         if names:
-            yield from wrap_text(translate(f"change.{key}", lang, names=format_names(list(names), lang)), 0)
+            yield from wrap_text(translate(f"change.{key}", lang, names=format_names(list(names), lang)))
     if found.skipped_count:
-        yield from wrap_text(translate("change.interrupted", lang, count=found.skipped_count), 0)
+        yield from wrap_text(translate("change.interrupted", lang, count=found.skipped_count))
     yield from wrap_text(
-        translate("change.left.static" if isinstance(found.new, SchedulerEvaluator) else "change.left", lang), 0
+        translate("change.left.static" if isinstance(found.new, SchedulerEvaluator) else "change.left", lang)
     )
 
 
@@ -135,12 +136,9 @@ def _format_summary(found: ConfigComparison, lang: str) -> str:
 
 
 def _format_change(told: ExplainedChange, number: int, lang: str) -> Iterator[str]:
-    first, *rest = wrap_text(describe_change(told.change, lang), 4)
-    yield f"{number:2}. {first.lstrip()}"
-    yield from rest
-    for key, words in (("why", told.cause), ("prevent", told.prevention)):
-        if words:
-            yield from wrap_text(translate(f"check.{key}", lang, words=words), 4)
+    yield from format_item(
+        number, [describe_change(told.change, lang), *format_diagnosis(told.cause, told.prevention, lang)]
+    )
     if told.file:
         yield "    " + translate("check.file", lang, file=told.file)
 

@@ -2,20 +2,18 @@
 
 from __future__ import annotations
 
-import unicodedata
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
 from hasim.analysis.failover_table import FailoverRowGroup, condense_groups, group_rows
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict
+from hasim.analysis.formatters.terminal import format_item, format_table, wrap_text
 from hasim.analysis.outage_report import ExplainedFinding, OutageReport
 from hasim.analysis.outage_search import OutageFinding
 from hasim.i18n import format_list, translate
 
-WIDTH: Final = 80
 FAULT_COLUMN_WIDTH: Final = 38
-"""Columns for what happens, in the table."""
 MAX_NAMES: Final = 5
 """Services that are named at once."""
 MAX_OUTCOMES: Final = 3
@@ -43,9 +41,9 @@ def _iter_lines(result: OutageReport, lang: str) -> Iterator[str]:
         services=names,
         count=len(result.table),
     )
-    yield from wrap_text(head, 0)
+    yield from wrap_text(head)
     if result.inactive:
-        yield from wrap_text(translate("check.silent", lang, names=format_names(list(result.inactive), lang)), 0)
+        yield from wrap_text(translate("check.silent", lang, names=format_names(list(result.inactive), lang)))
     if result.inactive_diagnosis.cause:
         yield from wrap_text(translate("check.why", lang, words=result.inactive_diagnosis.cause), 4)
     if result.inactive_diagnosis.prevention:
@@ -55,7 +53,7 @@ def _iter_lines(result: OutageReport, lang: str) -> Iterator[str]:
     series = [each for each in shown if not each.finding.is_single_fault]
     complete = len(result.table) == result.fault_count and result.unexpanded >= 0
     if complete and result.services and not result.single_fault_keys and not result.inactive:
-        yield from wrap_text(translate("check.safe", lang), 0)
+        yield from wrap_text(translate("check.safe", lang))
     for title, found in (("single", single), ("series", series[:MAX_SEQUENCE_FINDINGS])):
         if found:
             yield from ["", translate(f"check.title.{title}", lang)]
@@ -66,44 +64,43 @@ def _iter_lines(result: OutageReport, lang: str) -> Iterator[str]:
     if costs:
         yield from ["", translate("check.title.bites", lang)]
     for number, bite in enumerate(costs, len(shown) + 1):
-        first, *rest = wrap_text(bite.describe(lang), 4)
-        yield f"{number:2}. {first.lstrip()}"
-        yield from [*rest, *wrap_text(translate("check.bite.tried", lang, line=bite.command), 4)]
+        yield from format_item(number, [bite.describe(lang), translate("check.bite.tried", lang, line=bite.command)])
     if result.services:
         yield from ["", translate("check.title.table", lang)]
         yield from _format_table(result, lang)
     yield ""
     for words in result.describe_limits(lang):
-        yield from wrap_text(words, 0)
+        yield from wrap_text(words)
     more = len(shown) - len(single) - len(series[:MAX_SEQUENCE_FINDINGS]) + len(result.advisories) - len(costs)
     if more:
-        yield from wrap_text(translate("check.more", lang, count=more), 0)
+        yield from wrap_text(translate("check.more", lang, count=more))
 
 
 def _format_finding(told: ExplainedFinding, result: OutageReport, lang: str) -> Iterator[str]:
-    number = f"{result.findings.index(told) + 1:2}. "
-    first, *rest = wrap_text(describe_finding(told.finding, lang), 4)
-    yield number + first.lstrip()
-    yield from rest
-    for key, words in (("why", told.cause), ("prevent", told.prevention)):
-        if words:
-            yield from wrap_text(translate(f"check.{key}", lang, words=words), 4)
-    others = [describe_events(each.finding, lang) for each in result.findings if each.grouped_under == told.finding.key]
-    if others:
-        yield from wrap_text(
-            translate("check.too", lang, events=translate("check.semicolon", lang).join(others[:MAX_GROUPED_FINDINGS])),
-            4,
-        )
-    like = len(told.finding.similar) + len(others[MAX_GROUPED_FINDINGS:])
-    if like:
-        yield from wrap_text(translate("check.like", lang, count=like), 4)
-    if told.file:
+    key = told.finding.key
+    grouped = [describe_events(other.finding, lang) for other in result.findings if other.grouped_under == key]
+    notes = []
+    if grouped:
+        events = translate("check.semicolon", lang).join(grouped[:MAX_GROUPED_FINDINGS])
+        notes.append(translate("check.too", lang, events=events))
+    if omitted := len(told.finding.similar) + len(grouped[MAX_GROUPED_FINDINGS:]):
+        notes.append(translate("check.like", lang, count=omitted))
+    summary, diagnosis = describe_finding(told.finding, lang), format_diagnosis(told.cause, told.prevention, lang)
+    yield from format_item(result.findings.index(told) + 1, [summary, *diagnosis, *notes])
+    if told.file:  # Not wrapped, so that the command can be copied.
         yield "    " + translate("check.file", lang, file=told.file)
+
+
+def format_diagnosis(cause: str, prevention: str, lang: str) -> list[str]:
+    """Return a labelled paragraph each for the cause and the prevention, if known."""
+    parts = (("check.why", cause), ("check.prevent", prevention))
+    return [translate(key, lang, words=text) for key, text in parts if text]
 
 
 def describe_finding(finding: OutageFinding, lang: str) -> str:
     """What happens, and what it ends in."""
-    return f"{describe_events(finding, lang)}{translate('check.colon', lang)}{describe_outcomes(finding.trace.outcomes, lang, named=True)}"
+    outcomes = describe_outcomes(finding.trace.outcomes, lang, named=True)
+    return describe_events(finding, lang) + translate("check.colon", lang) + outcomes
 
 
 def describe_events(finding: OutageFinding, lang: str) -> str:
@@ -112,19 +109,15 @@ def describe_events(finding: OutageFinding, lang: str) -> str:
 
 
 def _format_table(result: OutageReport, lang: str) -> Iterator[str]:
-    quiet: list[str] = []
+    rows, quiet = [], []
     for line in condense_groups(group_rows(result.table)):
         if line.rows[0].is_harmless:
             quiet.append(describe_faults(line, lang))
-            continue
-        left = wrap_text(describe_faults(line, lang), 0, FAULT_COLUMN_WIDTH)
-        right = wrap_text(describe_outcomes(line.outcomes, lang, named=False), 0, WIDTH - FAULT_COLUMN_WIDTH - 2)
-        for index in range(max(len(left), len(right))):
-            one = left[index] if index < len(left) else ""
-            other = right[index] if index < len(right) else ""
-            yield (one + " " * (FAULT_COLUMN_WIDTH + 2 - width(one)) + other).rstrip()
+        else:
+            rows.append((describe_faults(line, lang), describe_outcomes(line.outcomes, lang, named=False)))
+    yield from format_table(rows, first_width=FAULT_COLUMN_WIDTH)
     if quiet:
-        yield from wrap_text(translate("check.quiet", lang, faults=translate("check.semicolon", lang).join(quiet)), 0)
+        yield from wrap_text(translate("check.quiet", lang, faults=translate("check.semicolon", lang).join(quiet)))
 
 
 def describe_faults(line: FailoverRowGroup, lang: str) -> str:
@@ -176,38 +169,3 @@ def describe_outcome(given: ServiceOutcome, lang: str, *, count: int = 1) -> str
     return translate(
         f"check.end.{given.verdict}", lang, count=count, nodes=nodes, seconds=max(1, round(given.downtime or 0))
     )
-
-
-# -- columns ---------------------------------------------------------------------------------------------------------
-
-
-def width(words: str) -> int:
-    """The columns that a text takes on a terminal."""
-    return sum(2 if unicodedata.east_asian_width(letter) in "WF" else 1 for letter in words)
-
-
-def wrap_text(words: str, indent: int, columns: int = WIDTH) -> list[str]:
-    """A text in lines that fit; between wide letters it may break anywhere."""
-    found, line = [], " " * indent
-    for piece in _pieces(words):
-        if width(line + piece.rstrip()) > columns and line.strip():
-            found.append(line.rstrip())
-            line = " " * indent
-            piece = piece.lstrip()
-        line += piece
-    return [*found, line.rstrip()]
-
-
-def _pieces(words: str) -> Iterator[str]:
-    """The smallest parts that a line is made of: words with the space after them, and single wide letters.
-
-    No line begins with what closes a sentence or a bracket, or ends with what opens one.
-    """
-    piece = ""
-    for letter in words:
-        apart = piece and (piece[-1] == " " or width(letter) > 1 or width(piece[-1]) > 1)
-        if apart and letter not in "、。）」 " and piece[-1] not in "（「":
-            yield piece
-            piece = ""
-        piece += letter
-    yield piece

@@ -1,0 +1,70 @@
+"""Lay out paragraphs and tables for an 80-column terminal.
+
+Rich is imported on use, because the widgets share the formatters and the JupyterLite site does not include it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+if TYPE_CHECKING:
+    from rich.console import Console, ConsoleOptions
+    from rich.segment import Segment
+
+WIDTH: Final = 80
+
+
+def wrap_text(text: str, indent: int = 0, width: int = WIDTH) -> list[str]:
+    """Wrap text at spaces and between wide characters. Rich's own wrapping ignores the Japanese line-breaking rules."""
+    from rich.cells import cell_len
+
+    lines, line, word = [], " " * indent, ""
+    for character, following in zip(text, [*text[1:], ""], strict=False):
+        word += character
+        can_break = character == " " or cell_len(character) > 1 or cell_len(following) > 1
+        if following and (not can_break or following in "、。）」 " or character in "（「"):
+            continue
+        if cell_len(line + word.rstrip()) > width and line.strip():
+            lines.append(line.rstrip())
+            line, word = " " * indent, word.lstrip()
+        line, word = line + word, ""
+    return [*lines, line.rstrip()]
+
+
+@dataclass(frozen=True)
+class _WrappedCell:
+    """A Rich renderable that wraps each of its lines with `wrap_text`."""
+
+    text: str
+
+    def __rich_console__(self, console: Console, options: ConsoleOptions) -> Iterator[Segment]:
+        from rich.cells import chop_cells
+        from rich.segment import Segment
+
+        for paragraph in self.text.split("\n"):
+            for line in wrap_text(paragraph, width=options.max_width):
+                yield from (Segment(f"{part}\n") for part in chop_cells(line, options.max_width))
+
+
+def format_table(rows: Iterable[Sequence[str]], *, first_width: int | None = None, gap: int = 2) -> list[str]:
+    """Render rows as borderless plain text. The last column wraps, and so does the first if its width is given."""
+    from rich.console import Console
+    from rich.table import Column, Table
+    from rich.text import Text
+
+    rows = list(rows)
+    if not rows:
+        return []
+    columns = [Column(width=first_width, max_width=first_width or 30, overflow="fold") for _ in rows[0][1:]]
+    table = Table.grid(*columns, Column(ratio=1), padding=(0, gap, 0, 0), expand=True)
+    for *cells, last in rows:
+        table.add_row(*map(_WrappedCell if first_width else Text, cells), _WrappedCell(last))
+    lines = Console(width=WIDTH, legacy_windows=False).render_lines(table, pad=False)
+    return ["".join(segment.text for segment in line).rstrip() for line in lines]
+
+
+def format_item(number: int, paragraphs: Iterable[str]) -> list[str]:
+    """Render one entry of a numbered list."""
+    return format_table([(f"{number:2}.", "\n".join(paragraphs))], gap=1)
