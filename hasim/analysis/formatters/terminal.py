@@ -60,7 +60,7 @@ def format_table(rows: Iterable[Sequence[str]], *, first_width: int | None = Non
     columns = [Column(width=first_width, max_width=first_width or 30, overflow="fold") for _ in rows[0][1:]]
     table = Table.grid(*columns, Column(ratio=1), padding=(0, gap, 0, 0), expand=True)
     for *cells, last in rows:
-        table.add_row(*map(_WrappedCell if first_width else Text, cells), _WrappedCell(last))
+        table.add_row(*(_WrappedCell(cell) if first_width else Text(cell) for cell in cells), _WrappedCell(last))
     lines = Console(width=WIDTH, legacy_windows=False).render_lines(table, pad=False)
     return ["".join(segment.text for segment in line).rstrip() for line in lines]
 
