@@ -45,7 +45,7 @@ print('KERNEL', round(pss, 1), len(widget._instances), json.dumps(steps[-2000:])
 steps.clear()
 """
 CYCLES = """async ([buttons, times]) => {
-  const film = () => document.querySelector('.hasim-stage').dataset.hasimFilm;
+  const film = () => document.querySelector('.hasim-cluster-view').dataset.hasimAnimation;
   const until = (made) => new Promise((resolve) => {
     const look = () => { const found = made(); if (found) resolve(found); else setTimeout(look, 4); };
     look();
@@ -76,7 +76,7 @@ def main() -> None:
             browser.open_notebook(page, server, "en/board.ipynb")
             browser.run_all(page)
             page.emulate_media(reduced_motion="reduce")
-            page.wait_for_selector(".hs-picture")
+            page.wait_for_selector(".hs-diagram")
             memory, widgets, _ = kernel(page)
             print(f"kernel of a fresh lesson: {memory:.0f} MiB (its share of what is shared), {widgets} widgets")
             time_clicks(page, clicks)

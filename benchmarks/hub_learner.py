@@ -121,11 +121,11 @@ class KernelConnection:
         began = time.perf_counter()
         found = await self.ask("comm_msg", content, metadata={}, answer="")
         states = [(each, (each.content.get("data") or {}).get("state", {})) for each in found]
-        pictures = [(message, state["shown"]) for message, state in states if "shown" in state]
+        pictures = [(message, state["view_data"]) for message, state in states if "view_data" in state]
         if not pictures:
             raise LearnerError(f"nothing changed after a click on {mark}")
         message, shown = pictures[-1]
-        if shown["veil"] or any('role="alert"' in str(state.get("value", "")) for _, state in states):
+        if shown["placeholder"] or any('role="alert"' in str(state.get("value", "")) for _, state in states):
             raise LearnerError(f"a click on {mark} ended in an error")
         return message.at - began
 

@@ -30,7 +30,7 @@ begun = time.perf_counter()
 from hasim import Session
 from hasim.lab import Board
 board = Board(Session("bare"), autosave=False)
-assert board.picture.shown["frames"]
+assert board.cluster_widget.view_data["frames"]
 print(time.perf_counter() - begun)
 """
 

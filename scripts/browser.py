@@ -49,14 +49,14 @@ CLICK = """(button) => new Promise((resolve, reject) => {
   const target = document.querySelector(button);
   if (!target) return reject(new Error('no button ' + button));
   if (target.disabled) return reject(new Error('the button is disabled: ' + button));
-  const find = () => [...document.querySelectorAll('.hasim-stage')].find((each) => each.offsetParent);
-  const before = find().dataset.hasimFilm, start = performance.now();
+  const find = () => [...document.querySelectorAll('.hasim-cluster-view')].find((each) => each.offsetParent);
+  const before = find().dataset.hasimAnimation, start = performance.now();
   let blank = 0, ms = null;
   target.click();
   const tick = () => {
     const stage = find(), passed = performance.now() - start;
-    if (!stage?.querySelector('.hs-picture')) blank++;
-    else if (ms === null && stage.dataset.hasimFilm !== before) ms = passed;
+    if (!stage?.querySelector('.hs-diagram')) blank++;
+    else if (ms === null && stage.dataset.hasimAnimation !== before) ms = passed;
     if (ms !== null && stage?.dataset.hasimPlaying === 'false')
       return resolve({ms, blank, at: performance.timeOrigin + start});
     if (passed > 60000) return reject(new Error('the picture did not change'));

@@ -97,15 +97,15 @@ def build(out: Path, work: Path) -> None:
 
 
 def finish(out: Path) -> None:
-    """Have the page start the interpreter with `start.mjs`, and show `waiting.js` while it does."""
+    """Have the page start the interpreter with `start.mjs`, and show `loading_screen.js` while it does."""
     patch_file(out / "jupyter-lite.json", "/pyodide/pyodide.mjs", "/pyodide/start.mjs")
     fetched = [path for path in (out / "static" / "pyodide").iterdir() if path.name.endswith(FETCHED)]
     files = [[path.relative_to(out).as_posix(), path.stat().st_size] for path in sorted(fetched)]
-    shutil.copy(HERE / "waiting.js", out)
-    patch_file(out / "waiting.js", "FILES = []", f"FILES = {json.dumps(files)}")
+    shutil.copy(HERE / "loading_screen.js", out)
+    patch_file(out / "loading_screen.js", "FILES = []", f"FILES = {json.dumps(files)}")
     for lang, film in FILMS.items():
         shutil.copy(ROOT / "docs" / "images" / film, out / f"failover-{lang}.svg")
-    head = '<title>hasim</title>\n    <script src="../waiting.js"></script>'
+    head = '<title>hasim</title>\n    <script src="../loading_screen.js"></script>'
     patch_file(out / "lab" / "index.html", "<title>JupyterLite</title>", head)
 
 
@@ -134,7 +134,7 @@ def settings() -> dict[str, Any]:
     """The page's settings: hasim is loaded with the kernel, and packages come from the lock file only."""
     kernel = {"disablePyPIFallback": True, "loadPyodideOptions": {"packages": PRESENT}}
     plugins = {"@jupyterlite/pyodide-kernel-extension:kernel": kernel}
-    data = {"appName": "hasim", "exposeAppInBrowser": True, "hasimBegin": True, "litePluginSettings": plugins}
+    data = {"appName": "hasim", "exposeAppInBrowser": True, "hasimAutorun": True, "litePluginSettings": plugins}
     return {"jupyter-lite-schema-version": 0, "jupyter-config-data": data}
 
 

@@ -1,20 +1,20 @@
-// Makes the browser's interpreter and its packages small and quick to start:
+// Shrinks a Pyodide distribution and speeds up its start:
 //   node compact.mjs FOLDER WHEEL...
-// FOLDER has the interpreter, its list of packages and their wheels. Every module is compiled by the interpreter itself, so
-// that no learner's browser has to. All packages but hasim, which has files that are read, and the WHEELs move into the
-// standard library's archive, from which modules are taken one by one as they are imported.
+// FOLDER contains the interpreter, its lock file and the wheels. Every module is precompiled with that interpreter.
+// The WHEELs and all packages except hasim, which reads data files, are merged into the standard library's archive,
+// from which modules are imported without unpacking.
 import { createHash } from "node:crypto";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 
-const [folder, ...kernel] = process.argv.slice(2).map((each) => resolve(each));
-const LIBRARY = "python_stdlib.zip", LIST = join(folder, "pyodide-lock.json"), WASM = join(folder, "pyodide.asm.wasm");
+const [folder, ...kernelWheels] = process.argv.slice(2).map((path) => resolve(path));
+const STDLIB = "python_stdlib.zip", LOCK_FILE = join(folder, "pyodide-lock.json"), WASM = join(folder, "pyodide.asm.wasm");
 const { loadPyodide } = await import(pathToFileURL(join(folder, "pyodide.mjs")));
-// without the columns that each instruction comes from, a compiled module is a quarter smaller; its lines are kept
+// Without column positions, bytecode is a quarter smaller. Line numbers are kept.
 const python = await loadPyodide({ indexURL: `${folder}/`, env: { HOME: "/home/pyodide", PYTHONNODEBUGRANGES: "1" } });
-const place = (path) => {
+const mountPath = (path) => {
   const mount = `/from${dirname(path)}`;
   if (!python.FS.analyzePath(mount).exists) python.mountNodeFS(mount, dirname(path));
   return `${mount}/${basename(path)}`;
@@ -26,13 +26,13 @@ from importlib.util import source_hash
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
 UNUSED = re.compile(
-    r"(^|/)tests?/|[.]pyi$|[.]data/data/"  # the last are scripts for the page, which the site has beside the interpreter
+    r"(^|/)tests?/|[.]pyi$|[.]data/data/"  # the last are front-end assets, which the site serves separately
     r"|^pygments/lexers/(?!(__init__|_mapping|python|special|text|console)[.]py)")
 
-def compact(made, *sources):
-    """Put what the zip files hold into one, compiled."""
+def compact(target, *sources):
+    """Merge zip files into one, and compile their modules."""
     warnings.simplefilter("ignore")
-    with ZipFile(f"{made}.new", "w", ZIP_DEFLATED, compresslevel=9) as new:
+    with ZipFile(f"{target}.new", "w", ZIP_DEFLATED, compresslevel=9) as new:
         for source in sources:
             with ZipFile(source) as old:
                 for name in sorted(old.namelist()):
@@ -43,22 +43,22 @@ def compact(made, *sources):
                         code = compile(data, name, "exec", dont_inherit=True)
                         name, data = f"{name}c", _code_to_hash_pyc(code, source_hash(data), False)
                     new.writestr(ZipInfo(name, (1980, 1, 1, 0, 0, 0)), data, ZIP_DEFLATED)
-    os.replace(f"{made}.new", made)
+    os.replace(f"{target}.new", target)
 
 compact
 `);
 
-const list = JSON.parse(readFileSync(LIST, "utf-8")), own = list.packages.hasim;
+const lock = JSON.parse(readFileSync(LOCK_FILE, "utf-8")), hasim = lock.packages.hasim;
 // Packages at a URL or in a subdirectory are downloaded later and stay as they are.
-const local = Object.entries(list.packages).filter(([, each]) => each !== own && !each.file_name.includes("/"));
-const wheels = local.map(([, each]) => join(folder, each.file_name));
-compact(place(join(folder, LIBRARY)), ...[join(folder, LIBRARY), ...wheels, ...kernel].map(place));
-for (const [name] of local) delete list.packages[name];
+const local = Object.entries(lock.packages).filter(([, entry]) => entry !== hasim && !entry.file_name.includes("/"));
+const wheels = local.map(([, entry]) => join(folder, entry.file_name));
+compact(mountPath(join(folder, STDLIB)), ...[join(folder, STDLIB), ...wheels, ...kernelWheels].map(mountPath));
+for (const [name] of local) delete lock.packages[name];
 for (const wheel of wheels) rmSync(wheel);
 
-const wheel = join(folder, own.file_name);
-compact(place(wheel), place(wheel));
-own.sha256 = createHash("sha256").update(readFileSync(wheel)).digest("hex");
-for (const each of Object.values(list.packages)) each.depends = each.depends.filter((name) => name in list.packages);
-writeFileSync(LIST, JSON.stringify(list));
+const wheel = join(folder, hasim.file_name);
+compact(mountPath(wheel), mountPath(wheel));
+hasim.sha256 = createHash("sha256").update(readFileSync(wheel)).digest("hex");
+for (const entry of Object.values(lock.packages)) entry.depends = entry.depends.filter((name) => name in lock.packages);
+writeFileSync(LOCK_FILE, JSON.stringify(lock));
 writeFileSync(`${WASM}.packed`, gzipSync(readFileSync(WASM), { level: 9 }));

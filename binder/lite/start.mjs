@@ -1,24 +1,24 @@
-// Starts the interpreter for the kernel: what `compact.mjs` made, with all packages in place.
+// Wraps `loadPyodide` to start the distribution that `compact.mjs` produced.
 import { loadPyodide as load } from "./pyodide.mjs";
 
-// The interpreter comes packed, a third of its size, from servers that do not compress such files too.
-const plain = globalThis.fetch;
-globalThis.fetch = async (asked, options) => {
-  const address = String(asked.url ?? asked);
-  if (!address.endsWith(".asm.wasm")) return plain(asked, options);
-  const { body } = await plain(`${address}.packed`, options);
+// Fetch the gzipped WebAssembly, a third of the size, because not every server compresses it.
+const nativeFetch = globalThis.fetch;
+globalThis.fetch = async (request, options) => {
+  const url = String(request.url ?? request);
+  if (!url.endsWith(".asm.wasm")) return nativeFetch(request, options);
+  const { body } = await nativeFetch(`${url}.packed`, options);
   return new Response(body.pipeThrough(new DecompressionStream("gzip")), { headers: { "Content-Type": "application/wasm" } });
 };
 
-// The kernel asks IPython to complete with jedi, which is large and slow here; IPython's own completion needs nothing.
-const COMPLETION = `
+// The kernel enables jedi, which is large and slow in a browser. Use IPython's own completer instead.
+const DISABLE_JEDI = `
 from IPython.core.completer import IPCompleter
-IPCompleter.use_jedi = property(lambda self: False, lambda self, wanted: None)
+IPCompleter.use_jedi = property(lambda self: False, lambda self, value: None)
 del IPCompleter`;
 
 export const loadPyodide = async (options) => {
   const python = await load({ ...options, packages: ["hasim"] });
-  python.runPython(COMPLETION);
+  python.runPython(DISABLE_JEDI);
   // The kernel awaits this function before every cell. It sees import statements only, not the libraries that hasim imports.
   const loadImports = python.loadPackagesFromImports.bind(python);
   python.loadPackagesFromImports = async (source, ...rest) => {

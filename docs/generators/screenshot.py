@@ -46,7 +46,7 @@ def photograph(page: Any, target: Path) -> None:
     page.emulate_media(reduced_motion="reduce")
     page.evaluate(RUN_TO, LAST)
     page.wait_for_function(browser.READY)
-    page.wait_for_selector(".hasim-stage[data-hasim-playing=false] .hs-node[data-node=node2] [data-key=httpd]")
+    page.wait_for_selector(".hasim-cluster-view[data-hasim-playing=false] .hs-node[data-node=node2] [data-key=httpd]")
     page.evaluate(SHOW, LAST)
     page.wait_for_timeout(1500)  # for fonts and scrolling
     page.locator(".jp-NotebookPanel:visible").screenshot(path=target)

@@ -60,7 +60,7 @@ class _SvgRenderer:
 
     def __init__(self, frames: Sequence[AnimationFrame], lang: str) -> None:
         self._frames, self._lang, self._client_label = frames, lang, translate("live.visitor", lang)
-        pauses = [max(frame.pause, 400) / 1000 for frame in frames]
+        pauses = [max(frame.duration, 400) / 1000 for frame in frames]
         self._starts = [sum(pauses[:index]) for index in range(len(frames))]
         self._duration = sum(pauses) + HOLD_SECONDS
         self._rules: dict[tuple[Hashable, ...], str] = {}

@@ -81,7 +81,7 @@ class Board(BoardController):
         self.animator = ClusterAnimator(self.cluster_widget, self.lang)
         self._log = widgets.HTML()
         self._note = widgets.HTML()
-        self._log.add_class("hasim-printed")
+        self._log.add_class("hasim-output")
         self.player = PlaybackLoop(self._played)
         self.imported_config: ImportedConfig | None = None
         """The user's own configuration that the Board shows, None for any other session."""
@@ -236,10 +236,10 @@ class Board(BoardController):
     def _handle_input(self, told: dict[str, str]) -> None:
         """Handle a click or key that the page reports; errors are shown as for any other step."""
         try:
-            if "offer" in told:
-                self.run_menu_item(told["pick"], told["offer"])
-            elif "pick" in told:
-                self.open_menu(told["pick"])
+            if "item" in told:
+                self.run_menu_item(told["selection"], told["item"])
+            elif "selection" in told:
+                self.open_menu(told["selection"])
             elif "key" in told:
                 handle_key(self, told["key"])
         except Exception as error:
@@ -341,7 +341,7 @@ class Board(BoardController):
         DOCK.add(self)
         text = translate("live.beside", self.lang)
         view = {"version_major": 2, "version_minor": 0, "model_id": self.widget.model_id}
-        seat = {"key": self.name, "cell": self.cell, "lang": self.lang, "beside": text}
+        seat = {"key": self.name, "cell": self.cell, "lang": self.lang, "text": text}
         display_output(
             {PLACEHOLDER_MIME_TYPE: seat, "application/vnd.jupyter.widget-view+json": view, "text/plain": text}
         )

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 COMM_TARGET = "hasim.stage"
 """The name of the comm, which the page listens for."""
-PLACEHOLDER_MIME_TYPE = "application/vnd.hasim.seat+json"
+PLACEHOLDER_MIME_TYPE = "application/vnd.hasim.placeholder+json"
 """The media type of the output that takes the place of a docked Board in its cell."""
 
 

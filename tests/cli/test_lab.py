@@ -151,7 +151,7 @@ def test_jupyterlab_really_opens_on_the_lesson(tmp_path: Path) -> None:
             answer = wait_for(f"http://127.0.0.1:{port}/?token=secret", server)
             with urllib.request.urlopen(f"http://127.0.0.1:{port}/lab?token=secret", timeout=30) as page:
                 config = page.read().decode()
-            script = lab.LABEXTENSIONS / "hasim" / "page" / "asking.js"
+            script = lab.LABEXTENSIONS / "hasim" / "page" / "predict_cells.js"
             address = f"http://127.0.0.1:{port}/lab/extensions/hasim/page/{script.name}?token=secret"
             with urllib.request.urlopen(address, timeout=30) as served:
                 assert (served.read(), served.headers["Cache-Control"]) == (script.read_bytes(), "no-cache")

@@ -9,8 +9,7 @@ from pathlib import Path
 import pytest
 
 from hasim.cli import main
-from hasim.export.report import PredictionRow, render_report
-from hasim.export.report.pieces import MAX_OUTPUT_LENGTH
+from hasim.export.report import MAX_OUTPUT_LENGTH, PredictionRow, render_report
 from hasim.i18n import LANGUAGES
 from hasim.session import Session
 

@@ -14,24 +14,26 @@ from hasim.lab import Board
 
 def get_items(board: Board) -> dict[str, dict[str, str]]:
     """What the picture shows at the end of its film: {node: {resource: the note beside it}}."""
-    nodes = board.cluster_widget.shown["frames"][-1]["nodes"]
-    return {node["name"]: {item["id"]: item["note"] for item in node["items"]} for node in nodes}
+    nodes = board.cluster_widget.view_data["frames"][-1]["nodes"]
+    return {node["name"]: {item["id"]: item["note"] for item in node["resources"]} for node in nodes}
 
 
 def get_barred(board: Board) -> dict[str, list[str]]:
     """What the picture says of things that failed on a node or may not run there: {node: ["resource: note"]}."""
-    nodes = board.cluster_widget.shown["frames"][-1]["nodes"]
+    nodes = board.cluster_widget.view_data["frames"][-1]["nodes"]
     return {
-        node["name"]: [f"{each['id']}: {each['note']}" for each in node["barred"]] for node in nodes if node["barred"]
+        node["name"]: [f"{each['id']}: {each['note']}" for each in node["restrictions"]]
+        for node in nodes
+        if node["restrictions"]
     }
 
 
 def get_selectable(board: Board) -> list[str]:
     """All that can be chosen in the picture, but for the links between its machines."""
-    scene = board.cluster_widget.shown["frames"][-1]
-    here = [item for node in scene["nodes"] for item in node["items"]]
-    away = [each for node in scene["nodes"] for each in node["barred"]]
-    return [each["pick"] for each in (*scene["nodes"], *here, *scene["hosts"], *scene["nowhere"], *away)]
+    scene = board.cluster_widget.view_data["frames"][-1]
+    here = [item for node in scene["nodes"] for item in node["resources"]]
+    away = [each for node in scene["nodes"] for each in node["restrictions"]]
+    return [each["selection"] for each in (*scene["nodes"], *here, *scene["hosts"], *scene["inactive"], *away)]
 
 
 def get_widget_states(board: Board) -> set[str]:
@@ -43,7 +45,13 @@ def get_widget_states(board: Board) -> set[str]:
 
 def request_plot(board: Board) -> dict[str, str]:
     """Return the reply to the side panel's request for its plot."""
-    request = {"revision": board.cluster_widget.shown["plot"], "width": 550, "height": 200, "ratio": 1, "dark": False}
+    request = {
+        "revision": board.cluster_widget.view_data["plot"],
+        "width": 550,
+        "height": 200,
+        "ratio": 1,
+        "dark": False,
+    }
     with patch.object(board.cluster_widget, "send") as send:
         board.cluster_widget._handle_custom_msg({"plot": request}, [])
     return dict(send.call_args.args[0])

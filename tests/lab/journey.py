@@ -27,7 +27,7 @@ SHOWN = """() => {
 """What the page shows: of which session, which moment, whether all machines are in view, whether a film runs."""
 
 PRESENT = f"(wanted) => JSON.stringify(({SHOWN})()) === JSON.stringify(wanted)"
-BACK = ".hasim-back"
+BACK = ".hasim-restore"
 RESTART = """async () => {
   await window.jupyterapp.shell.currentWidget.sessionContext.session.kernel.restart();
 }"""
@@ -35,7 +35,7 @@ PLOT_IN_VIEW = """() => {
   const find = (name) => [...document.querySelectorAll(name)].find((each) => each.offsetParent);
   const bottom = (name) => find(name).getBoundingClientRect().bottom;
   return find('.hasim-dock').scrollTop === 0 && bottom('.hs-plot') <= bottom('.hasim-dock')
-    && bottom('.hs-picture') <= bottom('.hs-view');
+    && bottom('.hs-diagram') <= bottom('.hs-view');
 }"""
 
 
@@ -96,7 +96,7 @@ class Journey:
 
     def board(self) -> Any:
         """Wait until the Board's picture is there."""
-        return self.page.wait_for_selector(".hs-picture")
+        return self.page.wait_for_selector(".hs-diagram")
 
     def shows(self, place: str, text: str) -> None:
         """Wait until the text stands in the first element that the selector finds."""
@@ -108,8 +108,10 @@ class Journey:
 
     def runs(self, resource: str, node: str, note: str = "") -> None:
         """Wait until the picture is at rest and shows that the resource is well on the node, with a note beside it."""
-        item = f".hs-node[data-node='{node}'] .hs-item:not(.dead, .failed, .gone, .busy)[data-key='{resource}']"
-        self.page.locator(f".hasim-stage[data-hasim-playing='false'] {item}", has_text=note).wait_for()
+        item = (
+            f".hs-node[data-node='{node}'] .hs-resource:not(.dead, .failed, .stopped, .pending)[data-key='{resource}']"
+        )
+        self.page.locator(f".hasim-cluster-view[data-hasim-playing='false'] {item}", has_text=note).wait_for()
 
     def click(self, button: str) -> dict[str, float]:
         """Click and wait for the picture to change; see `browser.click`."""
@@ -128,9 +130,9 @@ class Journey:
 
     def more(self) -> None:
         """Show everything that a Board offers."""
-        if not self.page.is_visible(".hasim-rest"):
+        if not self.page.is_visible(".hasim-advanced"):
             self.page.click(".hasim-act-more")
-            self.page.wait_for_selector(".hasim-rest")
+            self.page.wait_for_selector(".hasim-advanced")
 
     def open(self, panel: str) -> None:
         """Open a panel."""
@@ -139,7 +141,7 @@ class Journey:
 
     def focused(self) -> str:
         """Which place of a picture has the focus; "" for another one of the Board's page."""
-        return str(self.page.evaluate("() => document.activeElement?.dataset.hasimPick ?? ''"))
+        return str(self.page.evaluate("() => document.activeElement?.dataset.hasimSelection ?? ''"))
 
     def save(self) -> str:
         """Save the notebook; what is then in its file."""

@@ -62,8 +62,8 @@ def test_the_link_opens_lesson_1_with_its_cluster_beside_it(page: Any, tmp_path:
     (path,) = parse_qs(urlsplit(link).query)["urlpath"]
     with browser.serve_lab(tmp_path / "home", tmp_path / "settings") as server:
         page.goto(f"{server.address}/{path}?token={server.token}")
-        page.wait_for_selector("[data-hasim-stage] .hs-picture", timeout=180_000)
-        assert "node1" in page.inner_text(".hs-visitor")
+        page.wait_for_selector("[data-hasim-stage] .hs-diagram", timeout=180_000)
+        assert "node1" in page.inner_text(".hs-client")
 
 
 def container() -> list[tuple[str, str]]:

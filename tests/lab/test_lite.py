@@ -83,7 +83,7 @@ def test_lock_file_defers_plotting_libraries(folder: Path) -> None:
     remote = jupyterlite.read_remote_packages(folder)
     assert set(LIBRARIES) <= remote.keys()
     assert packages["hasim"]["depends"] == []
-    assert "fontja" not in (folder / "waiting.js").read_text(encoding="utf-8")
+    assert "fontja" not in (folder / "loading_screen.js").read_text(encoding="utf-8")
     for name, package in packages.items():
         assert set(package["depends"]) <= packages.keys()
         if name not in remote:
@@ -94,7 +94,7 @@ def test_lock_file_defers_plotting_libraries(folder: Path) -> None:
 def test_only_cells_that_use_libraries_wait_for_download(page: Any, folder: Path, tmp_path: Path) -> None:
     with jupyterlite.serve_site(jupyterlite.copy_with_stubs(folder, tmp_path / "site")) as site:
         page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")
-        page.wait_for_selector(".hs-picture", timeout=4 * MINUTES)
+        page.wait_for_selector(".hs-diagram", timeout=4 * MINUTES)
         assert site.stub_requested.wait(60)
         assert jupyterlite.run_cell(page, STATUS)["text/plain"] == repr(translate("libraries.loading", "en"))
         jupyterlite.run_cell(
@@ -118,14 +118,14 @@ def test_lesson_1_runs_when_download_fails(folder: Path, site: jupyterlite.Serve
     page.context.on("request", lambda request: requests.append(request.url))
     page.on("pageerror", lambda error: errors.append(str(error)))
     page.goto(f"{site.address}/lab/index.html?path=ja/01-failover.ipynb")
-    page.wait_for_selector(".hs-picture", timeout=4 * MINUTES)
+    page.wait_for_selector(".hs-diagram", timeout=4 * MINUTES)
     page.wait_for_function(browser.READY)
     cells = page.evaluate(RUN_HALF, HALF)
     printed = {name: text for name, text, _ in cells}
     assert [] == [f"{name}: {error}" for name, _, error in cells if error]
     assert "fail-count=" in printed["mon-both"]
-    page.wait_for_selector(".hs-picture")
-    assert "利用者" in page.inner_text(".hs-visitor")  # the language of the folder
+    page.wait_for_selector(".hs-diagram")
+    assert "利用者" in page.inner_text(".hs-client")  # the language of the folder
     assert 1 <= page.locator(".hasim-controls").count()
     clicked(page)
     photograph(page)
@@ -149,13 +149,13 @@ def test_from_the_front_page_to_the_first_failover(folder: Path, site: jupyterli
             f"live/lab/index.html?path={lang}/01-failover.ipynb"
         )
     page.click(".hasim-play a")
-    page.wait_for_selector("#hasim-waiting progress")
-    page.wait_for_selector("#hasim-waiting svg")
-    page.wait_for_selector("#hasim-waiting", state="detached", timeout=4 * MINUTES)
+    page.wait_for_selector("#hasim-loading progress")
+    page.wait_for_selector("#hasim-loading svg")
+    page.wait_for_selector("#hasim-loading", state="detached", timeout=4 * MINUTES)
     for _ in range(3):
         page.wait_for_selector("[data-hasim-playing='false']")
         browser.click(page, ".hasim-act-kill")
-    assert "from node2" in page.inner_text(".hs-visitor")
+    assert "from node2" in page.inner_text(".hs-client")
     photograph(page)
     assert set(site.elsewhere) <= set(jupyterlite.read_remote_packages(folder).values())
 
@@ -163,7 +163,7 @@ def test_from_the_front_page_to_the_first_failover(folder: Path, site: jupyterli
 def test_the_cluster_comes_back_after_a_restart_and_a_reload(site: jupyterlite.ServedSite, page: Any) -> None:
     """The kernel lives in the page: both end it, and one click brings the session back."""
     page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")
-    page.wait_for_selector(".hs-picture", timeout=4 * MINUTES)  # the lesson has begun by itself
+    page.wait_for_selector(".hs-diagram", timeout=4 * MINUTES)  # the lesson has begun by itself
     page.wait_for_function(browser.READY)
     browser.click(page, ".hasim-act-kill")
     page.wait_for_selector(FAILED)
@@ -191,18 +191,18 @@ def test_a_request_to_elsewhere_would_be_seen(site: jupyterlite.ServedSite, page
 def clicked(page: Any) -> None:
     """A click on the Board's buttons is a failure, and undo takes it back; a click in the picture opens a menu."""
     page.wait_for_selector("[data-hasim-playing='false']")
-    before = page.inner_text(".hs-picture")
+    before = page.inner_text(".hs-diagram")
     browser.click(page, ".hasim-act-kill")
-    assert before != page.inner_text(".hs-picture")
+    assert before != page.inner_text(".hs-diagram")
     page.click(".hasim-act-undo")
-    page.wait_for_function("text => document.querySelector('.hs-picture').innerText === text", arg=before)
-    page.click("[data-hasim-pick='node:node1']")
-    page.wait_for_selector(".hasim-menu [data-hasim-offer]")
+    page.wait_for_function("text => document.querySelector('.hs-diagram').innerText === text", arg=before)
+    page.click("[data-hasim-selection='node:node1']")
+    page.wait_for_selector(".hasim-menu [data-hasim-menu-item]")
     page.keyboard.press("Escape")
 
 
 def photograph(page: Any) -> None:
     wanted = os.environ.get("HASIM_SCREENSHOTS")
     if wanted:
-        page.locator(".hs-picture").first.scroll_into_view_if_needed()
+        page.locator(".hs-diagram").first.scroll_into_view_if_needed()
         page.screenshot(path=Path(wanted) / "lite-ja.png")

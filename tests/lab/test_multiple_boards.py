@@ -17,7 +17,7 @@ def boards(sessions: list[Session]) -> tuple[list[Board], list[int]]:
     made = [Board(session, title=str(number)) for number, session in enumerate(sessions)]
     changed: list[int] = []
     for number, board in enumerate(made):
-        board.cluster_widget.observe(lambda _, number=number: changed.append(number), "shown")
+        board.cluster_widget.observe(lambda _, number=number: changed.append(number), "view_data")
     return made, changed
 
 

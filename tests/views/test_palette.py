@@ -9,8 +9,10 @@ from hasim.views.palette import PALETTE_CSS
 
 def test_renderers_use_only_palette_colors() -> None:
     root = Path(hasim.__file__).parent
-    for path in (path for package in ("lab", "export", "plotting") for path in (root / package).rglob("*")):
-        if path.suffix in (".py", ".css", ".js"):
+    for path in (
+        path for package in ("lab", "export", "plotting", "views/static") for path in (root / package).rglob("*")
+    ):
+        if path.suffix in (".py", ".css", ".js", ".html"):
             source = path.read_text(encoding="utf-8")
             assert re.findall(r"(?<!&)#(?:[0-9a-f]{3}){1,2}\b", source) == [], path
             for name in re.findall(r"(?<!content: )var\((--hasim-[\w-]+)\)", source):

@@ -90,7 +90,7 @@ def _is_visible_change(change: ShownAnimation, session: Session) -> bool:
     if change.animation.summary:
         return True
     before, after = (serialize_view(build_cluster_view(world), "en") for world in (change.before, session.world))
-    return any(before[key] != after[key] for key in ("nodes", "nowhere"))
+    return any(before[key] != after[key] for key in ("nodes", "inactive"))
 
 
 def _display_result(change: ShownAnimation, session: Session, lang: str, *, with_plot: bool) -> None:
@@ -122,5 +122,5 @@ def _build_bundle(
         body = plot.to_html()  # JupyterLab and nbconvert ignore the "alt" metadata of an image output.
     clock = change.animation.frames[-1].view.clock
     caption = f'<figcaption style="margin:0 0 4px"><small>{clock}</small> {escape(sentence)}</figcaption>'
-    attributes = f'class="hasim-result" data-hasim-film="{change.name}" lang="{lang}" style="{STYLE}"'
+    attributes = f'class="hasim-result" data-hasim-animation="{change.name}" lang="{lang}" style="{STYLE}"'
     return data | {"text/html": f"<figure {attributes}>{caption}{body}</figure>"}, metadata

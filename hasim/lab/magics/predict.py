@@ -2,8 +2,8 @@
 
 The rest of the cell is an ordinary one, with `%%on node1` or in Python. It runs once an answer is selected, which is
 then final. If another cell is run first, this one runs before it, so that the lesson stays complete. What the page does
-with an open question and after an answer stands in `hasim/lab/labextensions/hasim/page/asking.js`; what it does without
-that extension, in `hasim/lab/static/onward.js`.
+with an open question and after an answer stands in `hasim/lab/labextensions/hasim/page/predict_cells.js`; what it does without
+that extension, in `hasim/lab/static/advance_cell.js`.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ FACTS = {
 }
 """The messages for the right answer, and for the answer "nowhere", by kind of prediction."""
 COUNTS = ("0", "1", "2", "3", "4", "INFINITY")
-UNANSWERED_CLASS = "hasim-asking"
+UNANSWERED_CLASS = "hasim-unanswered"
 """The CSS class of an open question: the page hides the text below it, which may reveal the answer."""
 RIGHT, WRONG, OPEN = LIGHT.ok, LIGHT.error, LIGHT.muted
 
@@ -127,7 +127,7 @@ def told(asked: Prediction, truth: str, lang: str) -> str:
 class AdvanceCellWidget(anywidget.AnyWidget):
     """Unseen: has Shift+Enter go on with the next cell after an answer."""
 
-    _esm = Path(__file__).parents[1] / "static" / "onward.js"
+    _esm = Path(__file__).parents[1] / "static" / "advance_cell.js"
 
     def __init__(self) -> None:
         super().__init__(layout={"display": "none"})
@@ -197,5 +197,5 @@ class PredictionPrompt:
             key, edge = "predict.wrong", WRONG
         text = translate(key, self._lang, fact=told(asked, truth, self._lang), node=asked.answer)
         style = f"border-left:4px solid {edge};padding:4px 10px"
-        film = f'class="hasim-result" data-hasim-film="{self._board.cluster_widget.shown.get("film", "")}"'
+        film = f'class="hasim-result" data-hasim-animation="{self._board.cluster_widget.view_data.get("animation_id", "")}"'
         return f'<div {film} role="status" style="{style}">{escape(text)}</div>'

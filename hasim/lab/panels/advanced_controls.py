@@ -26,7 +26,7 @@ class AdvancedControls:
         self.opened = False
         self._veiled = board.hidden
         self.widget = widgets.VBox(layout=widgets.Layout(display="none"))
-        self.widget.add_class("hasim-rest")
+        self.widget.add_class("hasim-advanced")
 
     @cached_property
     def controls(self) -> ClusterControls:
@@ -67,7 +67,7 @@ class AdvancedControls:
             self.widget.children = (self.controls.widget, self.equivalents.widget, self.drawer.widget, self.crm_mon)
         update_traits(self.widget.layout, display=None if wanted else "none")
         if wanted:
-            self._board.reveal("hasim-rest")
+            self._board.reveal("hasim-advanced")
         self._board.toolbar.refresh(hidden=self._board.hidden)
         self.refresh()
 

@@ -153,7 +153,7 @@ def _render_table(events: Iterable[EventRow], passing: int, of: int, lang: str) 
 def _render_row(event: EventRow, lang: str) -> str:
     seconds = f"{event.record.time / 1000:.1f}"
     go = escape(translate("panel.events.go", lang, seconds=seconds))
-    link = f'<button type="button" data-pick="{event.moment}" title="{go}" style="{LINK}">{seconds}</button>'
+    link = f'<button type="button" data-value="{event.moment}" title="{go}" style="{LINK}">{seconds}</button>'
     kind = describe_kind(event.record.kind, lang)
     if event.future:
         kind += " " + translate("panel.events.future", lang)

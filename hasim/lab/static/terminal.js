@@ -1,6 +1,6 @@
-// A terminal: earlier commands with their output, and below them the prompt with an input line.
-// Enter runs, Shift+Enter makes a new line, arrows go through the history, Tab completes, Ctrl+L clears, Ctrl+C gives up.
-// On an empty line, Tab leaves the terminal as it leaves any other field; Escape leaves it at any time.
+// A line-based terminal: the output of earlier commands, then the prompt and an input field.
+// Enter runs, Shift+Enter inserts a newline, arrows browse the history, Tab completes, Ctrl+L clears, Ctrl+C cancels.
+// On an empty line, Tab moves the focus as usual. Escape always leaves the field.
 
 function render({ model, el }) {
   el.classList.add("hasim-term");
@@ -21,14 +21,14 @@ function render({ model, el }) {
   line.append(prompt, input);
   el.append(screen, line);
 
-  let place = null; // index in the history, null for a new line
+  let historyIndex = null; // null while editing a new line
   let draft = "";
 
-  const grow = () => { input.rows = Math.min(12, input.value.split("\n").length); };
-  const put = (text, at = text.length) => {
+  const resizeInput = () => { input.rows = Math.min(12, input.value.split("\n").length); };
+  const setInput = (text, cursor = text.length) => {
     input.value = text;
-    input.setSelectionRange(at, at);
-    grow();
+    input.setSelectionRange(cursor, cursor);
+    resizeInput();
   };
   const draw = () => {
     screen.textContent = model.get("screen");
@@ -40,17 +40,17 @@ function render({ model, el }) {
   };
   const recall = (step) => {
     const lines = model.get("history");
-    const next = (place === null ? lines.length : place) + step;
+    const next = (historyIndex === null ? lines.length : historyIndex) + step;
     if (next < 0 || next > lines.length || !lines.length) return;
-    if (place === null) draft = input.value;
-    place = next === lines.length ? null : next;
-    put(place === null ? draft : lines[place]);
+    if (historyIndex === null) draft = input.value;
+    historyIndex = next === lines.length ? null : next;
+    setInput(historyIndex === null ? draft : lines[historyIndex]);
   };
-  const forget = () => { place = null; draft = ""; };
+  const resetHistory = () => { historyIndex = null; draft = ""; };
   const run = () => {
     const text = input.value;
-    put("");
-    forget();
+    setInput("");
+    resetHistory();
     if (text.trim()) model.send({ run: text });
   };
 
@@ -70,29 +70,29 @@ function render({ model, el }) {
     },
     Escape: () => handle(true, () => input.blur()),
   };
-  const control = {
+  const controlKeys = {
     l: () => handle(true, () => model.send({ clear: true })),
-    u: () => handle(true, () => put(input.value.slice(input.selectionStart), 0)),
-    c: () => handle(input.selectionStart === input.selectionEnd, () => { put(""); forget(); }),
+    u: () => handle(true, () => setInput(input.value.slice(input.selectionStart), 0)),
+    c: () => handle(input.selectionStart === input.selectionEnd, () => { setInput(""); resetHistory(); }),
   };
   input.addEventListener("keydown", (event) => {
-    if (event.isComposing) return; // Enter confirms Japanese characters, it does not run the line
-    const found = event.ctrlKey && !event.altKey && !event.metaKey ? control[event.key.toLowerCase()] : keys[event.key];
-    if (found?.(event)) event.preventDefault();
+    if (event.isComposing) return; // Enter confirms IME input instead of running the line
+    const handler = event.ctrlKey && !event.altKey && !event.metaKey ? controlKeys[event.key.toLowerCase()] : keys[event.key];
+    if (handler?.(event)) event.preventDefault();
     event.stopPropagation();
   });
-  input.addEventListener("input", grow);
+  input.addEventListener("input", resizeInput);
   screen.addEventListener("click", () => { if (!String(window.getSelection())) input.focus(); });
 
-  const hear = (message) => {
-    if ("line" in message) put(message.line, message.at);
+  const onMessage = (message) => {
+    if ("line" in message) setInput(message.line, message.at);
   };
   for (const name of ["screen", "prompt", "label"]) model.on(`change:${name}`, draw);
-  model.on("msg:custom", hear);
+  model.on("msg:custom", onMessage);
   draw();
   return () => {
     for (const name of ["screen", "prompt", "label"]) model.off(`change:${name}`, draw);
-    model.off("msg:custom", hear);
+    model.off("msg:custom", onMessage);
   };
 }
 

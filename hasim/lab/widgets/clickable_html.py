@@ -11,9 +11,9 @@ STATIC = Path(__file__).parents[1] / "static"
 
 
 class ClickableHtml(anywidget.AnyWidget):
-    """Shows `html`; `picked` is called with the value of ``data-pick`` when an element that has one is clicked."""
+    """Shows `html`; `picked` is called with the value of ``data-value`` when an element that has one is clicked."""
 
-    _esm = STATIC / "listing.js"
+    _esm = STATIC / "clickable_html.js"
     html = traitlets.Unicode().tag(sync=True)
 
     def __init__(self, picked: Callable[[str], None] | None = None) -> None:
@@ -23,5 +23,5 @@ class ClickableHtml(anywidget.AnyWidget):
 
     def hear(self, content: Any) -> None:
         """Handle a message from the browser about a click."""
-        if self._picked is not None and "pick" in content:
-            self._picked(str(content["pick"]))
+        if self._picked is not None and "value" in content:
+            self._picked(str(content["value"]))

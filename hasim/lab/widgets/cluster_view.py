@@ -6,7 +6,6 @@ import time
 from collections.abc import Mapping
 from dataclasses import dataclass
 from itertools import count
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import anywidget
@@ -23,17 +22,13 @@ from hasim.session import Session
 from hasim.session.steps import Step
 from hasim.views.animation import AnimationFrame, ClusterAnimation, build_animation, build_still
 from hasim.views.animation.outage_text import describe_outage
+from hasim.views.assets import CLUSTER_VIEW_CSS, CLUSTER_VIEW_SCRIPT, get_labels
 from hasim.views.cluster import ClusterView
 from hasim.views.collect import build_cluster_view
 from hasim.views.palette import DARK, LIGHT
 
 if TYPE_CHECKING:
     from hasim.session.timeline import Timeline
-
-STATIC = Path(__file__).parents[1] / "static"
-SCRIPT = "".join((STATIC / name).read_text(encoding="utf-8") for name in ("timeline.js", "live.js"))
-LABEL_KEYS = ("region", "visitor", "gateway", "network", "nowhere", "again", "keep", "hint")
-"""The keys of the messages that the cluster view needs."""
 
 SEND_DELAY = 0.002
 """Seconds that the kernel's other thread gets to send the first frame, before the rest of the step is computed."""
@@ -42,20 +37,18 @@ SEND_DELAY = 0.002
 class ClusterWidget(anywidget.AnyWidget):
     """A widget that plays films of the cluster; its script needs no network.
 
-    `shown` is a film as plain values: `frames`; the `sentence` that summarises them; and `number`, by which the page
-    distinguishes a film that grows from a new one. With `build_still`, the last frame is shown at once; with `open`, more
-    frames will follow. `veil` is a text in place of the picture. `question` is for a class: what happened after the
-    last frame is hidden. `moved` names what runs on another node than before the film, and that earlier node; `also` is
-    the sentence in another language, or "".
+    `view_data` holds the serialized `frames`, their `summary` and its `translation` into a second language. `number`
+    stays the same while an `incomplete` animation grows. With `skip_animation`, the last frame is shown at once.
+    `placeholder` replaces the diagram, and `question` the caption. `moved` maps instance keys to their previous node.
 
     `plot` is the revision of `timeline`. The page requests the image for its own size and theme once the frames are
     displayed, so rendering never delays them and is skipped for views that nobody sees.
     """
 
-    _esm = SCRIPT
-    _css = load_css("live", "large")
+    _esm = CLUSTER_VIEW_SCRIPT
+    _css = CLUSTER_VIEW_CSS + load_css("large_mode")
     board = traitlets.Unicode().tag(sync=True)
-    shown = traitlets.Dict().tag(sync=True)
+    view_data = traitlets.Dict().tag(sync=True)
 
     def __init__(self, board: str) -> None:
         super().__init__(board=board)
@@ -87,9 +80,9 @@ class ClusterWidget(anywidget.AnyWidget):
         """Reply with the image, the reason why there is none, or a request to ask again."""
         reply: dict[str, object]
         with RENDER_LOCK:
-            if kernel.CURRENT.in_cell or request["revision"] != self.shown["plot"]:
+            if kernel.CURRENT.in_cell or request["revision"] != self.view_data["plot"]:
                 reply = {"retry": True}
-            elif (status := get_plot_status(self.shown["lang"])) or self.timeline is None:
+            elif (status := get_plot_status(self.view_data["lang"])) or self.timeline is None:
                 call_when_loaded(self._invalidate_plot)
                 reply = {"status": status}
             else:
@@ -99,7 +92,7 @@ class ClusterWidget(anywidget.AnyWidget):
     def _render_plot(self, timeline: Timeline, request: dict[str, Any]) -> dict[str, object]:
         from hasim.plotting.overview import plot_timelines
 
-        size, lang = (request["width"] / CSS_DPI, request["height"] / CSS_DPI), self.shown["lang"]
+        size, lang = (request["width"] / CSS_DPI, request["height"] / CSS_DPI), self.view_data["lang"]
         try:
             with open_figure(size, DARK if request["dark"] else LIGHT) as figure:
                 plot_timelines(timeline, figure=figure, lang=lang, recent=True)
@@ -115,7 +108,7 @@ class ClusterWidget(anywidget.AnyWidget):
         """Send the film to the page as one animated SVG, to be saved as a file."""
         from hasim.export.animated_svg import render_animated_svg
 
-        self.send({"svg": render_animated_svg(self.animation.frames, self.shown["lang"], self.animation.summary)})
+        self.send({"svg": render_animated_svg(self.animation.frames, self.view_data["lang"], self.animation.summary)})
 
 
 @dataclass(frozen=True, slots=True)
@@ -164,10 +157,16 @@ class ClusterAnimator:
     def show_question(self, question: str) -> None:
         """Keep the present picture, under a question; what is done meanwhile will be part of the next film."""
         if self._widget is not None:
-            told = {"film": "", "sentence": "", "also": "", "moved": {}}
+            told = {"animation_id": "", "summary": "", "translation": "", "moved": {}}
             asked = {**told, "number": next(self._numbers), "question": question}
-            last = self._widget.shown["frames"][-1:]
-            self._widget.shown = {**self._widget.shown, **asked, "frames": last, "still": True, "open": False}
+            last = self._widget.view_data["frames"][-1:]
+            self._widget.view_data = {
+                **self._widget.view_data,
+                **asked,
+                "frames": last,
+                "skip_animation": True,
+                "incomplete": False,
+            }
             self._shown_world = None
 
     def show(self, session: Session, name: str) -> None:
@@ -229,21 +228,21 @@ class ClusterAnimator:
             return
         missed = "" if veil else describe_outage(made.frames[-1].view, self.lang)
         self._widget.animation = made
-        self._widget.shown = {
+        self._widget.view_data = {
             "number": self._number,
-            "film": self._key,
+            "animation_id": self._key,
             "session": name,
             "lang": self.lang,
             "frames": [frame.to_json(self.lang) for frame in made.frames],
-            "sentence": "" if more else made.summary,
-            "still": at_rest,
-            "open": more,
-            "veil": veil,
+            "summary": "" if more else made.summary,
+            "skip_animation": at_rest,
+            "incomplete": more,
+            "placeholder": veil,
             "question": "",
             "moved": moved or {},
-            "also": also,
-            "plot": self._widget.shown.get("plot", 0) + 1,
-            "words": get_labels(self.lang) | ({"hint": missed} if missed else {}),
+            "translation": also,
+            "plot": self._widget.view_data.get("plot", 0) + 1,
+            "labels": get_labels(self.lang) | ({"hint": missed} if missed else {}),
         }
         if not more:
             self._widget.set_plot_source(None if veil else session)
@@ -262,8 +261,3 @@ def _group_nodes_by_key(seen: ClusterView) -> dict[str, list[str]]:
         if instance.state == "running":
             found.setdefault(instance.key, []).append(instance.node.name)
     return found
-
-
-def get_labels(lang: str) -> dict[str, str]:
-    """What the picture says of itself."""
-    return {key: translate(f"live.{key}", lang) for key in LABEL_KEYS}

@@ -23,14 +23,14 @@ STATIC = Path(__file__).parents[1] / "static"
 class CommandList(anywidget.AnyWidget):
     """Equivalent command lines, one or more for each family of tools (``crm``, ``pcs``, ``low``)."""
 
-    _esm = STATIC / "commands.js"
-    _css = load_css("commands")
+    _esm = STATIC / "command_list.js"
+    _css = load_css("command_list")
     lines = traitlets.List(traitlets.Dict()).tag(sync=True)
-    words = traitlets.Dict().tag(sync=True)
+    labels = traitlets.Dict().tag(sync=True)
 
     def __init__(self, lang: str, **traits: Any) -> None:
-        words = {"copy": translate("command.copy", lang), "copied": translate("command.copied", lang)}
-        super().__init__(words=words, **traits)
+        labels = {"copy": translate("command.copy", lang), "copied": translate("command.copied", lang)}
+        super().__init__(labels=labels, **traits)
         self._lang = lang
 
     def show(self, lines: Iterable[tuple[str, str]]) -> None:
@@ -50,7 +50,7 @@ class EquivalentCommandsBar:
     def __init__(self, board: "Board") -> None:
         self._board = board
         self.widget = CommandList(board.lang)
-        self.widget.add_class("hasim-said")
+        self.widget.add_class("hasim-equivalents")
 
     def refresh(self) -> None:
         """Show the equivalents of the session's last command; if they cannot be found, show nothing.

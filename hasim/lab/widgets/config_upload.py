@@ -31,7 +31,7 @@ def render_import_notes(taken: ImportedConfig, lang: str) -> str:
     ]
     title = translate("own.findings", lang)
     body = f"<p><b>{escape(told)}</b></p><details open><summary>{escape(title)}</summary>{_render_table(names, rows)}</details>"
-    return f'<div class="hasim-own-findings" role="status" lang="{lang}" style="{PANEL_STYLE}">{body}</div>'
+    return f'<div class="hasim-import-findings" role="status" lang="{lang}" style="{PANEL_STYLE}">{body}</div>'
 
 
 def render_forecast(found: SchedulerForecast, lang: str) -> str:
@@ -54,7 +54,9 @@ def render_forecast(found: SchedulerForecast, lang: str) -> str:
     ]
     parts = [f"<p><b>{escape(translate('own.actions', lang))}</b></p>", did]
     parts += [f"<p><b>{escape(translate('own.places', lang))}</b></p>", _render_table(names, rows)]
-    return f'<div class="hasim-own-forecast" role="status" lang="{lang}" style="{PANEL_STYLE}">{"".join(parts)}</div>'
+    return (
+        f'<div class="hasim-import-forecast" role="status" lang="{lang}" style="{PANEL_STYLE}">{"".join(parts)}</div>'
+    )
 
 
 def _format_roles(roles: Mapping[str, str], lang: str) -> str:
@@ -97,7 +99,7 @@ class ConfigUpload:
         self._upload.observe(self._on_upload, "value")
         go = create_button(translate("own.go", lang), self._on_paste, style="primary", icon="sign-in")
         for key, made in (("text", self._text), ("upload", self._upload), ("go", go)):
-            made.add_class(f"hasim-own-{key}")
+            made.add_class(f"hasim-import-{key}")
         intro = widgets.HTML(f'<div lang="{lang}" style="{PANEL_STYLE}">{escape(translate("own.intro", lang))}</div>')
         self._told = widgets.HTML()
         self._ask = self._create_forecast_form()
@@ -113,7 +115,7 @@ class ConfigUpload:
         self._event = widgets.Dropdown(options=events, layout=widgets.Layout(width="16em", margin="2px"))
         go = create_button(translate("own.ask.go", lang), self._forecast, style="primary", icon="question")
         for key, made in (("node", self._node), ("event", self._event), ("ask", go)):
-            made.add_class(f"hasim-own-{key}")
+            made.add_class(f"hasim-import-{key}")
         words = create_label(translate("own.ask", lang)), create_label(translate("own.ask.node", lang))
         return widgets.HBox(
             [words[0], self._event, words[1], self._node, go],

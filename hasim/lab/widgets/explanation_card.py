@@ -29,7 +29,7 @@ class ExplanationCard:
         self._scores = create_button(translate("why.scores", board.lang), self.more, icon="calculator")
         self.widget = widgets.VBox([self._text, widgets.HBox([close, self._scores])])
         self.widget.layout.display = "none"
-        self.widget.add_class("hasim-answer")
+        self.widget.add_class("hasim-explanation")
 
     @property
     def text(self) -> str:

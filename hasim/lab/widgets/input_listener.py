@@ -10,7 +10,7 @@ import traitlets
 from hasim.lab.styles import load_css
 
 STATIC = Path(__file__).parents[1] / "static"
-SCRIPT = STATIC.joinpath("touch.js").read_text(encoding="utf-8")
+SCRIPT = STATIC.joinpath("input_listener.js").read_text(encoding="utf-8")
 STYLE = load_css("board")
 
 
@@ -28,7 +28,7 @@ class InputListener(anywidget.AnyWidget):
     visible = traitlets.Bool(True).tag(sync=True)
 
     def __init__(self, board: str, keys: Sequence[str], told: Callable[[dict[str, str]], None]) -> None:
-        """`told` is called with {"pick": ...}, {"pick": ..., "offer": ...} or {"key": ...}."""
+        """`told` is called with {"selection": ...}, {"selection": ..., "item": ...} or {"key": ...}."""
         super().__init__(board=board, known_keys=list(keys))
         self.layout.height = "0px"
         self.on_msg(lambda _, content, __: self._handle_message(told, content))
@@ -39,8 +39,8 @@ class InputListener(anywidget.AnyWidget):
 
     def scroll_to(self, part: str, *, beside: bool = False) -> None:
         """Scroll to a part of the Board, a CSS selector; with `beside`, only if the Board stands beside the text."""
-        self.send({"reveal": part, "beside": beside})
+        self.send({"reveal": part, "docked_only": beside})
 
     def show_menu(self, pick: str, title: str, offers: Sequence[tuple[str, str]], lang: str) -> None:
         """Open a menu beside the selection `pick`; `offers` are (key, label)."""
-        self.send({"menu": {"pick": pick, "title": title, "offers": [list(each) for each in offers], "lang": lang}})
+        self.send({"menu": {"selection": pick, "title": title, "items": [list(each) for each in offers], "lang": lang}})

@@ -49,7 +49,7 @@ def _describe_all_clear(hunt: BackgroundSearch, lang: str) -> str:
 
 def render_finding(told: ExplainedFinding, lang: str) -> str:
     """What happens and what it ends in, the cause, and what would have prevented it."""
-    parts = [f'<p class="hasim-weak-what">{escape(describe_finding(told.finding, lang))}</p>']
+    parts = [f'<p class="hasim-outages-summary">{escape(describe_finding(told.finding, lang))}</p>']
     if told.cause:
         parts.append(f"<p>{escape(told.cause)}</p>")
     if told.prevention:
@@ -73,6 +73,6 @@ def render_failover_table(rows: Iterable[FailoverRow], lang: str) -> str:
 def _render_rows(known: Iterable[FailoverRowGroup], lang: str) -> Iterator[str]:
     for each in known:
         bad = any(one.verdict.is_outage for one in each.outcomes)
-        mark = ' class="hasim-weak-lost"' if bad else ""
+        mark = ' class="hasim-outages-lost"' if bad else ""
         end = escape(describe_outcomes(each.outcomes, lang, named=False))
         yield f"<tr{mark}><td>{escape(describe_faults(each, lang))}</td><td>{end}</td></tr>"

@@ -39,9 +39,9 @@ class OutageSearchControl:
         self._box: SearchResultsBox | None = None
         self.button = create_button(translate("weak.find", board.lang), self.toggle, icon="search")
         self.button.tooltip = translate("weak.find.tip", board.lang)
-        self.button.add_class("hasim-weak-find")
+        self.button.add_class("hasim-outages-find")
         self.widget = widgets.VBox(layout=widgets.Layout(display="none"))
-        self.widget.add_class("hasim-weak")
+        self.widget.add_class("hasim-outages")
 
     def disable(self) -> None:
         """Take the button away, as where finding it is the exercise."""
@@ -129,7 +129,7 @@ class _FindingRow:
         self._text = widgets.HTML()
         play = box.create_button("play", lambda: box.play(self._told), "play")
         self.widget = widgets.HBox([self._text, play])
-        self.widget.add_class("hasim-weak-finding")
+        self.widget.add_class("hasim-outages-finding")
 
     def show(self, told: ExplainedFinding) -> None:
         """Show what is known of it by now."""
@@ -147,15 +147,15 @@ class SearchResultsBox:
         self._last = time.monotonic()
         self._in_view = False
         self._state, self._effects, self._seen = widgets.HTML(), widgets.HTML(), widgets.HTML()
-        self._effects.add_class("hasim-weak-effects")
+        self._effects.add_class("hasim-outages-effects")
         self._stop = self.create_button("stop", self._toggle, "stop")
         self._table = widgets.ToggleButton(description=translate("weak.table", self.lang), icon="table")
         self._table.layout = widgets.Layout(width="auto", margin="2px")
-        self._table.add_class("hasim-weak-table")
+        self._table.add_class("hasim-outages-table")
         self._table.observe(lambda _: self.refresh(), "value")
         close = create_button(translate("why.close", self.lang), finder.close, icon="times")
         self._found = widgets.VBox()
-        self._found.add_class("hasim-weak-found")
+        self._found.add_class("hasim-outages-results")
         buttons = widgets.HBox([self._stop, self._table, close])
         self._all = widgets.VBox([self._state, buttons, self._effects, self._found])
         self._back = self.create_button("back", self._return, "undo")
@@ -165,7 +165,7 @@ class SearchResultsBox:
     def create_button(self, key: str, press: Callable[[], None], icon: str) -> widgets.Button:
         """A button of the box."""
         made = create_button(translate(f"weak.{key}", self.lang), press, icon=icon)
-        made.add_class(f"hasim-weak-{key}")
+        made.add_class(f"hasim-outages-{key}")
         return made
 
     def _toggle(self) -> None:

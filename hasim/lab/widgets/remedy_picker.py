@@ -38,7 +38,7 @@ class RemedyPicker:
         self._do = create_button(translate("ways.do", lang), self.apply, icon="check")
         self._try = create_button(translate("ways.try", lang), self.apply_on_branch, icon="code-fork")
         for each, kind in ((self._node, "node"), (self._offer, "offer"), (self._do, "do"), (self._try, "try")):
-            each.add_class(f"hasim-ways-{kind}")
+            each.add_class(f"hasim-remedies-{kind}")
         self._node.observe(lambda _: self._search(), "value")
         self._offer.observe(lambda _: self._show(), "value")
         self._page = widgets.HTML()
@@ -128,7 +128,7 @@ def render_remedies(found: RemedySearchResult, chosen: int | None, lang: str) ->
     """The offers, with the selected one marked, and further remarks, as HTML."""
     parts = [_render_remedy(offer, number, number == chosen, lang) for number, offer in enumerate(found.remedies, 1)]
     parts += [f"<div>{escape(text)}</div>" for text in found.format_notes(lang)]
-    return f'<div class="hasim-ways" role="status" lang="{lang}" style="{PANEL_STYLE}">{"".join(parts)}</div>'
+    return f'<div class="hasim-remedies" role="status" lang="{lang}" style="{PANEL_STYLE}">{"".join(parts)}</div>'
 
 
 def _render_remedy(offer: RemedyOffer, number: int, chosen: bool, lang: str) -> str:
@@ -142,4 +142,4 @@ def _render_remedy(offer: RemedyOffer, number: int, chosen: bool, lang: str) -> 
     mark = " ◀" if chosen else ""
     style = OFFER.format(edge=CHOSEN if chosen else OTHER)
     body = f'<b>{number}.{mark}</b><ul style="margin:0">{rows}</ul><div style="color:{LIGHT.muted}">{besides}</div>'
-    return f'<div class="hasim-way" style="{style}">{body}</div>'
+    return f'<div class="hasim-remedy" style="{style}">{body}</div>'

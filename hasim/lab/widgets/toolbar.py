@@ -50,7 +50,7 @@ class Toolbar:
         move = widgets.HBox([self._move, self._node])
         self._verbs = widgets.HBox([self._resource, self._kill, self._cleanup, move])
         self.widget = widgets.HBox([self._undo, self._verbs, self._more, board.outage_search.button])
-        self.widget.add_class("hasim-actions")
+        self.widget.add_class("hasim-toolbar")
 
     @property
     def _selected(self) -> str:

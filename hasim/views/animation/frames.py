@@ -37,12 +37,12 @@ class AnimationFrame:
 
     view: ClusterView
     text: str = ""
-    pause: int = 0
+    duration: int = 0
     stopped: tuple[InstanceView, ...] = ()
 
     def to_json(self, lang: str) -> dict[str, Any]:
         """The frame as the page receives it."""
-        return {**serialize_view(self.view, lang, self.stopped), "text": self.text, "pause": self.pause}
+        return {**serialize_view(self.view, lang, self.stopped), "text": self.text, "duration": self.duration}
 
 
 @dataclass(frozen=True, slots=True)
@@ -224,7 +224,7 @@ def _assign_durations(frames: Sequence[AnimationFrame], lang: str) -> Iterator[A
         pauses.append(min(MAX_FRAME_MS, max(least, int(translate("film.ms_per_character", lang)) * len(frame.text))))
     share = min(1, MAX_ANIMATION_MS / sum(pauses))
     for frame, pause in zip(frames, pauses, strict=True):
-        yield replace(frame, pause=int(pause * share))
+        yield replace(frame, duration=int(pause * share))
 
 
 def build_animations(before: World, steps: Sequence[Step], lang: str) -> list[ClusterAnimation]:

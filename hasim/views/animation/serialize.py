@@ -1,4 +1,4 @@
-"""Convert a `ClusterView` to the JSON that ``live.js`` draws."""
+"""Convert a `ClusterView` to the JSON that ``cluster_view.js`` draws."""
 
 from collections.abc import Sequence
 from typing import Any, Final
@@ -11,9 +11,9 @@ from hasim.views.selection import Selection
 
 _CSS_CLASSES: Final = {
     "running": "",
-    "duplicate": "twice",
+    "duplicate": "duplicate",
     "untracked": "failed",
-    "pending": "busy",
+    "pending": "pending",
     "dead": "dead",
     "failed": "failed",
     "blocked": "failed",
@@ -30,17 +30,17 @@ def serialize_view(view: ClusterView, lang: str, stopped: Sequence[InstanceView]
         "nodes": [_serialize_node(view, node, stopped, lang) for node in view.nodes],
         "hosts": [_serialize_host(host) for host in view.hosts],
         "cut": sorted(sorted(pair) for pair in view.cut),
-        "sides": groups if view.has_network else None,
-        "broken": find_broken_links(groups, view.cut),
+        "partitions": groups if view.has_network else None,
+        "broken_links": find_broken_links(groups, view.cut),
         "client": _serialize_client(view.client, lang) if view.client else None,
-        "nowhere": [_serialize_inactive(view, resource, lang) for resource in view.inactive],
+        "inactive": [_serialize_inactive(view, resource, lang) for resource in view.inactive],
     }
 
 
 def _serialize_node(view: ClusterView, node: NodeView, stopped: Sequence[InstanceView], lang: str) -> dict[str, Any]:
     items = [_serialize_instance(each, lang) for each in view.instances if each.node is node]
     items += [
-        _serialize_instance(each, lang) | {"look": "gone", "note": ""}
+        _serialize_instance(each, lang) | {"css_class": "stopped", "note": ""}
         for each in stopped
         if each.node.name == node.name
     ]
@@ -48,16 +48,16 @@ def _serialize_node(view: ClusterView, node: NodeView, stopped: Sequence[Instanc
         "name": node.name,
         "state": node.display_state,
         "kind": node.kind,
-        "inside": node.host,
-        "words": label_node(node, lang),
-        "brief": list_node_labels(node, lang)[-1].partition(":")[0].partition("（")[0],
+        "host": node.host,
+        "label": label_node(node, lang),
+        "short_label": list_node_labels(node, lang)[-1].partition(":")[0].partition("（")[0],
         "dc": node.dc,
         "quorate": node.quorate,
-        "side": node.partition,
-        "pick": str(Selection("node", (node.name,))),
-        "items": items,
-        "barred": [
-            {"id": name, "note": note, "pick": str(Selection("resource", (name, node.name)))}
+        "partition": node.partition,
+        "selection": str(Selection("node", (node.name,))),
+        "resources": items,
+        "restrictions": [
+            {"id": name, "note": note, "selection": str(Selection("resource", (name, node.name)))}
             for name, note in list_restrictions(view, node.name, lang)
         ],
     }
@@ -69,10 +69,10 @@ def _serialize_instance(instance: InstanceView, lang: str) -> dict[str, Any]:
         "key": instance.key,
         "kind": instance.resource.kind,
         "role": label_role(instance),
-        "look": _CSS_CLASSES[instance.state],
-        "stray": instance.state == "untracked",
+        "css_class": _CSS_CLASSES[instance.state],
+        "untracked": instance.state == "untracked",
         "note": label_instance(instance, lang),
-        "pick": str(Selection("resource", (instance.resource.id, instance.node.name))),
+        "selection": str(Selection("resource", (instance.resource.id, instance.node.name))),
     }
 
 
@@ -80,8 +80,8 @@ def _serialize_inactive(view: ClusterView, resource: ResourceView, lang: str) ->
     return {
         "id": resource.id,
         "kind": resource.kind,
-        "why": explain_inactive(view, resource, lang),
-        "pick": str(Selection("resource", (resource.id,))),
+        "reason": explain_inactive(view, resource, lang),
+        "selection": str(Selection("resource", (resource.id,))),
     }
 
 
@@ -90,8 +90,8 @@ def _serialize_host(host: HostView) -> dict[str, Any]:
         "name": host.name,
         "gateway": host.gateway,
         "down": host.down,
-        "lost": list(host.unreachable_from),
-        "pick": str(Selection("host", (host.name,))),
+        "unreachable_from": list(host.unreachable_from),
+        "selection": str(Selection("host", (host.name,))),
     }
 
 
@@ -99,7 +99,7 @@ def _serialize_client(client: ClientView, lang: str) -> dict[str, Any]:
     return {
         "address": client.address,
         "served": client.served,
-        "seen": client.result,
-        "words": label_client(client, lang),
+        "result": client.result,
+        "label": label_client(client, lang),
         "servers": list(client.servers),
     }

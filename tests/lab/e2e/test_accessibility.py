@@ -8,7 +8,7 @@ from scripts import browser
 
 pytestmark = pytest.mark.browser
 
-OURS = [[".hasim-controls"], [".hasim-stage"], [".hasim-menu"]]
+OURS = [[".hasim-controls"], [".hasim-cluster-view"], [".hasim-menu"]]
 NOT_OURS = [[".jp-OutputPrompt"]]
 PANEL = ".hasim-drawer > :last-child > *"
 RENDERED = """([selector, previous]) => {
@@ -48,7 +48,7 @@ def test_no_serious_findings_with_any_panel_open(journey: Any) -> None:
         page.wait_for_function(RENDERED, arg=[PANEL, previous])
         page.wait_for_function(browser.READY)
         found[panel] = faults(page)
-    page.click(".hasim-stage [data-hasim-pick='node:node1']")
+    page.click(".hasim-cluster-view [data-hasim-selection='node:node1']")
     page.wait_for_selector(".hasim-menu")
     found["menu"] = faults(page)
     assert {panel: lines for panel, lines in found.items() if lines} == {}

@@ -68,15 +68,15 @@ def test_three_kills_fail_over_and_undo_brings_it_back(lang: str, size: tuple[in
 
 
 LINES = """() => {
-  const lines = [...document.querySelectorAll('.hs-film li button')];
+  const lines = [...document.querySelectorAll('.hs-playback li button')];
   const seen = lines.filter((each) => getComputedStyle(each).visibility === 'visible');
   const at = lines.findIndex((each) => each.getAttribute('aria-current') === 'step');
-  return [document.querySelector('.hasim-stage').dataset.hasimPlaying, at, seen.length];
+  return [document.querySelector('.hasim-cluster-view').dataset.hasimPlaying, at, seen.length];
 }"""
 """Whether the film plays, its present frame, and how many lines of its list can be read."""
-PLAYING = f"""() => document.querySelector('.hasim-stage[data-hasim-playing=true] .hs-item.dead[data-key=httpd]')
-  && document.querySelector('.hs-film li:nth-child(3)')
-  && [({LINES})(), document.querySelector('.hs-film').getBoundingClientRect().height]"""
+PLAYING = f"""() => document.querySelector('.hasim-cluster-view[data-hasim-playing=true] .hs-resource.dead[data-key=httpd]')
+  && document.querySelector('.hs-playback li:nth-child(3)')
+  && [({LINES})(), document.querySelector('.hs-playback').getBoundingClientRect().height]"""
 """The same with the height of the list, while the animation shows the failed resource."""
 
 
@@ -91,12 +91,12 @@ def test_a_step_is_played_as_a_film_that_can_be_skipped_and_seen_again(journey: 
     playing, at, told = page.evaluate(LINES)
     assert playing == "false"
     assert told == at + 1 >= 3
-    assert page.locator(".hs-film").bounding_box()["height"] == pytest.approx(high, abs=0.01)
+    assert page.locator(".hs-playback").bounding_box()["height"] == pytest.approx(high, abs=0.01)
     journey.runs("httpd", "node1", "1/3")
-    journey.click_and_observe(".hs-again", PLAYING)
+    journey.click_and_observe(".hs-replay", PLAYING)
     journey.runs("httpd", "node1", "1/3")  # to its end
-    page.click(".hs-film [data-frame='0']")
-    page.wait_for_selector(".hasim-stage[data-hasim-playing=false] .hs-item.dead[data-key=httpd]")
+    page.click(".hs-playback [data-frame='0']")
+    page.wait_for_selector(".hasim-cluster-view[data-hasim-playing=false] .hs-resource.dead[data-key=httpd]")
 
 
 @pytest.mark.parametrize(("where", "lang"), [("notebook_7", "en"), ("voila", "ja")])
@@ -120,8 +120,8 @@ def test_why_leads_to_the_statement_and_to_what_it_would_take(journey: Any) -> N
     journey.shows(".hasim-why", "migration-threshold=3")
     page.click(".hasim-origin summary >> nth=0")
     page.wait_for_selector(".hasim-origin[open] mark")
-    page.select_option(".hasim-ways-node select", label="node1")
-    journey.shows(".hasim-ways", "crm resource cleanup")
+    page.select_option(".hasim-remedies-node select", label="node1")
+    journey.shows(".hasim-remedies", "crm resource cleanup")
     journey.photograph("ways")
-    page.click(".hasim-ways-do")
+    page.click(".hasim-remedies-do")
     journey.runs("httpd", "node1")

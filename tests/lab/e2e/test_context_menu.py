@@ -9,9 +9,9 @@ pytestmark = pytest.mark.browser
 
 def choose(journey: Any, pick: str, offer: str) -> None:
     """Click on something in the picture, then on something in its menu."""
-    journey.page.click(f".hasim-stage[data-hasim-playing=false] [data-hasim-pick='{pick}']")
+    journey.page.click(f".hasim-cluster-view[data-hasim-playing=false] [data-hasim-selection='{pick}']")
     journey.photograph(f"menu-{offer.split(':')[0]}")
-    journey.page.click(f".hasim-menu [data-hasim-offer='{offer}']")
+    journey.page.click(f".hasim-menu [data-hasim-menu-item='{offer}']")
 
 
 @pytest.mark.parametrize(("where", "lang"), [("lab", "en"), ("notebook_7", "ja"), ("voila", "en")])
@@ -32,14 +32,14 @@ def test_machines_resources_and_paths_are_broken_where_they_are_seen(where: str,
     journey.page.wait_for_selector(".hs-link:not(.cut)")
     choose(journey, "node:node1", "online")
     choose(journey, "resource:vip@node2", "why")
-    journey.page.wait_for_selector(".hasim-answer .hasim-cause")
+    journey.page.wait_for_selector(".hasim-explanation .hasim-cause")
 
 
 def test_the_keyboard_reaches_everything_in_the_picture(journey: Any) -> None:
     journey.lab()
     journey.board()
     keys = journey.page.keyboard
-    journey.page.focus(".hasim-stage")
+    journey.page.focus(".hasim-cluster-view")
     keys.press("Tab")
     assert journey.focused() == "node:node1"
     keys.press("Enter")
@@ -67,11 +67,11 @@ def test_a_click_anywhere_on_a_machine_is_about_it_and_one_on_what_runs_there_ab
     node = journey.page.locator(".hs-node[data-node=node2]")
     size = node.bounding_box()
     node.click(position={"x": size["width"] / 2, "y": size["height"] - 12})
-    journey.page.wait_for_selector(".hasim-menu [data-hasim-offer=power-off]")
+    journey.page.wait_for_selector(".hasim-menu [data-hasim-menu-item=power-off]")
     journey.page.keyboard.press("Escape")
     assert journey.focused() == "node:node2"
     journey.page.click(".hs-node[data-node=node1] [data-key=httpd] .hs-icon")
-    journey.page.wait_for_selector(".hasim-menu [data-hasim-offer='kill:httpd']")
+    journey.page.wait_for_selector(".hasim-menu [data-hasim-menu-item='kill:httpd']")
 
 
 ROOMS = """\
@@ -91,13 +91,13 @@ def test_many_machines_show_who_hears_whom_and_stay_where_they_are(journey: Any)
     journey.lab(ROOMS)
     journey.board()
     journey.shows(".hs-network", "node1")
-    assert journey.page.locator(".hs-side").count() == 1
+    assert journey.page.locator(".hs-partition").count() == 1
     before = journey.page.evaluate(PLACES)
     journey.add_cell(CUT)
-    journey.page.wait_for_function("() => document.querySelectorAll('.hs-side').length === 2")
-    said = [each.split() for each in journey.page.locator(".hs-side").all_inner_texts()]
+    journey.page.wait_for_function("() => document.querySelectorAll('.hs-partition').length === 2")
+    said = [each.split() for each in journey.page.locator(".hs-partition").all_inner_texts()]
     assert said == [["A", "node1", "node2"], ["B", "node3", "node4", "node5"]]
-    assert journey.page.locator(".hs-node > .hs-letter").all_inner_texts() == ["A", "A", "B", "B", "B"]
+    assert journey.page.locator(".hs-node > .hs-partition-label").all_inner_texts() == ["A", "A", "B", "B", "B"]
     assert journey.page.locator(".hs-network > .hs-link.cut").inner_text() == "✂"
     assert journey.page.evaluate(PLACES) == before
     journey.photograph("rooms")

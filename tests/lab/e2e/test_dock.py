@@ -97,9 +97,9 @@ def test_what_was_opened_is_in_sight_and_a_cell_brings_the_picture_back(journey:
         journey.open(panel)
         journey.page.wait_for_function(IN_SIGHT, arg=part)
         journey.photograph(f"opened-{panel}")
-    journey.page.wait_for_function(f"(selector) => !({IN_SIGHT})(selector)", arg=".hs-picture")
+    journey.page.wait_for_function(f"(selector) => !({IN_SIGHT})(selector)", arg=".hs-diagram")
     journey.add_cell(KILL)
-    journey.page.wait_for_function(IN_SIGHT, arg=".hs-picture")
+    journey.page.wait_for_function(IN_SIGHT, arg=".hs-diagram")
     journey.photograph("opened-cell")
 
 

@@ -35,13 +35,13 @@ def test_a_script_is_shown_hidden_revealed_and_taken_back(journey: Any) -> None:
     journey.shows(".hasim-note", "マシンが 2 台")
     journey.open("teach")
     page.click(".hasim-large input")
-    page.wait_for_selector(".hasim-controls.hasim-large .hasim-stage")
+    page.wait_for_selector(".hasim-controls.hasim-large .hasim-cluster-view")
     journey.photograph("teach-large")
     page.click(".hasim-script-next")
     page.wait_for_selector(".hs-question")
     journey.photograph("teach-hidden")
     journey.runs("httpd", "node1")  # as it was before
-    assert page.query_selector(".hs-film button") is None
+    assert page.query_selector(".hs-playback button") is None
     page.click(".hasim-script-reveal")
     journey.runs("httpd", "node2")
     journey.photograph("teach-revealed")
@@ -53,7 +53,7 @@ def test_a_whole_lesson_by_keyboard_only(journey: Any) -> None:
     page, keys = journey.page, journey.page.keyboard
     journey.lab(CELL, lang="en")
     journey.board()
-    page.focus(".hasim-stage")  # a learner tabs there
+    page.focus(".hasim-cluster-view")  # a learner tabs there
     keys.press("?")
     journey.shows(".hasim-keys", "next event")
     journey.photograph("keys")

@@ -13,15 +13,15 @@ def test_what_takes_it_down_is_found_and_played(journey: Journey) -> None:
     journey.lab(lang="ja")
     journey.board()
     page = journey.page
-    assert page.locator(".hasim-weak-find").bounding_box()["y"] < 700  # in sight without scrolling
-    page.focus(".hasim-weak-find")
+    assert page.locator(".hasim-outages-find").bounding_box()["y"] < 700  # in sight without scrolling
+    page.focus(".hasim-outages-find")
     page.keyboard.press("Enter")
     happens = translate("check.event.cut", "ja", node="node1", other="node2")
-    journey.shows(".hasim-weak-finding", happens)
-    page.wait_for_function("() => document.activeElement.matches('.hasim-weak-stop')")
+    journey.shows(".hasim-outages-finding", happens)
+    page.wait_for_function("() => document.activeElement.matches('.hasim-outages-stop')")
     journey.photograph("weakness-found")
     page.keyboard.press("Enter")
-    journey.shows(".hasim-weak-stop", translate("weak.go_on", "ja"))
+    journey.shows(".hasim-outages-stop", translate("weak.go_on", "ja"))
     for _ in range(3):  # the failover table, close, the first finding
         page.keyboard.press("Tab")
     page.keyboard.press("Enter")
@@ -29,9 +29,9 @@ def test_what_takes_it_down_is_found_and_played(journey: Journey) -> None:
     journey.runs("httpd", "node1")
     page.reload()  # the search and its findings live in the kernel
     page.wait_for_function(browser.READY)
-    page.wait_for_selector(".hasim-weak-back")
+    page.wait_for_selector(".hasim-outages-back")
     journey.photograph("weakness-played")
-    page.focus(".hasim-weak-back")
+    page.focus(".hasim-outages-back")
     page.keyboard.press("Enter")
-    page.locator(".hs-node[data-node='node2'] .hs-item[data-key='httpd']").wait_for(state="detached")
-    journey.shows(".hasim-weak-finding", happens)
+    page.locator(".hs-node[data-node='node2'] .hs-resource[data-key='httpd']").wait_for(state="detached")
+    journey.shows(".hasim-outages-finding", happens)

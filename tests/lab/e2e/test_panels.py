@@ -140,7 +140,7 @@ def test_a_dashboard_has_the_same_at_hand(journey: Any) -> None:
     page.press(".hasim-terminal-input", "Enter")
     journey.runs("httpd", "node2")
     journey.shows(".hasim-terminal", "# crm node standby node1")
-    journey.shows(".hasim-said", "pcs node standby node1")
+    journey.shows(".hasim-equivalents", "pcs node standby node1")
     journey.open("events")
     page.click(".hasim-events tr:last-child button")
     journey.photograph("voila-events")

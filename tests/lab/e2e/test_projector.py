@@ -23,10 +23,10 @@ CUT_OFF = """async (smallest) => {
     return a.top >= b.top - 1 && a.left >= b.left - 1 && a.bottom <= b.bottom + 1 && a.right <= b.right + 1;
   };
   const look = () => {
-    const picture = all(".hs-node, .hs-item, .hs-visitor, .hs-host, .hs-barred, .hs-lost, .hs-state, .hs-note");
+    const picture = all(".hs-node, .hs-resource, .hs-client, .hs-host, .hs-restriction, .hs-inactive-resource, .hs-state, .hs-note");
     cut.push(...picture.filter((each) => !within(each, board.querySelector(".hs-view"))));
     cut.push(...all(".hasim-note, .hs-caption, .hs-view, .hasim-script button").filter((each) => !within(each, board)));
-    cut.push(...all(".hs-item").filter((each) => parseFloat(getComputedStyle(each).fontSize) < smallest * innerHeight));
+    cut.push(...all(".hs-resource").filter((each) => parseFloat(getComputedStyle(each).fontSize) < smallest * innerHeight));
   };
   look();
   for (const moment of board.querySelectorAll("[data-frame]")) { moment.click(); look(); }
@@ -38,7 +38,7 @@ def test_the_keyboard_belongs_to_the_lecture_until_the_text_is_wanted(journey: A
     page, keys = journey.page, journey.page.keyboard
     journey.lab("1 + 1", "2 + 2")
     journey.add_cell("from hasim.lab import demo\nboard = demo('13-moving')\nboard")
-    page.wait_for_selector(".hasim-whole .hs-picture")
+    page.wait_for_selector(".hasim-fullscreen .hs-diagram")
     for key in "dd":
         keys.press(key)
     keys.press("Escape")  # `d` has opened and closed a panel
@@ -47,7 +47,7 @@ def test_the_keyboard_belongs_to_the_lecture_until_the_text_is_wanted(journey: A
     journey.runs("httpd", "node2")
     journey.photograph("projector")
     keys.press("Escape")
-    page.wait_for_selector(".hasim-whole", state="detached")
+    page.wait_for_selector(".hasim-fullscreen", state="detached")
     assert page.locator(".jp-Notebook .jp-CodeCell").count() == 3
     page.click(".jp-Notebook .cm-content >> nth=0")  # the notebook can be used again
     page.wait_for_selector(".jp-Notebook .cm-focused")
@@ -60,7 +60,7 @@ def test_every_scene_is_wholly_in_view(lang: str, journey: Any) -> None:
     found = {}
     for name in list_demos():
         journey.add_cell(f"board = demo({name!r}, lang={lang!r})\nboard")
-        page.wait_for_selector(".hasim-whole .hs-picture:visible")
+        page.wait_for_selector(".hasim-fullscreen .hs-diagram:visible")
         if lang == "ja":
             page.keyboard.press("b")  # notes in both languages, which take more room
         last, position, hidden = browser.evaluate_in_kernel(page, "(len(board.lecture.scenes), 0, False)")

@@ -31,7 +31,7 @@ def test_shift_enter_after_a_check_keeps_the_solution(journey: Journey) -> None:
     journey.photograph("exercise-again")
     page.click(".hasim-exercise-again")
     journey.lacks(".hasim-exercise", translate("exercise.done", "en"))
-    page.locator(".hasim-stage", has_text="httpd").wait_for()
+    page.locator(".hasim-cluster-view", has_text="httpd").wait_for()
     page.wait_for_selector("button.hasim-act-undo:disabled:visible")
 
 

@@ -57,7 +57,7 @@ def test_only_changing_cells_display_a_result(notebook: nbformat.NotebookNode) -
     films = []
     for name, words in LEAVING.items():
         root = ElementTree.fromstring(left[name][0])
-        films.append(root.get("data-hasim-film"))
+        films.append(root.get("data-hasim-animation"))
         assert words in "".join(root[0].itertext())
         assert name == "own plot" or root[1].get("alt")
         outputs = notebook.cells[1 + list(CELLS).index(name)].outputs

@@ -91,10 +91,10 @@ def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(journey: Any) -> N
     for node, right in (("node1", "node2"), ("node2", "nowhere")):
         for _ in range(7):  # more than there are cells up to the question
             press("Shift+Enter")
-        question = page.locator(".hasim-asking")
+        question = page.locator(".hasim-unanswered")
         question.wait_for()
         press("Shift+Enter")
-        page.wait_for_selector(".hasim-asking:focus")
+        page.wait_for_selector(".hasim-unanswered:focus")
         assert browser.evaluate_in_kernel(page, "session.running()['httpd']") == [node]
         if node == "node1":
             assert not explained.is_visible()
@@ -120,7 +120,7 @@ def test_shift_enter_goes_on_where_jupyterlab_lacks_the_extension(journey: Any) 
     page.route("**/lab/extensions/hasim/**", lambda route: route.abort())
     journey.lesson("09-quorum.ipynb", "en")
     page.click(".jp-Notebook .jp-MarkdownCell")
-    question = page.locator(".hasim-asking")
+    question = page.locator(".hasim-unanswered")
     source = ""
     while not source.startswith("%%predict"):
         source = page.evaluate("window.jupyterapp.shell.currentWidget.content.activeCell.model.sharedModel.getSource()")

@@ -81,7 +81,7 @@ def test_an_offer_that_is_gone_does_nothing(board: Board) -> None:
 
 
 def test_nonsense_from_the_page_is_shown_as_an_error(board: Board) -> None:
-    board._handle_input({"pick": "nonsense"})
+    board._handle_input({"selection": "nonsense"})
     assert "nonsense" in board.outcome.error
 
 

@@ -109,15 +109,15 @@ def test_notes_and_films_in_both_languages_at_once(board: Board) -> None:
     assert "これが" in board._note.value
     board.lecture.advance()
     board.lecture.advance()
-    assert "died" in board.cluster_widget.shown["sentence"]
-    assert "落ち" in board.cluster_widget.shown["also"]
+    assert "died" in board.cluster_widget.view_data["summary"]
+    assert "落ち" in board.cluster_widget.view_data["translation"]
 
 
 def test_a_film_marks_what_runs_elsewhere_now(board: Board) -> None:
     board.move("web", "node2", force=True)
-    assert board.cluster_widget.shown["moved"] == {"vip": "node1", "httpd": "node1"}
+    assert board.cluster_widget.view_data["moved"] == {"vip": "node1", "httpd": "node1"}
     board.hidden = True
-    assert board.cluster_widget.shown["moved"] == {}
+    assert board.cluster_widget.view_data["moved"] == {}
 
 
 def test_the_teacher_gets_the_text_back_with_escape(board: Board) -> None:
@@ -135,13 +135,13 @@ def test_what_is_hidden_is_told_nowhere_and_shown_as_a_film_later(board: Board) 
     board.advanced_controls.open()
     board.lecture.next_scene()
     assert "httpd" in get_items(board)["node1"]
-    before, seen = get_widget_states(board), board.cluster_widget.shown
+    before, seen = get_widget_states(board), board.cluster_widget.view_data
     board.lecture.next_scene()
     assert board.hidden
-    assert board.cluster_widget.shown["question"] == translate("teach.veil", board.lang)
-    kept = board.cluster_widget.shown
+    assert board.cluster_widget.view_data["question"] == translate("teach.veil", board.lang)
+    kept = board.cluster_widget.view_data
     assert (kept["frames"], kept["plot"]) == (seen["frames"][-1:], seen["plot"])
-    assert (kept["sentence"], kept["also"], kept["moved"]) == ("", "", {})
+    assert (kept["summary"], kept["translation"], kept["moved"]) == ("", "", {})
     board.drawer.open("events")
     assert board.drawer._container.layout.display == "none"
     told_since = "\n".join(each for each in get_widget_states(board) - before if '"frames"' not in each)
@@ -153,8 +153,8 @@ def test_what_is_hidden_is_told_nowhere_and_shown_as_a_film_later(board: Board) 
     board._lecture_bar._reveal.click()
     assert not board.hidden
     assert "fail-count=1" in board.rest.screen.value
-    shown = board.cluster_widget.shown
-    assert not shown["still"]
+    shown = board.cluster_widget.view_data
+    assert not shown["skip_animation"]
     assert "httpd on node1" in shown["frames"][0]["text"]
     assert len(shown["frames"]) > 2
 

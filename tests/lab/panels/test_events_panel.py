@@ -26,7 +26,7 @@ def panel(board: Board) -> EventsPanel:
 
 def shown(panel: EventsPanel) -> int:
     """How many rows there are."""
-    return int(panel._table.html.count("data-pick"))
+    return int(panel._table.html.count("data-value"))
 
 
 @pytest.mark.parametrize(
@@ -58,14 +58,14 @@ def test_events_pass_all_filters(board: Board, panel: EventsPanel, filters: dict
 def test_an_event_leads_to_its_moment_and_later_ones_stay(board: Board, panel: EventsPanel) -> None:
     every = list(iter_event_rows(board.session))
     first = next(each for each in every if each.record.kind == "fail-count")
-    panel._table.hear({"pick": str(first.moment)})
+    panel._table.hear({"value": str(first.moment)})
     assert len(board.session.history) == first.moment
     view = board.session.view()
     assert view is not None
     assert view.failcounts == {"httpd": {"node1": 1}}
     assert shown(panel) == len(every)
     assert "(taken back)" in panel._table.html
-    panel._table.hear({"pick": str(every[-1].moment)})
+    panel._table.hear({"value": str(every[-1].moment)})
     assert "(taken back)" not in panel._table.html
 
 

@@ -17,29 +17,29 @@ from tests.support import ROOT
 
 
 def test_a_step_is_a_film_and_going_back_a_still(board: Board) -> None:
-    assert board.cluster_widget.shown["still"]
+    assert board.cluster_widget.view_data["skip_animation"]
     board.kill("httpd", "node1")
-    shown = board.cluster_widget.shown
-    assert not shown["still"]
-    assert not shown["open"]
+    shown = board.cluster_widget.view_data
+    assert not shown["skip_animation"]
+    assert not shown["incomplete"]
     assert shown["frames"][0]["nodes"] != shown["frames"][-1]["nodes"]
-    assert "on node1 died" in shown["sentence"]
+    assert "on node1 died" in shown["summary"]
     assert board.cluster_widget.timeline == board.session.timeline()
     board.undo()
-    assert board.cluster_widget.shown["still"]
-    assert len(board.cluster_widget.shown["frames"]) == 1
+    assert board.cluster_widget.view_data["skip_animation"]
+    assert len(board.cluster_widget.view_data["frames"]) == 1
     board.redo()
-    assert board.cluster_widget.shown["frames"] == shown["frames"]
+    assert board.cluster_widget.view_data["frames"] == shown["frames"]
 
 
 def test_the_first_moment_is_there_while_the_rest_is_worked_out(board: Board) -> None:
     seen: list[tuple[int, bool, str]] = []
 
     def follow(event: dict[str, object]) -> None:
-        shown = board.cluster_widget.shown
-        seen.append((shown["number"], shown["open"], shown["frames"][0]["text"]))
+        shown = board.cluster_widget.view_data
+        seen.append((shown["number"], shown["incomplete"], shown["frames"][0]["text"]))
 
-    board.cluster_widget.observe(follow, "shown")
+    board.cluster_widget.observe(follow, "view_data")
     board.kill("httpd", "node1")
     (number, begun, text), (again, more, same) = seen
     assert (begun, more) == (True, False)
@@ -58,7 +58,7 @@ def test_a_picture_that_cannot_be_made_says_why_and_the_step_is_done(
     with monkeypatch.context() as torn:
         torn.setattr(cluster_view, "build_animation", broken)
         board.standby("node1")
-        assert "the film is torn" in board.cluster_widget.shown["veil"]
+        assert "the film is torn" in board.cluster_widget.view_data["placeholder"]
         assert board.session.running()["httpd"] == ["node2"]
     board.undo()
     assert "httpd" in get_items(board)["node1"]
@@ -69,17 +69,17 @@ def test_while_visitors_miss_the_page_the_headline_says_so_after_a_look_and_afte
     start: Session, lang: str
 ) -> None:
     board = Board(start.fork(""), lang=lang)
-    assert board.cluster_widget.shown["words"]["hint"] == translate("live.hint", lang)
+    assert board.cluster_widget.view_data["labels"]["hint"] == translate("live.hint", lang)
     for node in ("node1", "node2"):
         for _ in range(3):
             board.kill("httpd", node)
     said = describe_outage(board.cluster_widget.animation.frames[-1].view, lang)
     board.run_actions(lambda: board.session.run("node1", "crm_mon -1"))
-    shown = board.cluster_widget.shown
-    assert (shown["sentence"], shown["frames"][-1]["text"], shown["words"]["hint"]) == ("", "", said)
+    shown = board.cluster_widget.view_data
+    assert (shown["summary"], shown["frames"][-1]["text"], shown["labels"]["hint"]) == ("", "", said)
     board.cleanup("httpd")
     board.undo()
-    assert (board.cluster_widget.shown["sentence"], board.cluster_widget.shown["words"]["hint"]) == ("", said)
+    assert (board.cluster_widget.view_data["summary"], board.cluster_widget.view_data["labels"]["hint"]) == ("", said)
 
 
 def test_plot_does_not_reveal_hidden_steps(board: Board) -> None:

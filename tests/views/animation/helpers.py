@@ -30,7 +30,7 @@ def check_invariants(found: ClusterAnimation, session: Session, lang: str) -> No
     """What holds of every film."""
     frames = found.frames
     assert 1 <= len(frames) <= MAX_FRAMES
-    assert sum(frame.pause for frame in frames) <= MAX_DURATION_MS
+    assert sum(frame.duration for frame in frames) <= MAX_DURATION_MS
     assert frames[-1].view == build_cluster_view(session.world)
     assert frames[-1].view.time == session.world.time
     times = [frame.view.time for frame in frames]

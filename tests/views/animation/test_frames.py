@@ -67,12 +67,13 @@ def test_what_runs_on_both_sides_of_a_cut_is_marked_with_a_word(lang: str, mark:
     cut = {"fault": "cut", "between": ["node1", "node2"]}
     found = animate(session, cut, {"settle": True}, lang=lang)
     looks = [
-        {i["id"]: (i["look"], i["note"]) for i in node["items"]} for node in found.frames[-1].to_json(lang)["nodes"]
+        {i["id"]: (i["css_class"], i["note"]) for i in node["resources"]}
+        for node in found.frames[-1].to_json(lang)["nodes"]
     ]
-    assert looks == [{"vip": ("twice", mark), "httpd": ("twice", mark), "ping": ("", "")}] * 2
+    assert looks == [{"vip": ("duplicate", mark), "httpd": ("duplicate", mark), "ping": ("", "")}] * 2
     assert found.summary.count(word) == 1
     found = animate(session, cut | {"fault": "heal"}, {"settle": True}, lang=lang)
-    assert not [i for node in found.frames[-1].to_json(lang)["nodes"] for i in node["items"] if i["look"]]
+    assert not [i for node in found.frames[-1].to_json(lang)["nodes"] for i in node["resources"] if i["css_class"]]
 
 
 def test_a_cluster_that_splits_says_who_is_on_which_side() -> None:

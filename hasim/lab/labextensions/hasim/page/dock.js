@@ -1,22 +1,22 @@
 // Docks the Boards of a notebook's kernel beside its text. `hasim.lab.dock` sends the list of Boards over a comm, to which
 // the page reconnects after a reload. A Board is an ordinary widget, which the notebook's own renderer shows.
 
-const TARGET = "hasim.stage";
-const SEAT = "application/vnd.hasim.seat+json";
-const WIDGET = "application/vnd.jupyter.widget-view+json";
-const GONE = new Set(["restarting", "autorestarting", "terminating", "dead"]);
-const NARROW = 900; // px; in a narrower notebook the cluster is above the text
-const ROOMY = 1200; // px; in a narrower one, the list of files gives its room to the cluster
+const COMM_TARGET = "hasim.stage";
+const PLACEHOLDER_MIME = "application/vnd.hasim.placeholder+json";
+const WIDGET_MIME = "application/vnd.jupyter.widget-view+json";
+const ENDED_STATUSES = new Set(["restarting", "autorestarting", "terminating", "dead"]);
+const MIN_SIDE_BY_SIDE_WIDTH = 900; // px; in a narrower notebook, the dock is above the text
+const MIN_FILE_BROWSER_WIDTH = 1200; // px; in a narrower notebook, the file browser is collapsed
 
-const make = (tag, name, text = "") => Object.assign(document.createElement(tag), { className: name, textContent: text });
+const createElement = (tag, className, textContent = "") => Object.assign(document.createElement(tag), { className, textContent });
 
-const resuming = (wanted) => `from hasim.lab.dock import DOCK\nDOCK.resuming = ${wanted ? "True" : "False"}\ndel DOCK`;
-const WORDS = {
-  en: { gone: "The cluster ended with its kernel.", back: "Bring it back" },
-  ja: { gone: "クラスタはカーネルとともに終了しました。", back: "続きから再開する" },
+const formatResumeCode = (enabled) => `from hasim.lab.dock import DOCK\nDOCK.resuming = ${enabled ? "True" : "False"}\ndel DOCK`;
+const MESSAGES = {
+  en: { notice: "The cluster ended with its kernel.", restore: "Bring it back" },
+  ja: { notice: "クラスタはカーネルとともに終了しました。", restore: "続きから再開する" },
 };
 // Run when a kernel starts: `%%on` works before the first cell, and modules load while the learner reads.
-const PREPARE = `
+const PRELOAD_CODE = `
 try:
     from hasim.lab.magics.shell import register_magics as _hasim_register
     _hasim_register()
@@ -25,11 +25,11 @@ except ImportError:
     pass`;
 
 export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
-  /** The output of the cell that made a Board: a note that the Board is beside the text. */
-  class Seat extends Widget {
-    constructor() { super(); this.addClass("hasim-seat"); }
+  /** The note that replaces a docked Board in the output of its cell. */
+  class Placeholder extends Widget {
+    constructor() { super(); this.addClass("hasim-dock-placeholder"); }
     renderModel(model) {
-      this.node.textContent = model.data[SEAT].beside;
+      this.node.textContent = model.data[PLACEHOLDER_MIME].text;
       return Promise.resolve();
     }
   }
@@ -41,233 +41,232 @@ export default ({ Widget, Panel, SplitPanel, BoxLayout }) => {
       this.boards = new Map(); // key -> {title, model, lang, view}
       this.front = "";
       this.comm = null;
-      this.filling = false;
+      this.isFullscreen = false;
       this.lang = document.documentElement.lang.startsWith("ja") ? "ja" : "en";
       this.split = new SplitPanel({ spacing: 5 });
       this.side = new Panel();
       this.side.addClass("hasim-dock");
-      this.bar = new Widget({ node: make("div", "hasim-dock-bar") });
+      this.bar = new Widget({ node: createElement("div", "hasim-dock-bar") });
       this.side.addWidget(this.bar);
       this.side.hide();
       panel.layout.insertWidget(panel.layout.widgets.indexOf(panel.content), this.split);
       BoxLayout.setStretch(this.split, 1);
-      this.moved = false; // whether the learner has moved the line between the text and the Boards
-      this.split.handleMoved.connect(() => { this.moved = true; });
+      this.hasUserSize = false; // whether the user has dragged the splitter
+      this.split.handleMoved.connect(() => { this.hasUserSize = true; });
       this.split.addWidget(panel.content);
       this.split.addWidget(this.side);
-      this.width = new ResizeObserver(() => this.turn());
-      this.width.observe(panel.node);
-      panel.disposed.connect(() => { this.width.disconnect(); this.fill(false); });
+      this.resizeObserver = new ResizeObserver(() => this.updateOrientation());
+      this.resizeObserver.observe(panel.node);
+      panel.disposed.connect(() => { this.resizeObserver.disconnect(); this.setFullscreen(false); });
       panel.content.rendermime.addFactory(
-        { safe: true, mimeTypes: [SEAT], defaultRank: -100, createRenderer: () => new Seat() }, -100);
+        { safe: true, mimeTypes: [PLACEHOLDER_MIME], defaultRank: -100, createRenderer: () => new Placeholder() }, -100);
     }
 
     /** Place the Boards beside the text, or above it if the notebook is narrow. */
-    turn() {
-      const narrow = this.panel.node.clientWidth < NARROW;
-      this.side.toggleClass("hasim-above", narrow);
-      const wanted = narrow ? "vertical" : "horizontal";
-      if (this.split.orientation !== wanted) {
-        this.split.orientation = wanted;
+    updateOrientation() {
+      const narrow = this.panel.node.clientWidth < MIN_SIDE_BY_SIDE_WIDTH;
+      this.side.toggleClass("hasim-dock-top", narrow);
+      const orientation = narrow ? "vertical" : "horizontal";
+      if (this.split.orientation !== orientation) {
+        this.split.orientation = orientation;
         this.split.insertWidget(narrow ? 0 : 1, this.side);
-        this.moved = false;
+        this.hasUserSize = false;
       }
-      if (!this.moved) this.size();
+      if (!this.hasUserSize) this.resetSizes();
     }
 
-    size() {
+    resetSizes() {
       const narrow = this.split.orientation === "vertical";
       this.split.setRelativeSizes(narrow ? [45, 55] : [54, 46]);
     }
 
-    /** Let the Board fill the window, or undo that; meanwhile no key or click reaches the notebook below it. */
-    fill(wanted) {
+    /** Enter or leave fullscreen mode, in which the notebook receives no keys or clicks. */
+    setFullscreen(enabled) {
       const notebook = this.app.shell.node;
-      if (wanted === this.filling || (wanted && !this.panel.isVisible)) return;
-      this.filling = wanted;
-      notebook.inert = wanted;
-      this.side.toggleClass("hasim-whole", wanted);
+      if (enabled === this.isFullscreen || (enabled && !this.panel.isVisible)) return;
+      this.isFullscreen = enabled;
+      notebook.inert = enabled;
+      this.side.toggleClass("hasim-fullscreen", enabled);
       this.side.parent = null;
-      if (wanted) return void Widget.attach(this.side, document.body);
+      if (enabled) return void Widget.attach(this.side, document.body);
       if (this.split.isDisposed) return this.side.dispose();
       this.split.insertWidget(this.split.orientation === "vertical" ? 0 : 1, this.side);
-      this.size();
+      this.resetSizes();
     }
 
-    tell({ boards, front, large }) {
-      this.side.removeClass("hasim-gone");
-      const known = new Set(boards.map((each) => each.key));
-      for (const [key, one] of this.boards) if (!known.has(key)) { one.view?.dispose(); this.boards.delete(key); }
-      for (const each of boards) this.boards.set(each.key, { ...this.boards.get(each.key), ...each });
+    update({ boards, front, large }) {
+      this.side.removeClass("hasim-disconnected");
+      const keys = new Set(boards.map((board) => board.key));
+      for (const [key, board] of this.boards) if (!keys.has(key)) { board.view?.dispose(); this.boards.delete(key); }
+      for (const board of boards) this.boards.set(board.key, { ...this.boards.get(board.key), ...board });
       this.show(front);
-      this.fill(large);
+      this.setFullscreen(large);
     }
 
     show(key) {
-      const one = this.boards.get(key);
-      if (!one) return;
+      const board = this.boards.get(key);
+      if (!board) return;
       this.front = key;
-      this.lang = one.lang;
-      if (!one.view) {
-        one.view = this.panel.content.rendermime.createRenderer(WIDGET);
-        this.side.addWidget(one.view);
-        const data = { [WIDGET]: { version_major: 2, version_minor: 0, model_id: one.model } };
-        void one.view.renderModel({ data, metadata: {}, trusted: true, setData() {} });
+      this.lang = board.lang;
+      if (!board.view) {
+        board.view = this.panel.content.rendermime.createRenderer(WIDGET_MIME);
+        this.side.addWidget(board.view);
+        const data = { [WIDGET_MIME]: { version_major: 2, version_minor: 0, model_id: board.model } };
+        void board.view.renderModel({ data, metadata: {}, trusted: true, setData() {} });
       }
       for (const [other, { view }] of this.boards) view?.setHidden(other !== key);
-      this.list();
+      this.updateTabs();
       this.reveal();
     }
 
     reveal() {
       if (!this.side.isHidden) return;
       this.panel.addClass("hasim-docked");
-      if (this.panel.isVisible && this.panel.node.clientWidth < ROOMY) this.app.shell.collapseLeft?.();
+      if (this.panel.isVisible && this.panel.node.clientWidth < MIN_FILE_BROWSER_WIDTH) this.app.shell.collapseLeft?.();
       this.side.show();
-      this.turn();
+      this.updateOrientation();
     }
 
     /** Show a tab for each Board, if there are several. */
-    list() {
+    updateTabs() {
       const tabs = this.boards.size < 2 ? [] : [...this.boards].map(([key, { title }]) => {
-        const tab = make("button", "", title);
+        const tab = createElement("button", "", title);
         tab.type = "button";
         tab.setAttribute("aria-pressed", key === this.front);
-        tab.onclick = () => { this.show(key); this.comm.send({ chosen: key }); }; // cells then work on this Board
+        tab.onclick = () => { this.show(key); this.comm.send({ chosen: key }); }; // cells then use this Board
         return tab;
       });
       this.bar.node.replaceChildren(...tabs);
     }
 
-    /** The kernel has ended: keep the last picture, greyed out, with a button that restores the cluster. */
-    gone() {
-      const seats = this.seats();
-      if (!this.boards.size && !seats.length) return;
-      this.ended = true;
-      this.fill(false);
-      this.lang = seats[0]?.lang || this.lang;
-      const words = WORDS[this.lang] || WORDS.en, back = make("button", "hasim-back", words.back);
-      back.type = "button";
-      back.onclick = () => void this.revive();
-      const line = make("div", "hasim-gone-line", `${words.gone} `);
-      line.setAttribute("role", "status");
-      line.append(back);
-      this.bar.node.replaceChildren(line);
-      this.side.addClass("hasim-gone");
+    /** Gray out the last view after the kernel has ended, and offer to restore the cluster. */
+    showDisconnected() {
+      const placeholders = this.findPlaceholders();
+      if (!this.boards.size && !placeholders.length) return;
+      this.isDisconnected = true;
+      this.setFullscreen(false);
+      this.lang = placeholders[0]?.lang || this.lang;
+      const messages = MESSAGES[this.lang] || MESSAGES.en, button = createElement("button", "hasim-restore", messages.restore);
+      button.type = "button";
+      button.onclick = () => void this.restore();
+      const notice = createElement("div", "hasim-disconnected-notice", `${messages.notice} `);
+      notice.setAttribute("role", "status");
+      notice.append(button);
+      this.bar.node.replaceChildren(notice);
+      this.side.addClass("hasim-disconnected");
       this.reveal();
     }
 
-    /** The data of all cell outputs that stand for a Board: which Board, and the cell that made it, which not every
-     *  front end tells the kernel. */
-    seats() {
-      const cells = this.panel.content.model?.cells, found = [];
+    /** Return the data of all placeholders, with their cell ids, which not every front end sends to the kernel. */
+    findPlaceholders() {
+      const cells = this.panel.content.model?.cells, placeholders = [];
       for (let index = 0; index < (cells?.length ?? 0); index++) {
         const outputs = cells.get(index).type === "code" ? cells.get(index).outputs : [];
         for (let k = 0; k < outputs.length; k++) {
-          const seat = outputs.get(k).data?.[SEAT];
-          if (seat) found.push({ ...seat, cell: seat.cell || cells.get(index).id });
+          const placeholder = outputs.get(k).data?.[PLACEHOLDER_MIME];
+          if (placeholder) placeholders.push({ ...placeholder, cell: placeholder.cell || cells.get(index).id });
         }
       }
-      return found;
+      return placeholders;
     }
 
-    /** Run the cells that made the first Board and the one in front again; the Boards resume their saved sessions. */
-    async revive() {
-      const known = [...this.boards.values(), ...this.seats()].filter((each) => each.cell);
-      const front = known.find((each) => each.key === this.front) || known.at(-1);
-      const notebook = this.panel.content, here = notebook.activeCellIndex;
-      const places = notebook.widgets.map((each) => each.model.id);
-      const cells = known.map((each) => places.indexOf(each.cell)).filter((index) => index >= 0);
+    /** Rerun the cells that created the first and the front Board, which then resume their saved sessions. */
+    async restore() {
+      const origins = [...this.boards.values(), ...this.findPlaceholders()].filter((board) => board.cell);
+      const front = origins.find((board) => board.key === this.front) || origins.at(-1);
+      const notebook = this.panel.content, activeIndex = notebook.activeCellIndex;
+      const cellIds = notebook.widgets.map((cell) => cell.model.id);
+      const cells = origins.map((board) => cellIds.indexOf(board.cell)).filter((index) => index >= 0);
       if (!cells.length) return void this.app.commands.execute("notebook:run-all-above");
-      const tell = (wanted) => this.panel.sessionContext.session?.kernel?.requestExecute(
-        { code: resuming(wanted), silent: true, store_history: false });
-      tell(true);
-      for (const index of new Set([Math.min(...cells), places.indexOf(front.cell)])) {
+      const setResuming = (enabled) => this.panel.sessionContext.session?.kernel?.requestExecute(
+        { code: formatResumeCode(enabled), silent: true, store_history: false });
+      setResuming(true);
+      for (const index of new Set([Math.min(...cells), cellIds.indexOf(front.cell)])) {
         if (index < 0) continue;
         notebook.activeCellIndex = index;
         await this.app.commands.execute("notebook:run-cell");
       }
-      tell(false);
-      notebook.activeCellIndex = here;
+      setResuming(false);
+      notebook.activeCellIndex = activeIndex;
     }
 
-    forget() {
+    clear() {
       for (const { view } of this.boards.values()) view?.dispose();
       this.boards.clear();
     }
   }
 
-  /** Follow the notebook's kernel, which opens a comm with its first Board; after a reload, reconnect to that comm. */
-  function follow(app, panel, context) {
+  /** Listen for the comm that the kernel opens with its first Board, or reconnect to it after a reload. */
+  function connectNotebook(app, panel, context) {
     const { sessionContext } = context, dock = new Dock(panel, app);
-    let met;
-    const prepare = (kernel) => {
+    let currentKernel;
+    const preload = (kernel) => {
       const cells = panel.content.model?.cells, sources = [];
       for (let index = 0; index < (cells?.length ?? 0); index++) sources.push(cells.get(index).sharedModel.getSource());
-      if (sources.some((each) => /hasim|^%%(on|write) /.test(each)))
-        kernel.requestExecute({ code: PREPARE, silent: true, store_history: false });
+      if (sources.some((source) => /hasim|^%%(on|write) /.test(source)))
+        kernel.requestExecute({ code: PRELOAD_CODE, silent: true, store_history: false });
     };
-    const hear = (data) => {
-      if (dock.ended) { dock.forget(); dock.ended = false; }
-      dock.tell(data);
+    const onMessage = (data) => {
+      if (dock.isDisconnected) { dock.clear(); dock.isDisconnected = false; }
+      dock.update(data);
     };
-    const listen = (comm) => { comm.onMsg = ({ content }) => hear(content.data); dock.comm = comm; return comm; };
-    const meet = async (kernel) => {
-      if (!kernel) return dock.gone();
-      if (kernel === met) return;
-      met = kernel;
-      let life; // the session id of messages, which changes with every start of the kernel
+    const listen = (comm) => { comm.onMsg = ({ content }) => onMessage(content.data); dock.comm = comm; return comm; };
+    const connectKernel = async (kernel) => {
+      if (!kernel) return dock.showDisconnected();
+      if (kernel === currentKernel) return;
+      currentKernel = kernel;
+      let sessionId; // changes whenever the kernel restarts
       kernel.iopubMessage.connect((_, { header }) => {
-        if (life && life !== header.session) dock.gone();
-        life = header.session;
+        if (sessionId && sessionId !== header.session) dock.showDisconnected();
+        sessionId = header.session;
       });
-      kernel.registerCommTarget(TARGET, (comm, { content }) => { listen(comm); hear(content.data); });
+      kernel.registerCommTarget(COMM_TARGET, (comm, { content }) => { listen(comm); onMessage(content.data); });
       await context.ready;
-      prepare(kernel);
-      const { content } = await kernel.requestCommInfo({ target_name: TARGET });
-      const known = Object.keys(content.comms ?? {});
-      for (const id of known) if (!kernel.hasComm(id)) listen(kernel.createComm(TARGET, id)).send({});
-      if (!known.length && !dock.boards.size) dock.gone();
+      preload(kernel);
+      const { content } = await kernel.requestCommInfo({ target_name: COMM_TARGET });
+      const commIds = Object.keys(content.comms ?? {});
+      for (const id of commIds) if (!kernel.hasComm(id)) listen(kernel.createComm(COMM_TARGET, id)).send({});
+      if (!commIds.length && !dock.boards.size) dock.showDisconnected();
     };
-    const join = (kernel) => void meet(kernel).catch(() => {}); // the kernel may end before it answers
-    sessionContext.kernelChanged.connect((_, { newValue }) => join(newValue));
+    const tryConnect = (kernel) => void connectKernel(kernel).catch(() => {}); // the kernel may end before it answers
+    sessionContext.kernelChanged.connect((_, { newValue }) => tryConnect(newValue));
     sessionContext.statusChanged.connect((_, status) => {
-      if (!GONE.has(status)) return;
-      dock.gone();
+      if (!ENDED_STATUSES.has(status)) return;
+      dock.showDisconnected();
       const kernel = sessionContext.session?.kernel;
-      if (status.endsWith("restarting") && kernel) setTimeout(prepare, 0, kernel); // before the learner's next cell
+      if (status.endsWith("restarting") && kernel) setTimeout(preload, 0, kernel); // before the learner's next cell
     });
-    if (sessionContext.session?.kernel) join(sessionContext.session.kernel);
+    if (sessionContext.session?.kernel) tryConnect(sessionContext.session.kernel);
   }
 
-  const look = make("style", "", STYLE);
+  const style = createElement("style", "", STYLE);
   return {
-    id: "hasim:stage",
+    id: "hasim:dock",
     autoStart: true,
     activate(app) {
-      document.head.append(look);
+      document.head.append(style);
       // Voila loads extensions too, but has no document registry: there, a Board stays in the output of its cell.
-      app.docRegistry?.addWidgetExtension("Notebook", { createNew: (panel, context) => follow(app, panel, context) });
+      app.docRegistry?.addWidgetExtension("Notebook", { createNew: (panel, context) => connectNotebook(app, panel, context) });
     },
   };
 };
 
 const STYLE = `
 .hasim-dock { overflow: auto; background: var(--jp-layout-color1); border-left: 1px solid var(--jp-border-color2); }
-/* the Board's buttons stay in their place, whether there is a scroll bar or not, and while one scrolls */
-.hasim-dock:not(.hasim-whole) { scrollbar-gutter: stable; }
-.hasim-dock:not(.hasim-whole) :is(.hasim-controls, :has(> .hasim-controls)) { overflow: visible; }
+/* Keep the toolbar in place while scrolling and when a scroll bar appears. */
+.hasim-dock:not(.hasim-fullscreen) { scrollbar-gutter: stable; }
+.hasim-dock:not(.hasim-fullscreen) :is(.hasim-controls, :has(> .hasim-controls)) { overflow: visible; }
 .hasim-dock-bar { display: flex; gap: 6px; flex-wrap: wrap; padding: 4px 10px 0; }
 .hasim-dock-bar button { font: inherit; color: var(--jp-ui-font-color1); background: var(--jp-layout-color2);
   border: 1px solid var(--jp-border-color1); border-radius: 6px; padding: 2px 10px; cursor: pointer; }
 .hasim-dock-bar button[aria-pressed="true"] { background: var(--jp-layout-color1); border-width: 2px; font-weight: 700; }
-.hasim-dock-bar .hasim-back { font-weight: 700; }
-.hasim-whole { position: fixed; inset: 0; z-index: 9000; border: 0; }
-.hasim-whole .hasim-dock-bar { display: none; }
-.hasim-gone-line { padding: 8px 0; font-size: 15px; color: var(--jp-ui-font-color1); }
-.hasim-gone > :not(.hasim-dock-bar) { filter: grayscale(1); opacity: .45; pointer-events: none; }
-.hasim-gone .jupyter-widgets-disconnected::before { display: none !important; }
-.hasim-above { border-left: 0; border-bottom: 1px solid var(--jp-border-color2); }
+.hasim-dock-bar .hasim-restore { font-weight: 700; }
+.hasim-fullscreen { position: fixed; inset: 0; z-index: 9000; border: 0; }
+.hasim-fullscreen .hasim-dock-bar { display: none; }
+.hasim-disconnected-notice { padding: 8px 0; font-size: 15px; color: var(--jp-ui-font-color1); }
+.hasim-disconnected > :not(.hasim-dock-bar) { filter: grayscale(1); opacity: .45; pointer-events: none; }
+.hasim-disconnected .jupyter-widgets-disconnected::before { display: none !important; }
+.hasim-dock-top { border-left: 0; border-bottom: 1px solid var(--jp-border-color2); }
 .hasim-docked .jp-OutputArea .hasim-controls { display: none; }
 .hasim-docked [data-mime-type="application/vnd.jupyter.stdout"] pre { white-space: pre; }
-.hasim-seat { padding: 4px 0; color: var(--jp-ui-font-color2); font-size: var(--jp-ui-font-size1); }`;
+.hasim-dock-placeholder { padding: 4px 0; color: var(--jp-ui-font-color2); font-size: var(--jp-ui-font-size1); }`;

@@ -1,20 +1,20 @@
 // A module-federation container written by hand, so that hasim needs no JavaScript build: JupyterLab's loader only uses
 // its `init` and `get`. `init` is given the scope with the modules that JupyterLab shares.
 (() => {
-  const here = document.currentScript.src;
-  let shared;
-  const take = async (name) => {
-    const newest = Object.keys(shared[name]).sort((a, b) => a.localeCompare(b, undefined, { numeric: true })).pop();
-    return (await shared[name][newest].get())();
+  const scriptUrl = document.currentScript.src;
+  let sharedScope;
+  const loadShared = async (name) => {
+    const newest = Object.keys(sharedScope[name]).sort((a, b) => a.localeCompare(b, undefined, { numeric: true })).pop();
+    return (await sharedScope[name][newest].get())();
   };
   window._JUPYTERLAB ??= {};
   window._JUPYTERLAB.hasim = {
-    init(scope) { shared = scope; },
+    init(scope) { sharedScope = scope; },
     async get() {
-      const beside = (name) => import(new URL(`${name}${new URL(here).search}`, here));
+      const loadSibling = (name) => import(new URL(`${name}${new URL(scriptUrl).search}`, scriptUrl));
       const [lumino, dock, ...others] = await Promise.all(
-        [take("@lumino/widgets"), beside("dock.js"), beside("begin.js"), beside("asking.js")]);
-      return () => ({ __esModule: true, default: [dock.default(lumino), ...others.map((each) => each.default)] });
+        [loadShared("@lumino/widgets"), ...["dock.js", "autorun.js", "predict_cells.js"].map(loadSibling)]);
+      return () => ({ __esModule: true, default: [dock.default(lumino), ...others.map((module) => module.default)] });
     },
   };
 })();

@@ -1,4 +1,4 @@
-// A list of commands, each with its family of tools and a button that copies it.
+// A list of commands, each with the name of its tool and a copy button.
 
 function copy(text, code) {
   const select = () => {
@@ -10,12 +10,12 @@ function copy(text, code) {
   };
   if (navigator.clipboard && window.isSecureContext)
     return navigator.clipboard.writeText(text).catch(() => { select(); document.execCommand("copy"); });
-  select(); // an address that is neither https nor this machine has no clipboard, only the older way
+  select(); // the Clipboard API needs a secure context
   document.execCommand("copy");
   return Promise.resolve();
 }
 
-function row({ tool, text }, words) {
+function createRow({ tool, text }, labels) {
   const line = document.createElement("div");
   line.className = "hasim-command";
   const label = document.createElement("span");
@@ -24,12 +24,12 @@ function row({ tool, text }, words) {
   code.textContent = text;
   const button = document.createElement("button");
   button.type = "button";
-  button.textContent = words.copy;
-  button.setAttribute("aria-label", `${words.copy}: ${text}`);
+  button.textContent = labels.copy;
+  button.setAttribute("aria-label", `${labels.copy}: ${text}`);
   button.addEventListener("click", async () => {
     await copy(text, code);
-    button.textContent = words.copied;
-    setTimeout(() => { button.textContent = words.copy; }, 1500);
+    button.textContent = labels.copied;
+    setTimeout(() => { button.textContent = labels.copy; }, 1500);
   });
   line.append(label, code, button);
   return line;
@@ -37,7 +37,7 @@ function row({ tool, text }, words) {
 
 function render({ model, el }) {
   el.classList.add("hasim-commands");
-  const draw = () => el.replaceChildren(...model.get("lines").map((each) => row(each, model.get("words"))));
+  const draw = () => el.replaceChildren(...model.get("lines").map((command) => createRow(command, model.get("labels"))));
   model.on("change:lines", draw);
   draw();
   return () => model.off("change:lines", draw);

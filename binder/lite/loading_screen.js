@@ -1,0 +1,76 @@
+// Shows a failover animation and a progress bar while a lesson opens. It also prefetches Pyodide's files, which
+// JupyterLite would request only after it has loaded itself.
+{
+  const FILES = []; // [URL, bytes], filled in by build.py
+  const MESSAGES = {
+    en: {
+      title: "Your cluster starts, in this browser",
+      steps: ["Fetching it", "Starting Python", "Starting two servers"], skip: "Read the lesson meanwhile",
+    },
+    ja: {
+      title: "このブラウザの中でクラスタを起動しています",
+      steps: ["読み込んでいます", "Python を起動しています", "サーバを 2 台起動しています"], skip: "先にレッスンを読む",
+    },
+  };
+  const STYLE = `
+    #hasim-loading { position: fixed; inset: 0; z-index: 10000; display: flex; flex-direction: column; align-items: center;
+      justify-content: center; gap: 14px; padding: 16px; box-sizing: border-box; background: #f4f7f6; color: #1d2529;
+      font: 16px/1.5 system-ui, sans-serif; text-align: center; }
+    #hasim-loading h1 { font-size: 24px; margin: 0; }
+    #hasim-loading svg { width: min(800px, 94vw); height: auto; max-height: 60vh; background: #fff; border-radius: 8px; }
+    #hasim-loading progress { width: min(420px, 80vw); height: 12px; accent-color: #b3261e; }
+    #hasim-loading p { margin: 0; font-variant-numeric: tabular-nums; }
+    #hasim-loading button { font: inherit; color: #1d5c8f; background: none; border: 0; text-decoration: underline;
+      cursor: pointer; padding: 6px; }`;
+  const TIMEOUT_SECONDS = 180; // then the screen closes, so that JupyterLite's own errors are visible
+  const MAX_IDLE_SECONDS = 4; // an idle kernel means that the lesson has been run before and does not start by itself
+
+  const lesson = new URLSearchParams(location.search).get("path") ?? "";
+  const lang = lesson.slice(0, 2), messages = MESSAGES[lang];
+  const scriptUrl = document.currentScript.src;
+
+  const createElement = (tag, properties) => Object.assign(document.createElement(tag), properties);
+
+  /** Fetch all files in parallel, and call `onProgress` with the size of each chunk. */
+  const fetchAll = (onProgress) => Promise.all(FILES.map(async ([url]) => {
+    const reader = (await fetch(new URL(url, scriptUrl))).body.getReader();
+    for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) onProgress(chunk.value.length);
+  }));
+
+  const showLoadingScreen = () => {
+    const overlay = createElement("div", { id: "hasim-loading", lang }), step = createElement("p"), bar = createElement("progress", { max: 100, value: 0 });
+    const figure = createElement("div");
+    const skip = createElement("button", { type: "button", textContent: messages.skip });
+    step.setAttribute("role", "status");
+    overlay.append(createElement("style", { textContent: STYLE }), createElement("h1", { textContent: messages.title }), figure, bar, step, skip);
+    document.body.append(overlay);
+
+    // The timer below steps the animation. At full frame rate, it would slow down the start.
+    let animations = [];
+    const showAnimation = (text) => {
+      figure.innerHTML = text;
+      animations = figure.firstElementChild.getAnimations({ subtree: true });
+      for (const animation of animations) animation.pause();
+    };
+    void fetch(new URL(`failover-${lang}.svg`, scriptUrl)).then((response) => response.text()).then(showAnimation).catch(() => {});
+
+    const startedAt = performance.now(), totalBytes = FILES.reduce((sum, [, size]) => sum + size, 0);
+    let loadedBytes = 0, fetchedAt = 0, busyAt = 0; // a byte count and two timestamps
+    void fetchAll((size) => { loadedBytes += size; }).catch(() => {}).finally(() => { fetchedAt = performance.now(); });
+    const getKernelStatus = () => window.jupyterapp?.shell?.currentWidget?.sessionContext?.session?.kernel?.status;
+    const timer = setInterval(() => {
+      for (const animation of animations) animation.currentTime = performance.now() - startedAt;
+      if (getKernelStatus() !== "idle") busyAt = performance.now();
+      const isReady = ["idle", "busy"].includes(getKernelStatus()), secondsSinceFetch = fetchedAt ? (performance.now() - fetchedAt) / 1000 : 0;
+      const phase = isReady ? 2 : fetchedAt ? 1 : 0;
+      const counter = phase ? "" : ` ${(loadedBytes / 1e6).toFixed(0)} / ${(totalBytes / 1e6).toFixed(0)} MB`;
+      if (step.textContent !== messages.steps[phase] + counter) step.textContent = messages.steps[phase] + counter;
+      bar.value = Math.max(bar.value, isReady ? 90 : fetchedAt ? 40 + 50 * (1 - Math.exp(-secondsSinceFetch / 10)) : 40 * loadedBytes / totalBytes);
+      const isIdle = performance.now() - busyAt > MAX_IDLE_SECONDS * 1000, isLate = performance.now() - startedAt > TIMEOUT_SECONDS * 1000;
+      if (document.querySelector(".hs-diagram") || isIdle || isLate) close();
+    }, 200);
+    const close = () => { clearInterval(timer); overlay.remove(); };
+    skip.onclick = close;
+  };
+  if (messages && lesson.endsWith(".ipynb")) addEventListener("DOMContentLoaded", showLoadingScreen);
+}

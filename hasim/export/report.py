@@ -1,0 +1,204 @@
+"""Export a session as a self-contained HTML report that needs no kernel, network or scripts."""
+
+import logging
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass
+from functools import partial
+from typing import Final, NamedTuple
+
+import hasim
+from hasim.explain.live_cluster import explain_problems
+from hasim.export.templating import render_table, render_template
+from hasim.i18n import translate
+from hasim.linux.time_formats import to_local_time
+from hasim.pacemaker import World
+from hasim.pacemaker.event_text import describe_record
+from hasim.plotting.rendering import render_plot
+from hasim.session import Session, Step
+from hasim.session.inputs import Action, FaultAction, RunAction, SettleAction, WaitAction, WriteAction
+from hasim.views.alt_text import describe_placement
+from hasim.views.cluster import ClusterView
+from hasim.views.collect import build_cluster_view
+from hasim.views.history import describe_failcounts, describe_history
+
+MAX_OUTPUT_LENGTH: Final = 20_000
+"""The output of a step is truncated to this many characters."""
+_PREDICTION_COLUMNS: Final = ("said", "revealed", "about", "answer", "truth", "hit")
+
+
+@dataclass(frozen=True, slots=True)
+class PredictionRow:
+    """A graded prediction in the report.
+
+    Attributes
+    ----------
+    predicted_at, revealed_at : float
+        When the prediction was made and graded, in simulated seconds.
+    kind : str
+        What was predicted, such as "where" or "fail_count".
+    resource, node : str
+        The subject of the prediction, or "" if `kind` does not need it.
+    answer, truth : str
+        The learner's answer and the correct one.
+    hit : bool
+        Whether the answer was correct.
+    """
+
+    predicted_at: float
+    revealed_at: float
+    kind: str
+    resource: str
+    node: str
+    answer: str
+    truth: str
+    hit: bool
+
+
+class _ReportFigure(NamedTuple):
+    caption: str
+    image: str = ""
+    error: str = ""
+
+
+def render_report(
+    session: Session,
+    lang: str | None = None,
+    *,
+    predictions: Sequence[PredictionRow] = (),
+    progress: Callable[[int, int], None] | None = None,
+) -> str:
+    """Render a session as an HTML page.
+
+    The page lists every input with its output and events, and plots the placement whenever it has changed.
+
+    Parameters
+    ----------
+    session : Session
+        The session to report on. It is not modified.
+    lang : str, optional
+        The language of the page. Defaults to that of the session.
+    predictions : sequence of PredictionRow, optional
+        The learner's graded predictions.
+    progress : callable, optional
+        Called after each step with the number of rendered steps and their total.
+
+    Returns
+    -------
+    str
+        The HTML document. A plot that cannot be drawn is replaced by the error message.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> _ = session.run("node1", "hostname")
+    >>> "[root@node1 ~]# hostname" in render_report(session)
+    True
+    """
+    lang = lang or session.lang
+    timeline = session.timeline()
+    headers = [translate(f"report.column.{name}", lang) for name in _PREDICTION_COLUMNS]
+    return render_template(
+        "report.html",
+        lang=lang,
+        translate=partial(translate, lang=lang),
+        version=hasim.__version__,
+        summary=_summarize(session, lang),
+        history=_render_figure("history", timeline, describe_history(timeline, lang), lang),
+        failcounts=_render_figure("failcounts", timeline, describe_failcounts(timeline, lang), lang),
+        initial_placement=_render_placement(build_cluster_view(session.initial_world), lang),
+        final_placement=_render_placement(build_cluster_view(session.world), lang),
+        steps=list(_describe_steps(session, lang, progress)),
+        predictions=predictions,
+        prediction_table=render_table(headers, [_format_prediction(row, lang) for row in predictions]),
+        session_file=session.dumps(),
+    )
+
+
+def _summarize(session: Session, lang: str) -> dict[str, object]:
+    world = session.initial_world
+    return {
+        "scenario": session.scenario,
+        "dialect": session.dialect,
+        "nodes": ", ".join(session.nodes),
+        "begin": f"{to_local_time(world.now, world.timezone):%Y-%m-%d %H:%M:%S} ({world.timezone})",
+        "length": translate("report.seconds", lang, seconds=f"{session.time:,.0f}"),
+        "inputs": len(session.history),
+        "events": len(session.records()),
+    }
+
+
+def _describe_steps(
+    session: Session, lang: str, progress: Callable[[int, int], None] | None
+) -> Iterator[dict[str, object]]:
+    """Yield the template variables of each step."""
+    before = session.initial_world
+    previous_view = build_cluster_view(before)
+    records = [record for step in session.setup_steps for record in step.records]
+    for number, step in enumerate(session.history, 1):
+        records += step.records
+        view = build_cluster_view(step.world)
+        has_changed = view != previous_view
+        problems = explain_problems(step.world, records, lang) if has_changed else ()
+        yield {
+            "title": _format_action(step.input.action, before, lang),
+            "is_command": isinstance(step.input.action, RunAction),
+            "seconds": step.world.time / 1000,
+            "output": _format_output(step, lang),
+            "events": [(record.time / 1000, describe_record(record, lang)) for record in step.records],
+            "settled": step.settled,
+            "placement": _render_placement(view, lang) if has_changed else None,
+            "causes": list(dict.fromkeys(problem.cause for problem in problems)),
+        }
+        before, previous_view = step.world, view
+        if progress is not None:
+            progress(number, len(session.history))
+
+
+def _render_placement(view: ClusterView, lang: str) -> _ReportFigure:
+    return _render_figure("placement", view, describe_placement(view, lang), lang)
+
+
+def _render_figure(kind: str, source: object, caption: str, lang: str) -> _ReportFigure:
+    try:
+        return _ReportFigure(caption, render_plot(kind, source, lang=lang, pixel_ratio=1.5).to_html())
+    except Exception as error:  # The rest of the report is still useful.
+        logging.getLogger(__name__).debug("Cannot draw the %s plot", kind, exc_info=True)
+        return _ReportFigure(caption, error=f"{type(error).__name__}: {error}")
+
+
+def _format_action(action: Action, before: World, lang: str) -> str:
+    match action:
+        case RunAction(node, line):
+            cwd = before.machines[node].shell.cwd
+            directory = "~" if cwd == "/root" else cwd.rsplit("/", 1)[-1] or "/"
+            return f"[root@{node} {directory}]# {line}"
+        case WriteAction(node, path, _):
+            return translate("report.write", lang, path=path, node=node)
+        case WaitAction(seconds):
+            return translate("report.wait", lang, seconds=f"{seconds:g}")
+        case SettleAction():
+            return translate("report.settle", lang)
+        case FaultAction(kind, where):
+            key = f"board.{kind.replace('-', '_')}" if kind.startswith("power") else f"panel.faults.{kind}"
+            groups = (value if isinstance(value, list | tuple) else (value,) for value in where.values())
+            targets = ", ".join(str(target) for group in groups for target in group)
+            return translate("report.fault", lang, kind=translate(key, lang), where=targets)
+
+
+def _format_output(step: Step, lang: str) -> str:
+    """Return the text that a step wrote or printed, followed by its exit status unless that is 0."""
+    output = step.input.action.text if isinstance(step.input.action, WriteAction) else ""
+    output += step.result.stdout + step.result.stderr
+    lines = [output[:MAX_OUTPUT_LENGTH].rstrip("\n")]
+    if len(output) > MAX_OUTPUT_LENGTH:
+        lines.append(translate("report.clipped", lang, count=len(output) - MAX_OUTPUT_LENGTH))
+    if step.result.exit:
+        lines.append("# " + translate("report.exit", lang, status=step.result.exit))
+    return "\n".join(filter(None, lines))
+
+
+def _format_prediction(row: PredictionRow, lang: str) -> tuple[str, ...]:
+    subject = translate(f"report.{row.kind}", lang, resource=row.resource, node=row.node)
+    verdict = translate("report.yes" if row.hit else "report.no", lang)
+    return f"{row.predicted_at:.0f}", f"{row.revealed_at:.0f}", subject, row.answer, row.truth, verdict

@@ -1,0 +1,22 @@
+// Shows HTML in which clicks on elements with data-value are reported to the kernel.
+// An element with data-scroll keeps its scroll position when the HTML changes; with data-scroll="end" it stays at its end.
+
+function render({ model, el }) {
+  const draw = () => {
+    const scrollPositions = [...el.querySelectorAll("[data-scroll]")].map((element) => element.scrollTop);
+    el.innerHTML = model.get("html");
+    el.querySelectorAll("[data-scroll]").forEach((element, index) => {
+      element.scrollTop = element.dataset.scroll === "end" ? element.scrollHeight : scrollPositions[index] ?? 0;
+    });
+  };
+  el.addEventListener("click", (event) => {
+    const target = event.target.closest("[data-value]");
+    if (target) model.send({ value: target.dataset.value });
+  });
+  model.on("change:html", draw);
+  draw();
+  requestAnimationFrame(draw); // an element can only be scrolled once it is in the page
+  return () => model.off("change:html", draw);
+}
+
+export default { render };

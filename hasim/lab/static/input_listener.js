@@ -1,0 +1,217 @@
+// Reports clicks and keys in a Board's cluster view to the kernel, and shows the context menu of a selection.
+// The kernel may replace the diagram at any time, so elements are looked up by attribute and never cached.
+
+const SELECTABLE = "[data-hasim-selection]";
+const CLICKABLE = `${SELECTABLE}, [data-hasim-default-selection]`;
+const TEXT_INPUT = "textarea, select, [contenteditable=true], .cm-editor, input:not([type=checkbox]):not([type=button])";
+const MENU_STYLE = `position:fixed;z-index:10000;background:var(--hasim-background);color:var(--hasim-text);border:2px solid var(--hasim-accent);border-radius:6px;
+  padding:4px;box-shadow:0 3px 12px rgba(0,0,0,.3);max-height:70vh;overflow:auto;line-height:1.3;
+  font-family:sans-serif`;
+const ITEM_STYLE = `display:block;width:100%;text-align:left;border:0;border-radius:4px;background:var(--hasim-background);color:var(--hasim-text);
+  padding:5px 10px;cursor:pointer;font:inherit`;
+
+/** Use the preceding text as the ARIA label of every unlabeled form field. */
+function labelFields(root) {
+  for (const field of root.querySelectorAll("select, textarea, input:not([type=hidden]), [role=slider]")) {
+    const labels = [...(field.labels || [])].filter((label) => label.offsetParent && label.textContent.trim());
+    if (field.hasAttribute("aria-label") || field.hasAttribute("aria-labelledby") || labels.length) continue;
+    let ancestor = field.closest(".jupyter-widgets");
+    let name = field.placeholder || ancestor?.querySelector("label")?.textContent.trim() || "";
+    while (!name && ancestor && ancestor !== root) {
+      let sibling = ancestor.previousElementSibling;
+      while (sibling && (sibling.matches("button, select") || !sibling.textContent.trim())) sibling = sibling.previousElementSibling;
+      name = sibling ? sibling.textContent.trim() : "";
+      ancestor = ancestor.parentElement;
+    }
+    field.setAttribute("aria-label", name.slice(0, 80) || "…");
+  }
+}
+
+/** For each view of the Board, label its fields and report whether it is in or near the viewport. */
+function render({ model, el }) {
+  let labelRequest = 0;
+  let root = null;
+  const relabel = () => { labelRequest = 0; if (root) labelFields(root); };
+  const mutationObserver = new MutationObserver(() => { labelRequest = labelRequest || requestAnimationFrame(relabel); });
+  const visibilityObserver = new IntersectionObserver((entries) => {
+    model.set("visible", entries.some((entry) => entry.isIntersecting));
+    model.save_changes();
+  }, { rootMargin: "1500px" });
+  const attachRequest = requestAnimationFrame(() => {
+    root = el.closest(".hasim-controls");
+    if (!root) return;
+    labelFields(root);
+    mutationObserver.observe(root, { childList: true, subtree: true });
+    visibilityObserver.observe(root);
+  });
+  return () => {
+    cancelAnimationFrame(attachRequest);
+    mutationObserver.disconnect();
+    visibilityObserver.disconnect();
+  };
+}
+
+function initialize({ model }) {
+  const board = model.get("board");
+  const viewSelector = `.hasim-board[data-hasim-board="${board}"]`;
+  const boardSelector = `${viewSelector}, .hasim-controls.hasim-${board}`;
+  let menu = null; // {box, selection}
+  let focused = null; // the focused selection, "" for the view itself, null if the focus is elsewhere
+  let framesToWatch = 0; // animation frames during which a lost focus is restored
+
+  const findView = () => [...document.querySelectorAll(viewSelector)].find((view) => view.offsetParent !== null);
+  const findElement = (selection) => findView()?.querySelector(`[data-hasim-selection="${CSS.escape(selection)}"]`);
+  const getTarget = (event) => (event.target instanceof Element ? event.target : null);
+  const consume = (event) => { event.preventDefault(); event.stopImmediatePropagation(); };
+
+  function closeMenu(restoreFocus) {
+    if (!menu) return;
+    const { box, selection } = menu;
+    box.remove();
+    menu = null;
+    findElement(selection)?.removeAttribute("aria-expanded");
+    if (restoreFocus) focus(selection);
+  }
+
+  function focus(selection) {
+    (findElement(selection) || findView())?.focus({ preventScroll: true });
+  }
+
+  function openMenu({ selection, title, items, lang }) {
+    closeMenu(false);
+    const box = document.createElement("div");
+    box.className = "hasim-menu";
+    box.setAttribute("role", "menu");
+    box.setAttribute("aria-label", title);
+    box.lang = lang;
+    box.style.cssText = `${MENU_STYLE};font-size:${model.get("large") ? 22 : 14}px`;
+    const heading = document.createElement("div");
+    heading.style.cssText = "font-weight:bold;padding:2px 10px 4px";
+    heading.setAttribute("role", "presentation");
+    heading.textContent = title;
+    box.append(heading);
+    for (const [key, label] of items) {
+      const item = document.createElement("button");
+      item.type = "button";
+      item.setAttribute("role", "menuitem");
+      item.style.cssText = ITEM_STYLE;
+      item.dataset.hasimMenuItem = key;
+      item.textContent = label;
+      item.addEventListener("focus", () => { item.style.background = "var(--hasim-accent-surface)"; });
+      item.addEventListener("blur", () => { item.style.background = "var(--hasim-background)"; });
+      item.addEventListener("mouseenter", () => item.focus());
+      item.addEventListener("click", () => { closeMenu(true); model.send({ item: key, selection }); });
+      box.append(item);
+    }
+    document.body.append(box);
+    findElement(selection)?.setAttribute("aria-expanded", "true");
+    menu = { box, selection };
+    (box.querySelector("button") || box).focus({ preventScroll: true });
+    positionMenu();
+  }
+
+  /** Place the menu next to its selection, or close it if the selection has left the viewport. */
+  function positionMenu() {
+    const { box, selection } = menu;
+    const anchor = (findElement(selection) || findView() || document.body).getBoundingClientRect();
+    if (anchor.bottom < 0 || anchor.top > innerHeight) return closeMenu(false);
+    const left = Math.min(anchor.left + Math.min(anchor.width / 2, 40), innerWidth - box.offsetWidth - 8);
+    const top = Math.min(anchor.top + Math.min(anchor.height, 34), innerHeight - box.offsetHeight - 8);
+    box.style.left = `${Math.max(8, left)}px`;
+    box.style.top = `${Math.max(8, top)}px`;
+  }
+
+  function onMenuKey(event) {
+    const items = [...menu.box.querySelectorAll("button")];
+    const index = items.indexOf(document.activeElement);
+    const next = { ArrowDown: index + 1, ArrowUp: index - 1, Home: 0, End: items.length - 1 }[event.key];
+    if (next !== undefined) items[(next + items.length) % items.length]?.focus();
+    else if (event.key === "Escape" || event.key === "Tab") closeMenu(true);
+    else if (event.key === "Enter" || event.key === " ") document.activeElement.click();
+    consume(event);
+  }
+
+  function onKey(event) {
+    if (menu?.box.contains(event.target)) return onMenuKey(event);
+    if (event.ctrlKey || event.altKey || event.metaKey || event.isComposing) return;
+    const target = getTarget(event);
+    // The focused diagram was just replaced, or the Board fills the window.
+    const isFocusLost = target === document.body && (focused !== null || findView()?.closest(".hasim-fullscreen"));
+    if (!target || !(isFocusLost || target.closest(boardSelector))) return;
+    const selectable = target.closest(SELECTABLE);
+    if (selectable && (event.key === "Enter" || event.key === " ")) {
+      consume(event);
+      return model.send({ selection: selectable.dataset.hasimSelection });
+    }
+    if (target.closest(TEXT_INPUT) || !model.get("known_keys").includes(event.key)) return;
+    if (target.closest("[role=slider]") && event.key.startsWith("Arrow")) return;
+    if (event.key === "Escape" && findView()?.dataset.hasimPlaying === "true") return; // cluster_view.js skips the animation
+    consume(event);
+    model.send({ key: event.key });
+  }
+
+  function onClick(event) {
+    const target = getTarget(event);
+    if (menu && !menu.box.contains(target)) closeMenu(false);
+    const clicked = target?.closest(CLICKABLE);
+    if (clicked?.closest(viewSelector))
+      model.send({ selection: clicked.dataset.hasimSelection || clicked.dataset.hasimDefaultSelection });
+  }
+
+  function onFocus(event) {
+    const target = getTarget(event);
+    if (target?.closest(viewSelector)) focused = target.closest(SELECTABLE)?.dataset.hasimSelection || "";
+    else if (target && target !== document.body && !target.closest(".hasim-menu")) focused = null;
+  }
+
+  function onMouseDown(event) {
+    if (!getTarget(event)?.closest(`${boardSelector}, .hasim-menu`)) focused = null;
+  }
+
+  /** Restore the focus, which is lost when the diagram is replaced or a button is disabled. */
+  function keepFocus() {
+    const active = document.activeElement;
+    const isDisabled = active?.disabled && active.closest(boardSelector);
+    if (isDisabled || (focused !== null && (!active || active === document.body))) focus(focused || "");
+    framesToWatch -= 1;
+    if (framesToWatch > 0) requestAnimationFrame(keepFocus);
+  }
+
+  function watchFocus() {
+    const isIdle = framesToWatch <= 0;
+    framesToWatch = 180;
+    if (isIdle) requestAnimationFrame(keepFocus);
+  }
+
+  function reveal({ reveal: selector, docked_only: dockedOnly }) {
+    const matches = [...document.querySelectorAll(`.hasim-controls.hasim-${board} ${selector}`)];
+    const visible = matches.find((element) => element.offsetParent && (!dockedOnly || element.closest(".hasim-docked")));
+    if (!model.get("large")) visible?.scrollIntoView({ block: "start" });
+  }
+
+  function onMessage(message) {
+    if (message.reveal) requestAnimationFrame(() => reveal(message));
+    if (message.menu) openMenu(message.menu);
+    if (message.done) watchFocus();
+  }
+
+  const capture = { capture: true }; // run before the notebook's own handlers
+  const onScroll = (event) => { if (menu && !menu.box.contains(event.target)) positionMenu(); };
+  window.addEventListener("keydown", onKey, capture);
+  window.addEventListener("scroll", onScroll, capture);
+  document.addEventListener("click", onClick);
+  document.addEventListener("mousedown", onMouseDown, capture);
+  document.addEventListener("focusin", onFocus);
+  model.on("msg:custom", onMessage);
+  return () => {
+    closeMenu(false);
+    window.removeEventListener("keydown", onKey, capture);
+    window.removeEventListener("scroll", onScroll, capture);
+    document.removeEventListener("click", onClick);
+    document.removeEventListener("mousedown", onMouseDown, capture);
+    document.removeEventListener("focusin", onFocus);
+    model.off("msg:custom", onMessage);
+  };
+}
+
+export default { initialize, render };
