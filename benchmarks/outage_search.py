@@ -41,54 +41,54 @@ BASIC = ("power-off", "unplug", "cut", "standby")
 
 
 def session(name: str) -> Session:
-    """The cluster of a file; without a name the tutorial's."""
+    """Import a configuration file, or use the tutorial cluster if `name` is empty."""
     return Session.from_config(read_text(name)) if name else Session("tutorial")
 
 
 def workers(worlds: int = 2000, name: str = "") -> None:
-    """The same search with one and with two processes; it must find the same."""
-    seconds, ways = [], []
+    """Time the same search with one and two processes, and check that the results match."""
+    seconds, traces = [], []
     for count in (1, 2):
         with ProcessPoolExecutor(count, initializer=gc.set_threshold, initargs=GC_THRESHOLDS) as executor:
             check = OutageSearch(session(name), executor)
-            begun = time.perf_counter()
+            start = time.perf_counter()
             for _ in check.run(lambda check=check: check.search.tried < worlds):  # type: ignore[misc]
                 pass
-            seconds.append(time.perf_counter() - begun)
-        ways.append(check.trace_search.traces)
+            seconds.append(time.perf_counter() - start)
+        traces.append(check.trace_search.traces)
         tried = len(check.failover_table) + check.trace_search.injection_count
-        print(f"processes: {count}, {tried / seconds[-1]:.0f} worlds a second, {len(ways[-1])} ways to an outage")
-    if ways[0] != ways[1]:
+        print(f"processes: {count}, {tried / seconds[-1]:.0f} worlds a second, {len(traces[-1])} ways to an outage")
+    if traces[0] != traces[1]:
         sys.exit("one process and two have found different ways")
     print(f"two are {seconds[0] / seconds[1]:.2f} times as fast as one, and find the same")
 
 
 def large(nodes: int = 16, resources: int = 100) -> None:
-    """The whole command, all single faults with their causes."""
+    """Time the complete command for all single faults and their diagnoses."""
     with TemporaryDirectory() as folder, open(os.devnull, "w") as nowhere:
         path = Path(folder, "cib.xml")
         path.write_text(write_xml(cluster(nodes, resources).with_section(Element("status")).root))
-        begun = time.perf_counter()
+        start = time.perf_counter()
         with redirect_stdout(nowhere):
             hasim(["check", str(path), "--seconds", "0"])
-    print(f"{nodes} nodes with {resources} resources: the whole answer after {time.perf_counter() - begun:.0f} s")
+    print(f"{nodes} nodes with {resources} resources: the whole answer after {time.perf_counter() - start:.0f} s")
 
 
 def main() -> None:
-    """A line for each cluster."""
+    """Print the throughput for each cluster."""
     seconds = float(sys.argv[1]) if len(sys.argv) > 1 else 10
     gc.set_threshold(*GC_THRESHOLDS)  # as the command does
     for name in sys.argv[2:] or [""]:
-        begun = time.process_time()
+        start = time.process_time()
         check = OutageSearch(session(name))
         ready, faults = time.process_time(), 0.0
         last, played, basic = ready, 0, []
-        for each in check.run(lambda ready=ready: time.process_time() - ready < seconds):  # type: ignore[misc]
+        for step in check.run(lambda ready=ready: time.process_time() - ready < seconds):  # type: ignore[misc]
             if not faults and len(check.failover_table) == check.fault_count:
                 faults = time.process_time()
             if (
-                isinstance(each, InjectionSummary)
-                and each.event.kind in BASIC
+                isinstance(step, InjectionSummary)
+                and step.event.kind in BASIC
                 and check.trace_search.injection_count > played
             ):
                 basic.append(time.process_time() - last)
@@ -97,7 +97,7 @@ def main() -> None:
         tried = len(check.failover_table) + check.trace_search.injection_count
         print(
             f"{name or 'tutorial'}: {tried / spent:.0f} worlds a second ({tried} in {spent:.1f} s); "
-            f"ready after {ready - begun:.1f} s, all {check.fault_count} single faults after {faults - ready:.1f} s; "
+            f"ready after {ready - start:.1f} s, all {check.fault_count} single faults after {faults - ready:.1f} s; "
             f"{len(check.trace_search.traces)} ways to an outage"
         )
         if basic:

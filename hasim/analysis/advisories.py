@@ -1,7 +1,6 @@
-"""Settings that bite although nothing is down: what they cost in this cluster, played, and what spares it, tried.
+"""Find settings that interrupt a service unnecessarily.
 
-A setting is never reported for its value. Something happens to the cluster, and users notice what they need not have
-noticed; with the other setting the same thing happens again, and they do not.
+A setting is reported only if a simulation shows the interruption, and a second one with the suggested setting does not.
 """
 
 from __future__ import annotations
@@ -28,12 +27,12 @@ from hasim.session.inputs import SessionInput
 from hasim.session.sandbox import Sandbox
 
 SET_STICKINESS: Final = "crm configure rsc_defaults resource-stickiness=100"
-"""More than 0 is enough where nothing pulls; most preferences are no stronger than that."""
+"""Outweighs typical location preferences."""
 
 
 @dataclass(frozen=True, slots=True)
 class ConfigAdvisory:
-    """What a setting costs: `way` plays it, and `line` is the command that spares it."""
+    """An avoidable interruption: `trace` reproduces it, and `command` prevents it."""
 
     kind: str
     service: str
@@ -43,95 +42,103 @@ class ConfigAdvisory:
     trace: FaultTrace
 
     def describe(self, lang: str) -> str:
-        """What happens, and what it costs."""
-        words = {
+        """Describe the events and the interruption."""
+        values = {
             "service": self.service,
             "nodes": format_list(list(self.nodes), lang),
             "seconds": max(1, round(self.seconds)),
         }
-        events = translate("check.then", lang).join(each.describe(lang) for each in self.trace.events)
+        events = translate("check.then", lang).join(event.describe(lang) for event in self.trace.events)
         events = events or translate("check.bite.at-rest", lang)
         last = self.trace.outcomes[-1]
-        words |= {"last": last.service, "there": format_list(list(last.nodes), lang)}
-        return translate(f"check.bite.{self.kind}", lang, events=events, **words)
+        values |= {"last": last.service, "there": format_list(list(last.nodes), lang)}
+        return translate(f"check.bite.{self.kind}", lang, events=events, **values)
 
     @property
     def key(self) -> str:
-        """Names it in the output for programs."""
+        """The identifier in JSON output."""
         return f"{self.kind} {self.service}"
 
 
-def find_advisories(known: StateSpace, node: str) -> list[ConfigAdvisory]:
-    """What is found when something happens to a machine; with "" for a machine, what is found of clones and addresses.
-
-    It is a task for a :class:`~hasim.analysis.state_space.InjectionRunner`.
-    """
+def find_advisories(state_space: StateSpace, node: str) -> list[ConfigAdvisory]:
+    """Check failback to `node` or, if it is "", clones and addresses. A task for `InjectionRunner.map`."""
     if node:
-        return list(_find_failbacks(known.start, node, known.services))
-    return [*_find_clone_restarts(known.start, known.services), *_find_misplaced_addresses(known.start, known.services)]
+        return list(_find_failbacks(state_space.start, node, state_space.services))
+    return [
+        *_find_clone_restarts(state_space.start, state_space.services),
+        *_find_misplaced_addresses(state_space.start, state_space.services),
+    ]
 
 
-# -- a move that nobody needed ----------------------------------------------------------------------------------------
+# -- unnecessary failback ---------------------------------------------------------------------------------------------
 
 
 def cycle_standby(
     start: World, node: str, services: Sequence[Service]
 ) -> tuple[InjectionResult, InjectionResult] | None:
-    """A machine leaves, and is there again: both trials; None where that cannot be played.
+    """Put a node in standby and back online, and return both results; None if that is not possible.
 
-    It is put into standby for that, since a machine that loses its power may be fenced, and is back in the same moment.
+    Standby is used because a node that is powered off may be fenced, which restarts it at once.
     """
     if Disturbance("standby", node) not in iter_admin_actions(start, ()):
         return None
-    off = inject_disturbance(start, Disturbance("standby", node), services)
-    back = inject_disturbance(off.world, Disturbance("online", node), services) if off is not None else None
-    return (off, back) if off is not None and back is not None else None
+    left = inject_disturbance(start, Disturbance("standby", node), services)
+    rejoined = inject_disturbance(left.world, Disturbance("online", node), services) if left is not None else None
+    return (left, rejoined) if left is not None and rejoined is not None else None
 
 
 def _find_failbacks(start: World, node: str, services: Sequence[Service]) -> Iterator[ConfigAdvisory]:
-    """Services that leave the machine that serves them because this one is there again."""
-    found = cycle_standby(start, node, services)
-    needless = _select_moved(found[1]) if found is not None else {}
-    other = _add_stickiness(start) if needless else None
-    again = cycle_standby(other, node, services) if other is not None else None
-    if found is None or again is None:
+    """Find services that move back to a returning node, but would not with stickiness."""
+    cycle = cycle_standby(start, node, services)
+    needless = _select_moved(cycle[1]) if cycle is not None else {}
+    sticky = _add_stickiness(start) if needless else None
+    sticky_cycle = cycle_standby(sticky, node, services) if sticky is not None else None
+    if cycle is None or sticky_cycle is None:
         return
-    off, back = found
+    left, rejoined = cycle
     for name, outcome in needless.items():
-        if name not in _select_moved(again[1]):
-            way = FaultTrace((off.event, back.event), (outcome,), (off.inputs, back.inputs))
-            yield ConfigAdvisory("moves-back", name, outcome.nodes, outcome.downtime or 0, SET_STICKINESS, way)
+        if name not in _select_moved(sticky_cycle[1]):
+            trace = FaultTrace((left.event, rejoined.event), (outcome,), (left.inputs, rejoined.inputs))
+            yield ConfigAdvisory("moves-back", name, outcome.nodes, outcome.downtime or 0, SET_STICKINESS, trace)
 
 
 @cache_by_identity(1)
 def _add_stickiness(start: World) -> World | None:
-    """The same cluster with the other setting, which is tried for one machine after the other."""
+    """Set a default stickiness. Cached, because every node is checked against the same world."""
     return run_commands(start, [("", SET_STICKINESS)])
 
 
-def _select_moved(trial: InjectionResult) -> Mapping[str, ServiceOutcome]:
-    """The services that were interrupted and are served by another machine afterwards."""
-    return {each.service: each for each in trial.outcomes if each.verdict is ServiceVerdict.MOVES and each.downtime}
+def _select_moved(result: InjectionResult) -> Mapping[str, ServiceOutcome]:
+    """Return the outcomes of services that moved with an interruption."""
+    return {
+        outcome.service: outcome
+        for outcome in result.outcomes
+        if outcome.verdict is ServiceVerdict.MOVES and outcome.downtime
+    }
 
 
-# -- a restart of everything -------------------------------------------------------------------------------------------
+# -- clones without interleave ----------------------------------------------------------------------------------------
 
 
 def _find_clone_restarts(start: World, services: Sequence[Service]) -> Iterator[ConfigAdvisory]:
-    """Clones whose instances are restarted on all machines for what happens on one of them."""
-    known = get_current_cib(start)
-    clones = [one for one in known.resources.children if one.tag in ("clone", "master")] if known is not None else []
-    served = [one for one in services if one.clone]
+    """Find clones that restart on all nodes when one node leaves or joins, but would not with interleave."""
+    cib = get_current_cib(start)
+    clones = [item for item in cib.resources.children if item.tag in ("clone", "master")] if cib is not None else []
+    cloned = [item for item in services if item.clone]
     for clone in clones:
-        if _is_interleaved(clone) or clone.id not in {one.name for one in served}:
+        if _is_interleaved(clone) or clone.id not in {item.name for item in cloned}:
             continue
-        line = quote_command("crm", "resource", "meta", clone.id, "set", "interleave", "true")
+        command = quote_command("crm", "resource", "meta", clone.id, "set", "interleave", "true")
         node = start.nodes[-1]
         events = Disturbance("standby", node), Disturbance("online", node)
-        hit, way = _find_interrupted_nodes(start, events, served, clone.id)
-        other = run_commands(start, [("", line)]) if hit else None
-        if way is not None and other is not None and not _find_interrupted_nodes(other, events, served, clone.id)[0]:
-            yield ConfigAdvisory("restarts-everywhere", clone.id, hit, 0, line, way)
+        interrupted, trace = _find_interrupted_nodes(start, events, cloned, clone.id)
+        interleaved = run_commands(start, [("", command)]) if interrupted else None
+        if (
+            trace is not None
+            and interleaved is not None
+            and not _find_interrupted_nodes(interleaved, events, cloned, clone.id)[0]
+        ):
+            yield ConfigAdvisory("restarts-everywhere", clone.id, interrupted, 0, command, trace)
 
 
 def _is_interleaved(clone: Element) -> bool:
@@ -142,7 +149,7 @@ def _is_interleaved(clone: Element) -> bool:
 def _find_interrupted_nodes(
     start: World, events: Sequence[Disturbance], services: Sequence[Service], name: str
 ) -> tuple[tuple[str, ...], FaultTrace | None]:
-    """The machines on which a clone's instance stopped for events on another one; and the way there."""
+    """Return the uninvolved nodes on which a clone stopped during the events, and the trace."""
     inputs: list[tuple[SessionInput, ...]] = []
     lost: set[str] = set()
     index = [service.name for service in services].index(name)
@@ -170,57 +177,66 @@ def _find_interrupted_nodes(
 
 
 def _find_misplaced_addresses(start: World, services: Sequence[Service]) -> Iterator[ConfigAdvisory]:
-    """Addresses that a constraint keeps with a promotable clone in any role, and that end where it is not promoted."""
-    known = get_current_cib(start)
-    led = {one.name for one in services if one.promoted}
-    for rule, address, clone in _iter_roleless_colocations(known, led) if known is not None else ():
+    """Find addresses that end up away from the promoted instance because their colocation has no role."""
+    cib = get_current_cib(start)
+    promotable = {service.name for service in services if service.promoted}
+    for colocation, address, clone in _iter_roleless_colocations(cib, promotable) if cib is not None else ():
         role = "Master" if start.dialect.has_master_role_names else "Promoted"
-        name = f"{rule.get('rsc')}-with-promoted"
-        line = quote_command("crm", "configure", "colocation", name, "inf:", rule.get("rsc") or "", f"{clone}:{role}")
-        other = run_commands(start, [("", line)])
+        name = f"{colocation.get('rsc')}-with-promoted"
+        command = quote_command(
+            "crm", "configure", "colocation", name, "inf:", colocation.get("rsc") or "", f"{clone}:{role}"
+        )
+        fixed = run_commands(start, [("", command)])
         for event in (
             None,
             Disturbance("move", other=address),
             *(Disturbance("power-off", node) for node in start.nodes),
         ):
-            way = _trace_separation(start, event, services, address, clone)
+            trace = _trace_separation(start, event, services, address, clone)
             if (
-                way is not None
-                and other is not None
-                and _trace_separation(other, event, services, address, clone) is None
+                trace is not None
+                and fixed is not None
+                and _trace_separation(fixed, event, services, address, clone) is None
             ):
-                yield ConfigAdvisory("astray", address, way.outcomes[0].nodes, 0, line, way)
+                yield ConfigAdvisory("astray", address, trace.outcomes[0].nodes, 0, command, trace)
                 break
 
 
-def _iter_roleless_colocations(known: Cib, led: Collection[str]) -> Iterator[tuple[Element, str, str]]:
-    """Each such constraint with the services that it ties: the address, and the clone.
-
-    Where another address is kept with the promoted instance, that is the one for writing: this one may be anywhere.
-    """
-    tops = {inner.id: top.id for top in known.resources.children for inner in top.walk()}
-    with_address = {tops[one.id] for one in known.resources.walk() if one.get("type") in ADDRESSES}
-    tied = [
-        (rule, tops.get(rule.get("rsc") or "", ""), tops.get(rule.get("with-rsc") or "", ""))
-        for rule in known.constraints.all("rsc_colocation")
-        if parse_score(rule.get("score")) > 0
+def _iter_roleless_colocations(cib: Cib, promotable: Collection[str]) -> Iterator[tuple[Element, str, str]]:
+    """Yield (constraint, address, clone), unless another address already follows the clone's promoted instance."""
+    top_level = {inner.id: top.id for top in cib.resources.children for inner in top.walk()}
+    with_address = {top_level[element.id] for element in cib.resources.walk() if element.get("type") in ADDRESSES}
+    colocations = [
+        (
+            colocation,
+            top_level.get(colocation.get("rsc") or "", ""),
+            top_level.get(colocation.get("with-rsc") or "", ""),
+        )
+        for colocation in cib.constraints.all("rsc_colocation")
+        if parse_score(colocation.get("score")) > 0
     ]
-    tied = [each for each in tied if each[1] in with_address and each[2] in led]
-    written = {clone for rule, _, clone in tied if rule.get("with-rsc-role") in ("Master", "Promoted")}
-    return (each for each in tied if each[2] not in written and each[0].get("with-rsc-role") in (None, "Started"))
+    colocations = [entry for entry in colocations if entry[1] in with_address and entry[2] in promotable]
+    with_writer = {
+        clone for colocation, _, clone in colocations if colocation.get("with-rsc-role") in ("Master", "Promoted")
+    }
+    return (
+        entry
+        for entry in colocations
+        if entry[2] not in with_writer and entry[0].get("with-rsc-role") in (None, "Started")
+    )
 
 
 def _trace_separation(
     start: World, event: Disturbance | None, services: Sequence[Service], address: str, clone: str
 ) -> FaultTrace | None:
-    """The way to where the address is served by another machine than the promoted one; None if it is not."""
-    trial = inject_disturbance(start, event, services) if event is not None else None
-    if trial is None and event is not None:
+    """Return a trace if the event leaves the address away from the promoted instance."""
+    result = inject_disturbance(start, event, services) if event is not None else None
+    if result is None and event is not None:
         return None
-    world = trial.world if trial is not None else start
+    world = result.world if result is not None else start
     served = ServiceMonitor(services).assess(world.machines, world.network)
-    by = {service.name: one.by for service, one in zip(services, served, strict=True)}
-    if not by.get(address) or not by.get(clone) or set(by[address]) <= set(by[clone]):
+    providers = {service.name: state.by for service, state in zip(services, served, strict=True)}
+    if not providers.get(address) or not providers.get(clone) or set(providers[address]) <= set(providers[clone]):
         return None
-    outcomes = tuple(ServiceOutcome(name, ServiceVerdict.STAYS, by[name]) for name in (address, clone))
-    return FaultTrace((trial.event,), outcomes, (trial.inputs,)) if trial is not None else FaultTrace((), outcomes)
+    outcomes = tuple(ServiceOutcome(name, ServiceVerdict.STAYS, providers[name]) for name in (address, clone))
+    return FaultTrace((result.event,), outcomes, (result.inputs,)) if result is not None else FaultTrace((), outcomes)

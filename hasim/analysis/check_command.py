@@ -1,4 +1,4 @@
-"""The command ``hasim check``, without files: what it is asked, and what it answers."""
+"""The logic of ``hasim check FILE``, without file access."""
 
 from __future__ import annotations
 
@@ -27,12 +27,12 @@ FOR_ONE: Final = frozenset({"--seconds", "--baseline"})
 """Options that say nothing of two files: only single faults are compared, and the old file is the baseline."""
 DEFAULT_SEARCH_SECONDS: Final = 15
 DIAGNOSIS_SECONDS: Final = 60
-"""Seconds for causes, and for what settings cost, unless more are asked for. Small clusters need a few."""
+"""Minimum time budget for diagnoses and advisories."""
 
 
 @dataclass(frozen=True, slots=True)
 class CheckOptions:
-    """What is asked for. `seconds` are for series of events; single faults are always tried."""
+    """Options of ``hasim check``. `seconds` limits only the sequence search."""
 
     seconds: float = DEFAULT_SEARCH_SECONDS
     lang: str = "en"
@@ -43,7 +43,7 @@ class CheckOptions:
 
 @dataclass(frozen=True, slots=True)
 class CheckOutput:
-    """What is printed, the files that were asked for, and what the check fails for."""
+    """The text to print, the files to save by path, and the keys that fail the check."""
 
     text: str
     files: Mapping[str, str] = field(default_factory=dict)
@@ -60,66 +60,66 @@ def parse_options(given: Mapping[str, str]) -> CheckOptions:
 
 
 def run_check(
-    taken: ImportedConfig,
-    chosen: CheckOptions,
-    known: frozenset[str] | None,
+    config: ImportedConfig,
+    options: CheckOptions,
+    baseline: frozenset[str] | None,
     limit: Callable[[float], Callable[[], bool]],
     status: Callable[[str], None],
     executor: Executor | None = None,
 ) -> CheckOutput:
-    """Check a configuration. KeyboardInterrupt ends the search, a second one the explanations; what was found is told.
+    """Check a configuration and format the report.
 
-    `limit` makes a question "is there time left?" of seconds, `status` is told what is being done. `known` are the
-    keys that a baseline accepts.
+    KeyboardInterrupt ends the search, a second one the diagnoses. `limit` turns seconds into a predicate that is true
+    until they have elapsed, `status` receives progress text, and `baseline` has the accepted keys.
     """
-    result = (
-        _search_outages(taken, chosen, limit, status, executor)
-        if taken.mode is ImportMode.LIVE
-        else build_static_report(taken)
+    report = (
+        _search_outages(config, options, limit, status, executor)
+        if config.mode is ImportMode.LIVE
+        else build_static_report(config)
     )
     files = {}
-    if chosen.save:
-        told = []
-        for number, each in enumerate(result.findings, 1):
-            name = f"{chosen.save}/{number:02}-{slugify_key(each.finding.key)}.jsonl"
-            files[name] = each.session
-            told.append(replace(each, file=name))
-        result = replace(result, findings=tuple(told))
-    lang = chosen.lang
-    result = replace(result, warnings=tuple(taken.list_warnings(lang)))
-    made = {
-        "text": lambda: format_text(result, lang, result.list_failures(known) if known is not None else ()),
-        "json": lambda: format_json(result, lang),
-        "junit": lambda: format_junit(result, lang, known),
+    if options.save:
+        findings = []
+        for number, explained in enumerate(report.findings, 1):
+            name = f"{options.save}/{number:02}-{slugify_key(explained.finding.key)}.jsonl"
+            files[name] = explained.session
+            findings.append(replace(explained, file=name))
+        report = replace(report, findings=tuple(findings))
+    lang = options.lang
+    report = replace(report, warnings=tuple(config.list_warnings(lang)))
+    formatters = {
+        "text": lambda: format_text(report, lang, report.list_failures(baseline) if baseline is not None else ()),
+        "json": lambda: format_json(report, lang),
+        "junit": lambda: format_junit(report, lang, baseline),
     }
-    return CheckOutput(made[chosen.format](), files, result.list_failures(known))
+    return CheckOutput(formatters[options.format](), files, report.list_failures(baseline))
 
 
 def _search_outages(
-    taken: ImportedConfig,
-    chosen: CheckOptions,
+    config: ImportedConfig,
+    options: CheckOptions,
     limit: Callable[[float], Callable[[], bool]],
     status: Callable[[str], None],
     executor: Executor | None,
 ) -> OutageReport:
-    lang = chosen.lang
+    lang = options.lang
     status(translate("check.doing.start", lang))
-    check = OutageSearch(taken.create_session(lang), executor)
-    search = check.trace_search
+    search = OutageSearch(config.create_session(lang), executor)
+    trace_search = search.trace_search
 
-    def tell() -> None:
-        if search.injection_count:
-            status(translate("check.doing.series", lang, tried=search.injection_count, length=search.depth))
+    def report_progress() -> None:
+        if trace_search.injection_count:
+            status(translate("check.doing.series", lang, tried=trace_search.injection_count, length=trace_search.depth))
         else:
-            status(translate("check.doing.faults", lang, done=len(check.failover_table), count=check.fault_count))
+            status(translate("check.doing.faults", lang, done=len(search.failover_table), count=search.fault_count))
 
-    search.runner.on_wait = tell
+    trace_search.runner.on_wait = report_progress
     with suppress(KeyboardInterrupt):
-        for _ in check.run(limit(chosen.seconds), MAX_DEPTH if chosen.seconds else 1):
-            tell()
-    return build_report(check, lang, limit(max(DIAGNOSIS_SECONDS, chosen.seconds)), status)
+        for _ in search.run(limit(options.seconds), MAX_DEPTH if options.seconds else 1):
+            report_progress()
+    return build_report(search, lang, limit(max(DIAGNOSIS_SECONDS, options.seconds)), status)
 
 
 def slugify_key(key: str) -> str:
-    """A finding's key as part of a file's name."""
+    """Convert a finding key to a part of a file name."""
     return re.sub(r"[^A-Za-z0-9]+", "-", key.partition(" ")[0]).strip("-")

@@ -1,7 +1,4 @@
-"""Why a way leads to an outage, and what would have prevented it: only what was tried is told.
-
-The worlds of a way are those before each event, and the last one.
-"""
+"""Explain why a trace ends in an outage, and find a prevention that is verified by simulation."""
 
 from __future__ import annotations
 
@@ -37,66 +34,60 @@ from hasim.pacemaker.world import World
 
 WorldSequence = tuple[World, ...]
 MAX_REMEDIES: Final = 3
-"""Remedies that are tried for a finding."""
+"""Maximum number of remedies to try per finding."""
 
 
 @dataclass(frozen=True, slots=True)
 class Diagnosis:
-    """Why a way leads to an outage: its cause in a sentence, and what would have prevented it; "" for nothing known.
-
-    `facts` are the parts of the cause. Ways that have one of them in common are about the same trouble.
-    """
+    """The cause of an outage and a way to prevent it; "" where unknown. Shared `facts` indicate a shared cause."""
 
     cause: str = ""
     prevention: str = ""
     facts: tuple[str, ...] = ()
 
 
-def diagnose_trace(known: StateSpace, task: tuple[FaultTrace, str]) -> Diagnosis:
-    """The reason for a way, as a task for a :class:`~hasim.analysis.state_space.InjectionRunner`.
-
-    `task` is the way, and the language of the answers.
-    """
-    way, lang = task
-    cause = TraceDiagnoser(way, known.list_worlds(way.events), known.services, lang)
-    return Diagnosis(cause.cause, cause.prevention, cause.facts)
+def diagnose_trace(state_space: StateSpace, task: tuple[FaultTrace, str]) -> Diagnosis:
+    """Diagnose a (trace, language) pair, as a task for `InjectionRunner.map`."""
+    trace, lang = task
+    diagnoser = TraceDiagnoser(trace, state_space.list_worlds(trace.events), state_space.services, lang)
+    return Diagnosis(diagnoser.cause, diagnoser.prevention, diagnoser.facts)
 
 
 def diagnose_inactive(world: World, names: Sequence[str], lang: str) -> Diagnosis:
-    """Why the first of the services that run nowhere does not run, and what helps (tried); empty if nobody knows."""
+    """Explain why the first of the inactive services is not running, with a verified remedy if there is one."""
     try:
-        found = _explain_resource(world, names[0], lang) if names else None
+        explanation = _explain_resource(world, names[0], lang) if names else None
     except KeyError:
-        found = None
-    if found is None:
+        explanation = None
+    if explanation is None:
         return Diagnosis()
-    wanted = {names[0], *(each.name for each in find_services(world))}
-    for words, lines in _iter_remedies(found, lang):
-        mended = run_commands(world, lines)
-        if mended is not None and wanted <= {each.name for each in find_services(mended)}:
-            return Diagnosis(found.cause, words)
-    return Diagnosis(found.cause)
+    wanted = {names[0], *(service.name for service in find_services(world))}
+    for description, lines in _iter_remedies(explanation, lang):
+        repaired = run_commands(world, lines)
+        if repaired is not None and wanted <= {service.name for service in find_services(repaired)}:
+            return Diagnosis(explanation.cause, description)
+    return Diagnosis(explanation.cause)
 
 
-def _iter_remedies(found: Explanation, lang: str) -> Iterator[tuple[str, list[tuple[str, str]]]]:
-    """The best remedies, in words and as lines with the node where each is typed."""
-    for remedy in found.remedies[:MAX_REMEDIES]:
-        if any(each.key in ("capacity", "confirm-off") or not each.crm for each in remedy.changes):
-            continue  # a machine has no more of it because the configuration says so; the others need a hand
+def _iter_remedies(explanation: Explanation, lang: str) -> Iterator[tuple[str, list[tuple[str, str]]]]:
+    """Yield the best remedies as (description, [(node, command)])."""
+    for remedy in explanation.remedies[:MAX_REMEDIES]:
+        if any(change.key in ("capacity", "confirm-off") or not change.crm for change in remedy.changes):
+            continue  # Raising a capacity adds no real resources, and the others need manual steps.
         what, commands = remedy.describe(lang), "; ".join(remedy.commands)
-        words = translate("check.prevent.remedy", lang, what=what, commands=commands)
-        yield words, [(each.node, each.crm) for each in remedy.changes]
+        description = translate("check.prevent.remedy", lang, what=what, commands=commands)
+        yield description, [(change.node, change.crm) for change in remedy.changes]
 
 
 class TraceDiagnoser:
-    """Why a way ends as it does. `worlds` are those before each of its events, and the last one."""
+    """Diagnose one trace, given the world before each of its events and the final one."""
 
-    def __init__(self, way: FaultTrace, worlds: WorldSequence, services: Sequence[Service], lang: str) -> None:
-        self._trace, self._worlds, self._services, self._lang = way, worlds, services, lang
+    def __init__(self, trace: FaultTrace, worlds: WorldSequence, services: Sequence[Service], lang: str) -> None:
+        self._trace, self._worlds, self._services, self._lang = trace, worlds, services, lang
 
     @property
     def cause(self) -> str:
-        """The true cause for the first service that the way takes down; "" where none is known."""
+        """The cause of the first outage in the trace."""
         outcome = self._trace.outcomes[0]
         if outcome.verdict is ServiceVerdict.MULTIPLE_ACTIVE:
             return _explain_multiple_active(outcome, self._worlds[-1], self._lang)
@@ -106,15 +97,15 @@ class TraceDiagnoser:
 
     @property
     def facts(self) -> tuple[str, ...]:
-        """What the cause consists of beside the last event itself, if somebody can be asked."""
+        """The contributing causes other than the last event itself."""
         last = self._trace.events[-1]
         causes = self._explanation.causes if self._explanation is not None and not self._unmonitored_resource else ()
-        told = (each for each in causes if not each.nodes or not last.names.issuperset(each.nodes))
-        return tuple(each.describe(self._lang) for each in told)
+        relevant = (cause for cause in causes if not cause.nodes or not last.names.issuperset(cause.nodes))
+        return tuple(cause.describe(self._lang) for cause in relevant)
 
     @cached_property
     def _explanation(self) -> Explanation | None:
-        """What is answered if somebody asks why the service does not run; None if nobody is left to be asked."""
+        """The explanation of why the service is not running; None if no node can give one."""
         world, outcome = self._worlds[-1], self._trace.outcomes[0]
         if outcome.verdict is ServiceVerdict.MULTIPLE_ACTIVE:
             return None
@@ -125,34 +116,34 @@ class TraceDiagnoser:
 
     @cached_property
     def _unmonitored_resource(self) -> str:
-        """The resource that fails last, if nothing looks after it: then nobody has noticed; "" for any other."""
-        event, known = self._trace.events[-1], get_current_cib(self._worlds[-1])
-        if event.kind != "fails" or known is None:
+        """The resource that fails in the last event if it has no monitor, else ""."""
+        event, cib = self._trace.events[-1], get_current_cib(self._worlds[-1])
+        if event.kind != "fails" or cib is None:
             return ""
-        found = next((one for one in list_primitives(known) if one.id == event.other), None)
-        operations = [op for op in found.walk() if op.tag == "op"] if found is not None else []
-        watched = any(op.get("name") == "monitor" and parse_duration(op.get("interval")) for op in operations)
-        return "" if watched else event.other
+        primitive = next((element for element in list_primitives(cib) if element.id == event.other), None)
+        operations = [op for op in primitive.walk() if op.tag == "op"] if primitive is not None else []
+        monitored = any(op.get("name") == "monitor" and parse_duration(op.get("interval")) for op in operations)
+        return "" if monitored else event.other
 
     @property
     def prevention(self) -> str:
-        """What would have prevented it if it had been done before the last event; "" for nothing that was tried."""
+        """A change that avoids the outage when made before the last event, or ""."""
         return next(filter(None, self.try_mitigations()), "")
 
     def try_mitigations(self) -> Iterator[str]:
-        """The same in small steps: "" for each that did not help, then the words of the first that does."""
+        """Compute `prevention` incrementally: yield "" after each attempt, then the description of one that works."""
         before, event = self._worlds[-2], self._trace.events[-1]
-        lost = {each.service for each in self._trace.outcomes}
-        for words, prepare in self._iter_mitigations():
+        lost = {outcome.service for outcome in self._trace.outcomes}
+        for description, prepare in self._iter_mitigations():
             world = prepare(before)
             yield ""
-            trial = inject_disturbance(world, event, self._services) if world is not None else None
-            if trial is not None and not lost & {each.service for each in trial.outages}:
-                yield words
+            result = inject_disturbance(world, event, self._services) if world is not None else None
+            if result is not None and not lost & {outcome.service for outcome in result.outages}:
+                yield description
                 return
 
     def _iter_mitigations(self) -> Iterator[tuple[str, Callable[[World], World | None]]]:
-        """What may help, in words, and as what it makes of a world."""
+        """Yield candidate changes as (description, function that applies the change to a world)."""
         if self._trace.outcomes[0].verdict is ServiceVerdict.MULTIPLE_ACTIVE:
             if not has_fencing(self._worlds[-2]):
                 yield translate("check.prevent.fencing", self._lang), add_fencing
@@ -167,33 +158,37 @@ class TraceDiagnoser:
             yield translate("check.prevent.outside", self._lang), add_fencing
         if self._unmonitored_resource:
             line = quote_command("crm", "configure", "monitor", self._unmonitored_resource, "10s:20s")
-            words = translate("check.prevent.monitor", self._lang, resource=self._unmonitored_resource, command=line)
-            yield words, partial(run_commands, lines=[("", line)])
-        if any(not seen.quorate for seen in read_statuses(self._worlds[-1]).values()):
+            description = translate(
+                "check.prevent.monitor", self._lang, resource=self._unmonitored_resource, command=line
+            )
+            yield description, partial(run_commands, lines=[("", line)])
+        if any(not status.quorate for status in read_statuses(self._worlds[-1]).values()):
             yield translate("check.prevent.quorum-device", self._lang), add_quorum_device
-        for words, lines in _iter_remedies(self._explanation, self._lang) if self._explanation is not None else ():
-            yield words, partial(run_commands, lines=lines)
+        for description, lines in (
+            _iter_remedies(self._explanation, self._lang) if self._explanation is not None else ()
+        ):
+            yield description, partial(run_commands, lines=lines)
 
 
 def _explain_resource(world: World, name: str, lang: str) -> Explanation:
-    """Why a resource is as it is, as the first machine knows it that users can reach. KeyError if nobody knows."""
-    known, cut_off = list(read_statuses(world)), world.network.unplugged
-    reached = next((node for node in known if node not in cut_off), "")
-    cib = cib_of(world, reached) if reached else None
-    if cib is None or reached == known[0]:
+    """Explain a resource from the first node that clients can reach. Raise KeyError if there is none."""
+    members, cut_off = list(read_statuses(world)), world.network.unplugged
+    reachable = next((node for node in members if node not in cut_off), "")
+    cib = cib_of(world, reachable) if reachable else None
+    if cib is None or reachable == members[0]:
         return explain_subject(world, world.records, name, lang)
     hidden = {node: replace(stack, cib=None) for node, stack in world.stacks.items() if node in cut_off}
-    seen = collect_runtime_facts(replace(world, stacks={**world.stacks, **hidden}))
-    return why_in(cib, int(world.now), name, lang=lang, witness=seen, zone=get_timezone(world.timezone))
+    facts = collect_runtime_facts(replace(world, stacks={**world.stacks, **hidden}))
+    return why_in(cib, int(world.now), name, lang=lang, witness=facts, zone=get_timezone(world.timezone))
 
 
 def _explain_multiple_active(outcome: ServiceOutcome, world: World, lang: str) -> str:
-    """Each believes that the other is gone. Whether anything makes sure of that stands in the configuration."""
-    seen = read_statuses(world)
+    """Explain a service that is active twice, distinguishing split brain with and without fencing."""
+    statuses = read_statuses(world)
     names = format_list(list(outcome.nodes), lang)
-    apart = [one for one in outcome.nodes for other in outcome.nodes if one != other
-             if one in seen and seen[one].nodes.get(other) not in ("online", "standby", "maintenance")]  # fmt: skip
-    if not apart:
+    isolated = [node for node in outcome.nodes for peer in outcome.nodes if node != peer
+             if node in statuses and statuses[node].nodes.get(peer) not in ("online", "standby", "maintenance")]  # fmt: skip
+    if not isolated:
         return translate("check.why.twice", lang, nodes=names)
     key = "check.why.unfenced" if not has_fencing(world) else "check.why.blind"
-    return translate(key, lang, nodes=names, blind=format_list(list(dict.fromkeys(apart)), lang))
+    return translate(key, lang, nodes=names, blind=format_list(list(dict.fromkeys(isolated)), lang))

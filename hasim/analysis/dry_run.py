@@ -1,7 +1,6 @@
-"""What committing a configuration would do, tried in a copy of the world: the session is not changed.
+"""Preview the effect of committing an edited configuration, without changing the session.
 
-The text is loaded into a copy of the CIB in a file, as an administrator prepares a change. The tools report errors,
-then verify and simulate the copy. `DryRun.line` is the command line that stores the configuration, all of it or nothing.
+The text is loaded into a file copy of the CIB, which the simulated tools then verify and simulate.
 """
 
 import re
@@ -34,10 +33,7 @@ NodeRoles = dict[str, str]
 
 @dataclass(frozen=True, slots=True)
 class ResourceImpact:
-    """What would happen to a resource: where it runs at present and after settling, and the scheduler's actions on it.
-
-    `now` and `then` are {node: role}. `failed` are the nodes where it would fail.
-    """
+    """The predicted effect on a resource: roles by node before and after, actions, and the nodes where it fails."""
 
     resource: str
     before: NodeRoles
@@ -46,16 +42,16 @@ class ResourceImpact:
     failed: tuple[str, ...] = ()
 
     def list_reasons(self, lang: str) -> list[str]:
-        """The reasons for the actions, without repetitions."""
-        return list(dict.fromkeys(describe_reason(each.reason, lang) for each in self.actions if each.reason))
+        """List the distinct reasons for the actions."""
+        return list(dict.fromkeys(describe_reason(action.reason, lang) for action in self.actions if action.reason))
 
 
 @dataclass(frozen=True, slots=True)
 class DryRun:
-    """The result of a trial. `line` is the command line that stores the configuration; "" if it was refused.
+    """The result of a dry run. `command` commits the configuration atomically, and is "" if it was rejected.
 
-    `said` is the output of the tools that load it, `before` and `after` are the configuration as crm statements,
-    `verdict` is the output of crm_verify, `transition` the transition summary of crm_simulate.
+    `output` comes from the tools that load it, `verify_output` from crm_verify and `transition` from crm_simulate.
+    `before` and `after` are the configuration as crm statements.
     """
 
     node: str
@@ -71,18 +67,18 @@ class DryRun:
 
     @property
     def accepted(self) -> bool:
-        """Whether the configuration could be stored."""
+        """Whether the configuration can be committed."""
         return bool(self.command)
 
 
 def read_configuration(session: Session, node: str, *, xml: bool) -> str:
-    """The configuration on the node, as crm statements or as XML."""
+    """Return a node's configuration as crm statements or XML."""
     line = "cibadmin --query --scope configuration" if xml else "crm configure show"
     return Sandbox(session.world).run(node, line).stdout
 
 
 def dry_run_config(session: Session, node: str, text: str, *, xml: bool) -> DryRun:
-    """Try a whole configuration, without changing the session."""
+    """Try a complete configuration on a copy of the session."""
     path = XML_PATH if xml else CRM_PATH
     before = read_configuration(session, node, xml=False)
     offline, live = _write_file(session, node, path, text), _write_file(session, node, path, text)
@@ -90,15 +86,15 @@ def dry_run_config(session: Session, node: str, text: str, *, xml: bool) -> DryR
     if prepared.exit:
         return DryRun(node, path, text, before, _join_output(prepared))
     after = offline.run(node, _SHOW_COPY).stdout
-    line = UPDATE_COMMAND if not xml and _is_update_sufficient(session, node, text, after) else STORE[xml]
-    stored = live.run(node, line)
+    command = UPDATE_COMMAND if not xml and _is_update_sufficient(session, node, text, after) else STORE[xml]
+    stored = live.run(node, command)
     if stored.exit:
         return DryRun(node, path, text, before, _join_output(stored))
     verified = _join_output(offline.run(node, f"crm_verify -VV --xml-file {CIB_COPY_PATH}"))
     summary = _extract_summary(offline.run(node, f"crm_simulate --simulate --xml-file {CIB_COPY_PATH}"))
     live.settle()
-    fates = _assess_impacts(session, node, offline.world, live.world)
-    return DryRun(node, path, text, before, _join_output(stored), line, after, verified, summary, fates)
+    impacts = _assess_impacts(session, node, offline.world, live.world)
+    return DryRun(node, path, text, before, _join_output(stored), command, after, verified, summary, impacts)
 
 
 def _write_file(session: Session, node: str, path: str, text: str) -> Sandbox:
@@ -109,45 +105,45 @@ def _write_file(session: Session, node: str, path: str, text: str) -> Sandbox:
 
 
 def _join_output(result: CommandResult) -> str:
-    """All output, without colour codes."""
+    """Join both output streams and strip colour codes."""
     return re.sub(r"\x1b\[[0-9;]*m", "", result.stderr + result.stdout)
 
 
-def _is_update_sufficient(session: Session, node: str, text: str, wanted: str) -> bool:
-    """Whether the well-known `crm configure load update` is enough, because the new text removes nothing."""
+def _is_update_sufficient(session: Session, node: str, text: str, expected: str) -> bool:
+    """Return whether ``crm configure load update`` gives the expected result, which it does if nothing is removed."""
     sandbox = _write_file(session, node, CRM_PATH, text)
-    return not sandbox.run(node, f"{_COPY} {UPDATE_COMMAND}").exit and sandbox.run(node, _SHOW_COPY).stdout == wanted
+    return not sandbox.run(node, f"{_COPY} {UPDATE_COMMAND}").exit and sandbox.run(node, _SHOW_COPY).stdout == expected
 
 
 def _extract_summary(simulated: CommandResult) -> str:
-    """The transition summary in the output of crm_simulate, or its error messages."""
-    found = re.search(r"^Transition Summary:\n((?:  \* .*\n)*)", simulated.stdout, re.MULTILINE)
-    return found[1] if found else simulated.stderr
+    """Return the transition summary of crm_simulate, or its error output."""
+    match = re.search(r"^Transition Summary:\n((?:  \* .*\n)*)", simulated.stdout, re.MULTILINE)
+    return match[1] if match else simulated.stderr
 
 
 def _assess_impacts(session: Session, node: str, offline: World, live: World) -> tuple[ResourceImpact, ...]:
-    now, then = session.view(node), read_status(live, node)
-    if now is None or then is None:
+    before, after = session.view(node), read_status(live, node)
+    if before is None or after is None:
         return ()
     rows = _schedule_copy(session, node, offline)
     return tuple(
         ResourceImpact(
             name,
-            now.resources.get(name, {}),
-            then.resources.get(name, {}),
+            before.resources.get(name, {}),
+            after.resources.get(name, {}),
             tuple(row for row in rows if row.resource.partition(":")[0] == name),
-            _find_new_failures(now.failcounts.get(name, {}), then.failcounts.get(name, {})),
+            _find_new_failures(before.failcounts.get(name, {}), after.failcounts.get(name, {})),
         )
-        for name in dict.fromkeys([*now.resources, *then.resources])
+        for name in dict.fromkeys([*before.resources, *after.resources])
     )
 
 
-def _find_new_failures(now: dict[str, int], then: dict[str, int]) -> tuple[str, ...]:
-    return tuple(node for node, count in then.items() if count > now.get(node, 0))
+def _find_new_failures(before: dict[str, int], after: dict[str, int]) -> tuple[str, ...]:
+    return tuple(node for node, count in after.items() if count > before.get(node, 0))
 
 
 def _schedule_copy(session: Session, node: str, offline: World) -> tuple[ResourceRow, ...]:
-    """The scheduler's actions for the copy of the CIB."""
+    """Return the scheduler's actions for the copy of the CIB."""
     try:
         cib = Cib.parse(offline.machines[node].files.read(CIB_COPY_PATH))
     except (OSError, CibError):
@@ -158,37 +154,41 @@ def _schedule_copy(session: Session, node: str, offline: World) -> tuple[Resourc
 _NUMBERED = re.compile(r"^ERROR: (\d+): ", re.MULTILINE)
 
 
-def find_error_lines(trial: DryRun) -> list[tuple[int, str]]:
-    """The lines of the edited text that the tools complain about, each with its number, from 1.
+def find_error_lines(dry_run: DryRun) -> list[tuple[int, str]]:
+    """Return (line number, text) for each line that the tools reject.
 
-    crm counts statements: it skips empty lines and joins continued ones. cibadmin names no line.
+    crm numbers statements rather than lines, and cibadmin reports no position.
     """
-    starts = find_statement_starts(trial.text)
-    lines = trial.text.split("\n")
-    numbers = [starts[int(found) - 1] for found in _NUMBERED.findall(trial.output) if 0 < int(found) <= len(starts)]
-    if trial.path == XML_PATH:
-        numbers = [number for number in find_xml_error_lines(trial.text) if number <= len(lines)]
+    starts = find_statement_starts(dry_run.text)
+    lines = dry_run.text.split("\n")
+    numbers = [
+        starts[int(statement) - 1]
+        for statement in _NUMBERED.findall(dry_run.output)
+        if 0 < int(statement) <= len(starts)
+    ]
+    if dry_run.path == XML_PATH:
+        numbers = [number for number in find_xml_error_lines(dry_run.text) if number <= len(lines)]
     return [(number, lines[number - 1]) for number in dict.fromkeys(numbers)]
 
 
 def find_xml_error_lines(text: str) -> list[int]:
-    """The number, from 1, of the line where a text stops being well-formed XML; empty if it is well-formed."""
+    """Return the one-based line number of the first XML syntax error, or an empty list."""
     try:
         parse_xml(text)
     except CibError as error:
-        found = re.search(r"line (\d+)", str(error))
-        return [int(found[1])] if found else []
+        match = re.search(r"line (\d+)", str(error))
+        return [int(match[1])] if match else []
     return []
 
 
 def find_statement_starts(text: str) -> list[int]:
-    """The number of the line, from 1, where each statement begins."""
+    """Return the one-based line number at which each crm statement starts."""
     starts: list[int] = []
-    begun = 0
+    start = 0
     for number, physical in enumerate(text.split("\n"), 1):
         line = physical.strip()
-        begun = begun or (number if line.rstrip("\\").strip() else 0)
+        start = start or (number if line.rstrip("\\").strip() else 0)
         if not line.endswith("\\"):
-            starts += [begun] if begun else []
-            begun = 0
-    return [*starts, begun] if begun else starts
+            starts += [start] if start else []
+            start = 0
+    return [*starts, start] if start else starts

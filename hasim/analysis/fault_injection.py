@@ -1,4 +1,4 @@
-"""One event tried on a world: what becomes of each service, and how long its users wait."""
+"""Inject one disturbance into a world and measure its effect on each service."""
 
 from __future__ import annotations
 
@@ -18,16 +18,22 @@ from hasim.session.inputs import SessionInput
 from hasim.session.sandbox import Sandbox
 
 IDLE_THRESHOLD_MS: Final = 240_000
-"""A cluster that never settles, but in which nothing has been done for so many ms, only waits for a slow monitor."""
+"""An unsettled cluster without activity for this long is only waiting for a slow monitor."""
 MAX_SELF_RECOVERY_MS: Final = 3_600_000
-"""How long an outage may last that the cluster ends by itself, in ms: for longer ones somebody comes."""
+"""How long to wait for the cluster to end an outage without an administrator."""
 MAX_RECHECKS: Final = 3
-"""How often the cluster may look again in that time."""
+"""Maximum number of recheck timers to wait for during that time."""
 ACTIVITY_KINDS: Final = frozenset({"transition", "fenced", "fencing", "membership"})
 
 
 class ServiceVerdict(StrEnum):
-    """What becomes of a service."""
+    """The final state of a service after a disturbance.
+
+    Examples
+    --------
+    >>> [verdict.name for verdict in ServiceVerdict if verdict.is_outage]
+    ['DOWN', 'MULTIPLE_ACTIVE', 'FLAPPING']
+    """
 
     STAYS = "stays"
     RECOVERS = "back"
@@ -38,15 +44,26 @@ class ServiceVerdict(StrEnum):
 
     @property
     def is_outage(self) -> bool:
-        """Whether somebody has to come and mend it."""
+        """Whether an administrator has to intervene."""
         return self in (ServiceVerdict.DOWN, ServiceVerdict.MULTIPLE_ACTIVE, ServiceVerdict.FLAPPING)
 
 
 @dataclass(frozen=True, slots=True)
 class ServiceOutcome:
-    """What became of a service. `nodes` are the machines that have it at the end; `kind` says what runs twice.
+    """The effect of a disturbance on one service.
 
-    `waited` are the seconds in which its users were not served as they should be; None where nobody knows.
+    Attributes
+    ----------
+    service : str
+        Id of a top-level resource.
+    verdict : ServiceVerdict
+        The final state.
+    nodes : tuple of str
+        The nodes that run the service afterwards.
+    downtime : float or None
+        Seconds without correct service. None if only the scheduler was consulted.
+    conflict : str or None
+        What is active on several nodes: "data", "address" or "program".
     """
 
     service: str
@@ -58,10 +75,7 @@ class ServiceOutcome:
 
 @dataclass(frozen=True, slots=True)
 class InjectionResult:
-    """What an event made of a world: the inputs that it took, and what became of each service, in their order.
-
-    `before` has the machines that served each of them until then.
-    """
+    """The world after a disturbance, the inputs that led there, and the outcome for each service."""
 
     event: Disturbance
     world: World = field(repr=False)
@@ -71,12 +85,12 @@ class InjectionResult:
 
     @property
     def outages(self) -> tuple[ServiceOutcome, ...]:
-        """The services that it takes down, or runs twice."""
-        return tuple(each for each in self.outcomes if each.verdict.is_outage)
+        """The outcomes that need an administrator."""
+        return tuple(outcome for outcome in self.outcomes if outcome.verdict.is_outage)
 
 
 class DowntimeMeter:
-    """Adds up for each service how long it was not served as it should be, while a stage is played."""
+    """Accumulate the downtime of each service during a simulation."""
 
     def __init__(self, watcher: ServiceMonitor, world: World) -> None:
         self._watcher = watcher
@@ -89,12 +103,12 @@ class DowntimeMeter:
         """What two machines wrote, if only for a moment: that harm stays."""
 
     def observe(self, stage: MutableCluster) -> bool:
-        """Called with the stage before each event, which it lets happen."""
-        passed = stage.time - self._since
-        if passed:
+        """Account for the time since the last call; always returns False, so the simulation continues."""
+        elapsed = stage.time - self._since
+        if elapsed:
             for index, served in enumerate(self.current):
                 if not served.is_available:
-                    self.downtime_ms[index] += passed
+                    self.downtime_ms[index] += elapsed
                     self.last_down_ms[index] = stage.time
                 if served.twice is PartKind.DATA:
                     self.concurrent_writes.setdefault(index, served)
@@ -104,68 +118,67 @@ class DowntimeMeter:
 
 
 def inject_disturbance(world: World, event: Disturbance, services: Sequence[Service]) -> InjectionResult | None:
-    """Let an event happen and the cluster come to rest; None where it cannot happen, or a command is refused.
+    """Inject an event and settle. Return None if it does not apply or a command fails.
 
-    Which of two machines that lose each other fences the other is chance. Here it is the DC. So the other one is made
-    DC, with which the inputs then begin, if more services are moved or lost by that.
+    The simulated DC always wins a fence race, whereas a real one may lose. A partition is therefore also tried with
+    another DC, and the worse result is returned, including the inputs that force the election.
     """
-    trial = _inject_once(world, event, services)
-    cut = event.kind in ("cut", "site-cut")
-    if trial is None or not cut or not _has_activity(trial.world, frozenset({"fenced"}), world.time):
-        return trial
-    leader = next((one.controller.dc for one in world.stacks.values() if one.controller is not None), "")
-    before = _inject_once(world, Disturbance("killed", leader, daemon_name(world.dialect, "controld")), services)
-    other = _inject_once(before.world, event, services) if before is not None and not before.outages else None
-    if before is None or other is None or _measure_impact(other) <= _measure_impact(trial):
-        return trial
-    return replace(other, inputs=(*before.inputs, *other.inputs))
+    result = _inject_once(world, event, services)
+    is_partition = event.kind in ("cut", "site-cut")
+    if result is None or not is_partition or not _has_activity(result.world, frozenset({"fenced"}), world.time):
+        return result
+    dc = next((stack.controller.dc for stack in world.stacks.values() if stack.controller is not None), "")
+    election = _inject_once(world, Disturbance("killed", dc, daemon_name(world.dialect, "controld")), services)
+    alternative = (
+        _inject_once(election.world, event, services) if election is not None and not election.outages else None
+    )
+    if election is None or alternative is None or _measure_impact(alternative) <= _measure_impact(result):
+        return result
+    return replace(alternative, inputs=(*election.inputs, *alternative.inputs))
 
 
-def _measure_impact(trial: InjectionResult) -> tuple[int, int]:
-    """How many services a trial takes down, and how many it touches."""
-    return len(trial.outages), sum(each.verdict is not ServiceVerdict.STAYS for each in trial.outcomes)
+def _measure_impact(result: InjectionResult) -> tuple[int, int]:
+    """Count the lost services and the affected ones."""
+    return len(result.outages), sum(outcome.verdict is not ServiceVerdict.STAYS for outcome in result.outcomes)
 
 
 def _inject_once(world: World, event: Disturbance, services: Sequence[Service]) -> InjectionResult | None:
-    """The same with the DC that there is."""
-    clock = DowntimeMeter(ServiceMonitor(services), world)
-    sandbox = Sandbox(world, clock.observe)
-    restless: int | None = None
+    """Inject an event with the current DC."""
+    meter = DowntimeMeter(ServiceMonitor(services), world)
+    sandbox = Sandbox(world, meter.observe)
+    flapping_since: int | None = None
     for _ in range(event.times):
         inputs = build_inputs(sandbox.world, event)
         if not inputs:
             break
         if not sandbox.apply(*inputs):
             return None
-        circle = LivelockDetector()
-        settled = sandbox.settle(partial(_observe, clock, circle))
-        since = circle.start_ms if circle.start_ms is not None else sandbox.world.time - IDLE_THRESHOLD_MS
-        restless = since if not settled and _has_activity(sandbox.world, ACTIVITY_KINDS, since) else None
+        livelock = LivelockDetector()
+        settled = sandbox.settle(partial(_observe, meter, livelock))
+        since = livelock.start_ms if livelock.start_ms is not None else sandbox.world.time - IDLE_THRESHOLD_MS
+        flapping_since = since if not settled and _has_activity(sandbox.world, ACTIVITY_KINDS, since) else None
     if not sandbox.steps:
         return None
-    outcomes = tuple(_assess_outcomes(services, clock, sandbox.world, restless))
-    trial = InjectionResult(event, sandbox.world, sandbox.inputs, outcomes, tuple(state.by for state in clock.initial))
+    outcomes = tuple(_assess_outcomes(services, meter, sandbox.world, flapping_since))
+    result = InjectionResult(event, sandbox.world, sandbox.inputs, outcomes, tuple(state.by for state in meter.initial))
     if any(outcome.verdict is ServiceVerdict.DOWN for outcome in outcomes):
-        return _await_self_recovery(trial, sandbox, clock, services)
-    return trial
+        return _await_self_recovery(result, sandbox, meter, services)
+    return result
 
 
 def _await_self_recovery(
-    trial: InjectionResult, sandbox: Sandbox, clock: DowntimeMeter, services: Sequence[Service]
+    result: InjectionResult, sandbox: Sandbox, meter: DowntimeMeter, services: Sequence[Service]
 ) -> InjectionResult:
-    """What becomes of an outage if nobody comes: a failure may expire, or a connection be tried again.
-
-    Of all that it comes to within :data:`MAX_SELF_RECOVERY_MS` ms the best counts; the trial itself where nothing is mended.
-    """
-    best = trial
+    """Wait for recheck timers, such as a failure timeout, and return the result with the fewest outages."""
+    best = result
     for _ in range(MAX_RECHECKS):
-        due = min((one.time for one in sandbox.world.agenda if one.kind == "recheck"), default=None)
-        if due is None or due > trial.world.time + MAX_SELF_RECOVERY_MS:
+        due = min((timer.time for timer in sandbox.world.agenda if timer.kind == "recheck"), default=None)
+        if due is None or due > result.world.time + MAX_SELF_RECOVERY_MS:
             break
         sandbox.apply({"wait": (due - sandbox.world.time) / 1000})
         sandbox.settle()
-        outcomes = tuple(_assess_outcomes(services, clock, sandbox.world, None))
-        later = replace(trial, world=sandbox.world, inputs=sandbox.inputs, outcomes=outcomes)
+        outcomes = tuple(_assess_outcomes(services, meter, sandbox.world, None))
+        later = replace(result, world=sandbox.world, inputs=sandbox.inputs, outcomes=outcomes)
         if len(later.outages) < len(best.outages):
             best = later
         if not best.outages:
@@ -173,38 +186,40 @@ def _await_self_recovery(
     return best
 
 
-def _observe(clock: DowntimeMeter, circle: LivelockDetector, stage: MutableCluster) -> bool:
-    return clock.observe(stage) or circle.detect(stage)
+def _observe(meter: DowntimeMeter, livelock: LivelockDetector, stage: MutableCluster) -> bool:
+    return meter.observe(stage) or livelock.detect(stage)
 
 
 def _has_activity(world: World, kinds: frozenset[str], since: int) -> bool:
-    """Whether such things still happened at the end of a time in which the cluster did not come to rest."""
-    return any(one.kind in kinds and one.time > since for one in world.records)
+    """Return whether the last input recorded an event of these kinds after `since` (ms)."""
+    return any(record.kind in kinds and record.time > since for record in world.records)
 
 
 def _assess_outcomes(
-    services: Sequence[Service], clock: DowntimeMeter, world: World, restless: int | None
+    services: Sequence[Service], meter: DowntimeMeter, world: World, flapping_since: int | None
 ) -> list[ServiceOutcome]:
-    """What became of each service; `restless` is since when (ms) the cluster has done the same things for ever."""
-    found = []
-    fights = restless is not None and _has_activity(world, frozenset({"fenced"}), restless)
+    """Classify each service; `flapping_since` is the start (ms) of a livelock, if any."""
+    outcomes = []
+    fence_loop = flapping_since is not None and _has_activity(world, frozenset({"fenced"}), flapping_since)
     for index, service in enumerate(services):
-        before, now = clock.initial[index], clock.current[index]
-        waited = clock.downtime_ms[index] / 1000
-        torn = clock.concurrent_writes.get(index)
-        if torn is not None and before.twice is not PartKind.DATA:
-            found.append(
-                ServiceOutcome(service.name, ServiceVerdict.MULTIPLE_ACTIVE, torn.holders, waited, PartKind.DATA)
+        before, now = meter.initial[index], meter.current[index]
+        downtime = meter.downtime_ms[index] / 1000
+        writers = meter.concurrent_writes.get(index)
+        if writers is not None and before.twice is not PartKind.DATA:
+            outcomes.append(
+                ServiceOutcome(service.name, ServiceVerdict.MULTIPLE_ACTIVE, writers.holders, downtime, PartKind.DATA)
             )
-        elif fights or (restless is not None and clock.last_down_ms[index] > restless):
-            found.append(ServiceOutcome(service.name, ServiceVerdict.FLAPPING, now.by, waited))
+        elif fence_loop or (flapping_since is not None and meter.last_down_ms[index] > flapping_since):
+            outcomes.append(ServiceOutcome(service.name, ServiceVerdict.FLAPPING, now.by, downtime))
         elif now.twice is not None:
-            found.append(ServiceOutcome(service.name, ServiceVerdict.MULTIPLE_ACTIVE, now.holders, waited, now.twice))
+            outcomes.append(
+                ServiceOutcome(service.name, ServiceVerdict.MULTIPLE_ACTIVE, now.holders, downtime, now.twice)
+            )
         elif not now.by:
-            found.append(ServiceOutcome(service.name, ServiceVerdict.DOWN, (), waited))
-        elif not waited:
-            found.append(ServiceOutcome(service.name, ServiceVerdict.STAYS, now.by))
+            outcomes.append(ServiceOutcome(service.name, ServiceVerdict.DOWN, (), downtime))
+        elif not downtime:
+            outcomes.append(ServiceOutcome(service.name, ServiceVerdict.STAYS, now.by))
         else:
             verdict = ServiceVerdict.RECOVERS if set(now.by) == set(before.by) else ServiceVerdict.MOVES
-            found.append(ServiceOutcome(service.name, verdict, now.by, waited))
-    return found
+            outcomes.append(ServiceOutcome(service.name, verdict, now.by, downtime))
+    return outcomes

@@ -1,7 +1,4 @@
-"""What can happen to a cluster: single faults, and what people ordinarily do with it.
-
-An `Disturbance` is a plain value; what it is as inputs of a session follows from the world in which it happens.
-"""
+"""Enumerate the faults and administrator actions that can happen to a cluster, and convert them to session inputs."""
 
 from __future__ import annotations
 
@@ -27,22 +24,22 @@ from hasim.session.scenarios.host_requirements import HostRequirements
 _SITE_ATTRIBUTE: Final = re.compile(
     r"(?:^|[-_.])(?:site|data-?cent(?:er|re)|dc|zone|az|region|location|building|room|rack)$", re.I
 )
-"""Names of node attributes that say where a machine stands. Others, such as a role, say nothing of that."""
+"""Names of node attributes that denote a physical location."""
 
 
-def find_sites(known: Cib | None, machines: Collection[str]) -> Mapping[str, tuple[str, ...]]:
-    """The machines of each place, by ``attribute=value``: where several of them stand, but not all."""
-    found: dict[str, list[str]] = defaultdict(list)
-    for node in known.nodes.all("node") if known is not None else ():
+def find_sites(cib: Cib | None, machines: Collection[str]) -> Mapping[str, tuple[str, ...]]:
+    """Group nodes by location attribute (``site=tokyo``), omitting sites with only one node or with all of them."""
+    members: dict[str, list[str]] = defaultdict(list)
+    for node in cib.nodes.all("node") if cib is not None else ():
         pairs = (pair for block in node.all("instance_attributes") for pair in block.all("nvpair"))
         for pair in pairs:
             if _SITE_ATTRIBUTE.search(pair.get("name") or "") and node.get("uname") in machines:
-                found[f"{pair.get('name')}={pair.get('value')}"].append(node.get("uname") or "")
-    return {place: tuple(names) for place, names in found.items() if 1 < len(names) < len(machines)}
+                members[f"{pair.get('name')}={pair.get('value')}"].append(node.get("uname") or "")
+    return {site: tuple(names) for site, names in members.items() if 1 < len(names) < len(machines)}
 
 
 MAX_FAILURES: Final = 10
-"""A resource is not made to fail more often than that in one go."""
+"""Upper limit on consecutive failures injected into one resource."""
 ALL_NODES: Final = "*"
 
 _EXCLUDING_KINDS: Final = frozenset({"power-off", "site-off", "broken", "unplug", "unreachable", "standby"})
@@ -51,9 +48,26 @@ _RESTORING_KINDS: Final = frozenset({"power-on", "plug", "reachable", "online"})
 
 @dataclass(frozen=True, slots=True, order=True)
 class Disturbance:
-    """One thing that happens. `node` is where, `other` the other end, host, process or resource; `times` how often.
+    """A fault or an administrator action.
 
-    What happens to a whole site has its name in `other`, and its machines `among`.
+    Attributes
+    ----------
+    kind : str
+        For example "power-off", "cut", "fails" (a resource fails), "killed" (a daemon dies) or "standby".
+    node : str
+        The affected node, if any.
+    other : str
+        The second node, host, process, resource or site, depending on `kind`.
+    times : int
+        Number of repetitions.
+    site_nodes : tuple of str
+        The members of the site, for "site-off" and "site-cut".
+
+    Examples
+    --------
+    >>> fault = Disturbance("power-off", "node1")
+    >>> fault.key, fault.describe("en")
+    ('power-off:node1', 'node1 loses power')
     """
 
     kind: str
@@ -63,51 +77,51 @@ class Disturbance:
     site_nodes: tuple[str, ...] = ()
 
     def describe(self, lang: str) -> str:
-        """What happens, as a sentence without its end."""
+        """Return a clause that describes the event in the language `lang`."""
         kind = "fails-often" if self.kind == "fails" and self.times > 1 else self.kind
         among = format_list(list(self.site_nodes), lang)
         return translate(f"check.event.{kind}", lang, node=self.node, other=self.other, count=self.times, among=among)
 
     @property
     def key(self) -> str:
-        """The event in a word that stays the same: ``power-off:node1``."""
+        """A stable identifier such as ``power-off:node1``."""
         times = str(self.times) if self.times > 1 else ""
         return ":".join(word for word in (self.kind, self.node, self.other, times) if word)
 
     @property
     def names(self) -> frozenset[str]:
-        """The machines that it names; hosts, processes and resources may be among them."""
+        """The names of the nodes, hosts, processes and resources involved."""
         return frozenset({self.node, self.other, *self.site_nodes})
 
     @property
     def is_fault(self) -> bool:
-        """Whether it happens by itself; the others are what people do."""
+        """Whether this is a fault rather than an administrator action."""
         return self.kind not in _COMMANDS and self.kind not in _RESTORING_KINDS | {"heal", "host-up", "reboot"}
 
-    def update_excluded(self, before: frozenset[str]) -> frozenset[str]:
-        """The machines that nobody expects to serve: people or faults keep them from it. `before`: those until now."""
+    def update_excluded(self, excluded: frozenset[str]) -> frozenset[str]:
+        """Return the nodes that are not expected to serve after this event, given those `excluded` before it."""
         if self.kind == "maintenance-on":
-            return before | {ALL_NODES}
+            return excluded | {ALL_NODES}
         if self.kind == "maintenance-off":
-            return before - {ALL_NODES}
+            return excluded - {ALL_NODES}
         if self.kind in _EXCLUDING_KINDS:
-            return before | {self.node, *self.site_nodes} - {""}
-        return before - {self.node} if self.kind in _RESTORING_KINDS else before
+            return excluded | {self.node, *self.site_nodes} - {""}
+        return excluded - {self.node} if self.kind in _RESTORING_KINDS else excluded
 
 
 def build_inputs(world: World, event: Disturbance) -> Sequence[Mapping[str, Any]]:
-    """The event as inputs of a session, all at the same moment; none where it makes no sense in this world."""
+    """Convert an event to simultaneous session inputs; empty if it does not apply to this world."""
     if event.kind == "site-off":
         return [{"fault": "power-off", "node": name} for name in event.site_nodes]
     if event.kind == "site-cut":
-        rest = [name for name in world.nodes if name not in event.site_nodes]
-        return [{"fault": "cut", "between": [one, other]} for one in event.site_nodes for other in rest]
-    found = _build_input(world, event)
-    return [found] if found is not None else []
+        remote_nodes = [name for name in world.nodes if name not in event.site_nodes]
+        return [{"fault": "cut", "between": [local, remote]} for local in event.site_nodes for remote in remote_nodes]
+    data = _build_input(world, event)
+    return [data] if data is not None else []
 
 
 def _build_input(world: World, event: Disturbance) -> Mapping[str, Any] | None:
-    """The same for what happens in one place."""
+    """Convert an event that affects a single place to a session input."""
     kind, node, other = event.kind, event.node, event.other
     match kind:
         case "power-off" | "power-on" | "broken" | "unplug" | "plug":
@@ -125,11 +139,13 @@ def _build_input(world: World, event: Disturbance) -> Mapping[str, Any] | None:
             process = next(iter(machine.processes.find_by_name(other)), None)
             return {"at": node, "run": build_signal_command(process, machine, "9")} if process is not None else None
         case "fails":
-            known = get_current_cib(world)
-            found = (
-                next((one for one in list_primitives(known) if one.id == other), None) if known is not None else None
+            cib = get_current_cib(world)
+            primitive = (
+                next((element for element in list_primitives(cib) if element.id == other), None)
+                if cib is not None
+                else None
             )
-            line = build_break_command(found, node, world) if found is not None else None
+            line = build_break_command(primitive, node, world) if primitive is not None else None
             return {"at": node, "run": line} if line else None
     at = _choose_admin_node(world, node)
     return {"at": at, "run": quote_command(*_COMMANDS[kind], *_list_arguments(event))} if at else None
@@ -152,30 +168,30 @@ def _list_arguments(event: Disturbance) -> tuple[str, ...]:
     return (event.other,) if event.other else ()
 
 
-def _choose_admin_node(world: World, wanted: str) -> str:
-    """The node where an administrator would type: the one that it is about, else the first that answers."""
-    known = [name for name in world.nodes if read_status(world, name) is not None]
-    return wanted if wanted in known else next(iter(known), "")
+def _choose_admin_node(world: World, preferred: str) -> str:
+    """Return the preferred node if it runs Pacemaker, else the first one that does."""
+    members = [name for name in world.nodes if read_status(world, name) is not None]
+    return preferred if preferred in members else next(iter(members), "")
 
 
 # -- single faults ---------------------------------------------------------------------------------------------------
 
 
 def iter_major_faults(world: World) -> Iterator[Disturbance]:
-    """Every fault of a machine, of the network, and of a resource as often as its threshold allows."""
+    """Yield all node, network and site faults, and resource failures up to the migration threshold."""
     up = [name for name in world.nodes if world.machines[name].power is not PowerState.OFF]
     network = world.network
     for name in up:
         yield Disturbance("power-off", name)
-    if has_fencing(world):  # which could start it again; otherwise it does not matter why a machine is off
+    if has_fencing(world):  # Only fencing could restart a node, so "broken" otherwise equals "power-off".
         for name in up:
             yield Disturbance("broken", name)
     for name in up:
         if name not in network.unplugged:
             yield Disturbance("unplug", name)
-    for one, other in combinations(up, 2):
-        if network.is_connected(one, other):
-            yield Disturbance("cut", one, other)
+    for first, second in combinations(up, 2):
+        if network.is_connected(first, second):
+            yield Disturbance("cut", first, second)
     for host in list_required_hosts(world):
         yield Disturbance("host-down", other=host)
     for host in list_required_hosts(world):
@@ -188,29 +204,29 @@ def iter_major_faults(world: World) -> Iterator[Disturbance]:
 
 
 def _iter_site_faults(world: World, up: Sequence[str]) -> Iterator[Disturbance]:
-    """A site loses power, or the others."""
+    """Yield the power loss and the isolation of each site."""
     cuts = set()
-    for place, members in find_sites(get_current_cib(world), world.nodes).items():
+    for site, members in find_sites(get_current_cib(world), world.nodes).items():
         on = tuple(name for name in members if name in up)
         if len(on) < 2:
             continue
-        yield Disturbance("site-off", other=place, site_nodes=on)
+        yield Disturbance("site-off", other=site, site_nodes=on)
         parts = frozenset({frozenset(on), frozenset(up).difference(on)})
         if parts not in cuts and all(world.network.is_connected(*pair) for pair in product(*parts)):
             cuts.add(parts)
-            yield Disturbance("site-cut", other=place, site_nodes=on)
+            yield Disturbance("site-cut", other=site, site_nodes=on)
 
 
 def has_fencing(world: World) -> bool:
-    """Whether a failed machine is switched off here: there is a device, and it may be used."""
-    known = get_current_cib(world)
-    if known is None or not any(one.get("class") == "stonith" for one in list_primitives(known)):
+    """Return whether fencing is enabled and a fence device is configured."""
+    cib = get_current_cib(world)
+    if cib is None or not any(primitive.get("class") == "stonith" for primitive in list_primitives(cib)):
         return False
-    return unpack_cached(known, int(world.now), world.timezone).options.fencing_enabled
+    return unpack_cached(cib, int(world.now), world.timezone).options.fencing_enabled
 
 
 def iter_minor_faults(world: World) -> Iterator[Disturbance]:
-    """What a cluster is there to mend: a resource that fails once, a daemon that dies, a machine that boots."""
+    """Yield the faults that a cluster routinely recovers from: one resource failure, a reboot, a killed daemon."""
     for resource, name, threshold in _iter_running_resources(world):
         if threshold > 1:
             yield Disturbance("fails", name, resource)
@@ -223,64 +239,64 @@ def iter_minor_faults(world: World) -> Iterator[Disturbance]:
 
 
 def list_required_hosts(world: World) -> list[str]:
-    """The other hosts that the cluster needs and that answer: who is pinged, fence devices, and storages of SBD."""
-    known = get_current_cib(world)
-    asked = {*(HostRequirements(known).hosts if known is not None else ()), *list_sbd_storage(world).values()}
-    return sorted(host for host in asked if host in world.network.hosts and host not in world.network.down)
+    """List the reachable external hosts that the cluster uses: ping targets, fence devices and SBD storage."""
+    cib = get_current_cib(world)
+    required = {*(HostRequirements(cib).hosts if cib is not None else ()), *list_sbd_storage(world).values()}
+    return sorted(host for host in required if host in world.network.hosts and host not in world.network.down)
 
 
 def list_daemons(world: World, node: str) -> list[str]:
-    """The names of the node's cluster daemons that run."""
+    """List the names of the cluster daemons running on a node."""
     stack, machine = world.stacks[node], world.machines[node]
     if not machine.on:
         return []
-    numbers = [one.pid for one in (stack.sbd, stack.corosync) if one is not None]
-    numbers += [stack.launcher.pid, *stack.launcher.children.values()] if stack.launcher is not None else []
-    numbers += [stack.remoted.pid] if stack.remoted is not None else []
-    found = (machine.find_process(number) for number in numbers)
-    return list(dict.fromkeys(process.name for process in found if process is not None))
+    pids = [daemon.pid for daemon in (stack.sbd, stack.corosync) if daemon is not None]
+    pids += [stack.launcher.pid, *stack.launcher.children.values()] if stack.launcher is not None else []
+    pids += [stack.remoted.pid] if stack.remoted is not None else []
+    processes = (machine.find_process(pid) for pid in pids)
+    return list(dict.fromkeys(process.name for process in processes if process is not None))
 
 
 def _iter_running_resources(world: World) -> Iterator[tuple[str, str, int]]:
-    """Each (primitive, machine where it truly runs, failures until it has to leave); 1 where there is no such limit."""
-    known = get_current_cib(world)
-    if known is None:
+    """Yield (primitive, node, migration threshold) for each running resource; 1 if it has no threshold."""
+    cib = get_current_cib(world)
+    if cib is None:
         return
-    limits = _read_thresholds(known, int(world.now), world.timezone)
-    for one in list_primitives(known):
+    thresholds = _read_thresholds(cib, int(world.now), world.timezone)
+    for primitive in list_primitives(cib):
         for name in world.machines:
-            if world.machines[name].on and build_break_command(one, name, world) is not None:
-                yield one.id, name, limits.get(one.id, 1)
+            if world.machines[name].on and build_break_command(primitive, name, world) is not None:
+                yield primitive.id, name, thresholds.get(primitive.id, 1)
 
 
-def _read_thresholds(known: Cib, now: int, timezone: str) -> dict[str, int]:
-    leaves = unpack_cached(known, now, timezone).leaves()
-    found = {leaf.configured_id: leaf.migration_threshold for leaf in leaves}
-    return {name: min(count, MAX_FAILURES) for name, count in found.items() if 0 < count < INFINITY}
+def _read_thresholds(cib: Cib, now: int, timezone: str) -> dict[str, int]:
+    leaves = unpack_cached(cib, now, timezone).leaves()
+    thresholds = {leaf.configured_id: leaf.migration_threshold for leaf in leaves}
+    return {name: min(count, MAX_FAILURES) for name, count in thresholds.items() if 0 < count < INFINITY}
 
 
-# -- what people do --------------------------------------------------------------------------------------------------
+# -- administrator actions -------------------------------------------------------------------------------------------
 
 
 def iter_admin_actions(world: World, services: Collection[str]) -> Iterator[Disturbance]:
-    """What people ordinarily do: take a machine out and back in, move a service, clean up, mend what is broken."""
+    """Yield the applicable routine actions: repairs, standby, moves, cleanups and maintenance mode."""
     yield from _iter_repairs(world)
     node = _choose_admin_node(world, "")
-    seen = read_status(world, node) if node else None
-    known = get_current_cib(world)
-    if seen is None or known is None:
+    status = read_status(world, node) if node else None
+    cib = get_current_cib(world)
+    if status is None or cib is None:
         return
-    for name, state in seen.nodes.items():
+    for name, state in status.nodes.items():
         if name in world.nodes and state in ("online", "standby"):
             yield Disturbance("online" if state == "standby" else "standby", name)
-    moved = {one.get("rsc") for one in known.constraints.children if one.id.startswith("cli-")}
+    moved = {constraint.get("rsc") for constraint in cib.constraints.children if constraint.id.startswith("cli-")}
     for service in services:
         yield Disturbance("clear" if service in moved else "move", other=service)
-    for resource in seen.failcounts:
+    for resource in status.failcounts:
         yield Disturbance("cleanup", other=resource)
-    options = (pair for block in known.crm_config.children for pair in block.children)
-    waits = any(pair.get("name") == "maintenance-mode" and is_true(pair.get("value")) for pair in options)
-    yield Disturbance("maintenance-off" if waits else "maintenance-on")
+    options = (pair for block in cib.crm_config.children for pair in block.children)
+    in_maintenance = any(pair.get("name") == "maintenance-mode" and is_true(pair.get("value")) for pair in options)
+    yield Disturbance("maintenance-off" if in_maintenance else "maintenance-on")
 
 
 def _iter_repairs(world: World) -> Iterator[Disturbance]:
@@ -290,8 +306,8 @@ def _iter_repairs(world: World) -> Iterator[Disturbance]:
             yield Disturbance("power-on", name)
         if name in network.unplugged:
             yield Disturbance("plug", name)
-    for one, other in sorted(sorted(each) for each in network.cuts):
-        yield Disturbance("heal", one, other)
+    for first, second in sorted(sorted(cut) for cut in network.cuts):
+        yield Disturbance("heal", first, second)
     for host in sorted(network.down):
         yield Disturbance("host-up", other=host)
     for name, host in sorted(network.unreachable):

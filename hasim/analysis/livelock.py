@@ -1,9 +1,7 @@
-"""A cluster that goes round in a circle: the sooner that is seen, the sooner something else can be tried.
+"""Detect endless recovery, such as a fence loop, long before settling reaches its time limit.
 
-Where a resource fails for ever, or machines fence each other for ever, the time limit of a settling is reached only
-after hundreds of transitions. It is a circle if the cluster decides again in a world in which it had decided before.
-But then nothing may count up to where somebody gives up, and nothing may be awaited still that was awaited then, such
-as the expiry of a failure.
+The cluster is in a livelock if it schedules a transition in a state that it has been in before, unless a retry counter
+has advanced or a timer from the earlier visit, such as a failure timeout, is still pending.
 """
 
 from __future__ import annotations
@@ -15,11 +13,11 @@ from hasim.analysis.state_key import compute_state_key
 from hasim.pacemaker.world import MutableCluster
 
 WARMUP_TRANSITIONS: Final = 5
-"""Transitions that belong to any recovery; only later ones are looked at."""
+"""Number of initial transitions that count as normal recovery."""
 
 
 class LivelockDetector:
-    """Watches a stage from one event to the next."""
+    """Watch a simulation for repeated states."""
 
     def __init__(self) -> None:
         self.start_ms: int | None = None
@@ -29,21 +27,21 @@ class LivelockDetector:
         self._visited: dict[Hashable, tuple[int, frozenset[int]]] = {}
 
     def detect(self, stage: MutableCluster) -> bool:
-        """Whether the cluster has come back to where it was."""
+        """Return whether the cluster has returned to an earlier state."""
         new = stage.records[self._record_count :]
         self._record_count = len(stage.records)
-        decided = sum(one.kind == "transition" for one in new)
-        self._transition_count += decided
-        if decided and self._transition_count > WARMUP_TRANSITIONS:
+        transitions = sum(record.kind == "transition" for record in new)
+        self._transition_count += transitions
+        if transitions and self._transition_count > WARMUP_TRANSITIONS:
             awaited, key = stage.get_pending_ids(), (compute_state_key(stage), tuple(_iter_retry_counters(stage)))
-            time, before = self._visited.setdefault(key, (stage.time, awaited))
-            if time < stage.time and not before & awaited:
+            time, awaited_before = self._visited.setdefault(key, (stage.time, awaited))
+            if time < stage.time and not awaited_before & awaited:
                 self.start_ms = time
         return self.start_ms is not None
 
 
 def _iter_retry_counters(stage: MutableCluster) -> Iterator[Hashable]:
-    """What daemons count before they give up: failed fencings, and children that were started again."""
+    """Yield the counters of failed fencing attempts and daemon respawns."""
     for stack in stage.stacks.values():
         if stack.controller is not None:
             yield frozenset(stack.controller.fence_failures.items())

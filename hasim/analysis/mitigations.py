@@ -1,4 +1,4 @@
-"""What may keep a cluster from an outage, as changes of a world: each is tried before anybody is told of it."""
+"""Configuration changes that may prevent an outage, applied to a copy of the world."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ quorum {{
 
 
 def run_commands(world: World, lines: Sequence[tuple[str, str]]) -> World | None:
-    """The world after these command lines; None where one of them is refused."""
+    """Run (node, command) pairs, settling after each; "" stands for any member. Return None if one fails."""
     sandbox, member = Sandbox(world), next(iter(read_statuses(world)), "")
     for node, line in lines:
         if not (node or member) or not sandbox.apply({"at": node or member, "run": line}):
@@ -40,19 +40,19 @@ def run_commands(world: World, lines: Sequence[tuple[str, str]]) -> World | None
 
 
 def add_fencing(world: World) -> World | None:
-    """With a device that can switch off every machine, and that is used."""
+    """Enable fencing with a power switch that controls every node."""
     device = f"crm configure primitive {FENCE_DEVICE_ID} stonith:fence_apc params ip={POWER_SWITCH} username=check"
     return run_commands(world, [("", device), ("", "crm configure property stonith-enabled=true")])
 
 
 def add_fencing_and_quorum_policy(world: World) -> World | None:
-    """The same, where a machine that has just booted alone does not fence the others."""
+    """Enable fencing, and keep a node that boots without quorum from fencing the others."""
     fenced = add_fencing(world)
     return run_commands(fenced, [("", STOP_WITHOUT_QUORUM)]) if fenced is not None else None
 
 
 def add_quorum_device(world: World) -> World | None:
-    """With one more vote, from a host outside the cluster, for the half that it still hears; None if not all run."""
+    """Add a quorum device. Return None unless the cluster is running on all nodes."""
     if len(read_statuses(world)) < len(world.nodes):
         return None
     files = {name: world.machines[name].files.read(PATH).partition("quorum {")[0] for name in world.nodes}

@@ -1,8 +1,7 @@
-"""Machines that do not differ: what happens to one of them need not be tried on the other.
+"""Symmetry reduction: inject a fault into only one of several interchangeable nodes.
 
-Two machines are twins in a world that says the same when their names and addresses are exchanged in all of it: in the
-configuration, the status, what runs, and what each daemon believes. Where a name is part of a longer text whose meaning
-is not known here, they are none.
+Two nodes are symmetric if swapping their names and addresses leaves the configuration, the status and the state of all
+machines unchanged. A name embedded in a longer word is not swapped, so such nodes count as different.
 """
 
 from __future__ import annotations
@@ -26,16 +25,16 @@ from hasim.pacemaker.world import World
 
 SymmetryGroups = tuple[frozenset[str], ...]
 _HOST_LIST_PARAMETERS: Final = frozenset({"pcmk_host_list"})
-"""Parameters that are lists of machines, whose order means nothing."""
+"""Resource parameters that hold an unordered list of nodes."""
 
 
-def group_symmetric_nodes(world: World, held: Collection[str] = ()) -> SymmetryGroups:
-    """The machines in groups of twins; `held` are those that nobody expects to serve."""
-    said, groups = normalize_world(world, frozenset(held)), list[list[str]]()
-    looks = _compute_signatures(world)
+def group_symmetric_nodes(world: World, excluded: Collection[str] = ()) -> SymmetryGroups:
+    """Partition the nodes into symmetric groups; `excluded` nodes are not expected to serve."""
+    state, groups = normalize_world(world, frozenset(excluded)), list[list[str]]()
+    signatures = _compute_signatures(world)
     for name in world.nodes:
-        alike = (each for each in groups if looks[each[0]] == looks[name])
-        group = next((each for each in alike if swap_nodes(world, said, each[0], name) == said), None)
+        candidates = (members for members in groups if signatures[members[0]] == signatures[name])
+        group = next((members for members in candidates if swap_nodes(world, state, members[0], name) == state), None)
         if group is None:
             groups.append([name])
         else:
@@ -46,44 +45,49 @@ def group_symmetric_nodes(world: World, held: Collection[str] = ()) -> SymmetryG
 def drop_symmetric_events(
     events: Iterable[Disturbance], groups: SymmetryGroups, nodes: Collection[str]
 ) -> Iterator[Disturbance]:
-    """Of events that only happen to other twins, the one that names the first of them."""
+    """Yield only the events that involve the first nodes of each symmetric group."""
     order = {name: number for number, name in enumerate(nodes)}
     for event in events:
         named = event.names & order.keys()
-        firsts: set[str] = set()
+        representatives: set[str] = set()
         for group in groups:
-            firsts.update(sorted(group, key=order.__getitem__)[: len(named & group)])
-        if named == firsts:
+            representatives.update(sorted(group, key=order.__getitem__)[: len(named & group)])
+        if named == representatives:
             yield event
 
 
 def _compute_signatures(world: World) -> dict[str, Hashable]:
-    """What each machine is like where none has a name: those of twins are equal, and most others are told apart."""
-    names = {each: "" for name in world.nodes for each in (name, *_list_addresses(world, name))}
-    pattern, found = _compile_pattern(frozenset(names)), dict[str, Hashable]()
+    """Return a name-independent signature per node, as a cheap necessary condition for symmetry."""
+    names = {identifier: "" for name in world.nodes for identifier in (name, *_list_addresses(world, name))}
+    pattern, signatures = _compile_pattern(frozenset(names)), dict[str, Hashable]()
     for name in world.nodes:
         stack = world.stacks[name]
-        known = stack.cib or stack.disk
-        states = known.status.all("node_state") if known is not None else ()
-        own = tuple(normalize_node_state(one) for one in states if one.get("uname") == name)
-        found[name] = _rename((normalize_machine(world.machines[name]), own), names, pattern)
-    return found
+        cib = stack.cib or stack.disk
+        states = cib.status.all("node_state") if cib is not None else ()
+        own = tuple(normalize_node_state(state) for state in states if state.get("uname") == name)
+        signatures[name] = _rename((normalize_machine(world.machines[name]), own), names, pattern)
+    return signatures
 
 
-def swap_nodes(world: World, said: Hashable, one: str, other: str) -> Hashable:
-    """What is `said` of a world with the names of two machines exchanged everywhere, and their addresses."""
-    mine, yours = _list_addresses(world, one), _list_addresses(world, other)
-    if len(mine) != len(yours):
+def swap_nodes(world: World, state: Hashable, first: str, second: str) -> Hashable:
+    """Swap the names and addresses of two nodes in the result of `normalize_world`."""
+    first_addresses, second_addresses = _list_addresses(world, first), _list_addresses(world, second)
+    if len(first_addresses) != len(second_addresses):
         return None
-    names = {one: other, **dict(zip(mine, yours, strict=True))}
+    names = {first: second, **dict(zip(first_addresses, second_addresses, strict=True))}
     names |= {new: old for old, new in names.items()}
-    return _rename(said, names, _compile_pattern(frozenset(names)))
+    return _rename(state, names, _compile_pattern(frozenset(names)))
 
 
 def _list_addresses(world: World, name: str) -> list[str]:
-    """The addresses that are a machine's own; 127.0.0.1 is everybody's."""
-    interfaces = (each for each in world.machines[name].interfaces if each.name != "lo")
-    return [a.ip for each in interfaces for a in (*each.addresses, *each.lacking) if a.permanent]
+    """List the permanent addresses of a machine, excluding loopback."""
+    interfaces = (interface for interface in world.machines[name].interfaces if interface.name != "lo")
+    return [
+        address.ip
+        for interface in interfaces
+        for address in (*interface.addresses, *interface.lacking)
+        if address.permanent
+    ]
 
 
 @lru_cache(maxsize=1024)
@@ -93,52 +97,52 @@ def _compile_pattern(names: frozenset[str]) -> re.Pattern[str]:
 
 def _rename(value: Hashable, names: Mapping[str, str], pattern: re.Pattern[str]) -> Hashable:
     if isinstance(value, str):
-        return pattern.sub(lambda found: names[found[0]], value)
+        return pattern.sub(lambda match: names[match[0]], value)
     if type(value) is tuple:
-        return tuple(_rename(each, names, pattern) for each in value)
+        return tuple(_rename(item, names, pattern) for item in value)
     if isinstance(value, frozenset):
-        return frozenset(_rename(each, names, pattern) for each in value)
+        return frozenset(_rename(item, names, pattern) for item in value)
     return value
 
 
-def normalize_world(world: World, held: frozenset[str] = frozenset()) -> Hashable:
-    """All that is known of a world, without the order of machines."""
+def normalize_world(world: World, excluded: frozenset[str] = frozenset()) -> Hashable:
+    """Return a hashable form of a world that does not depend on node order."""
     machines, holders = set(), dict[int, tuple[Cib, set[str]]]()
     for name in world.nodes:
         stack = world.stacks[name]
         machines.add((name, normalize_machine(world.machines[name]), normalize_stack(stack), stack.cib is not None))
-        known = stack.cib or stack.disk
-        if known is not None:
-            holders.setdefault(id(known), (known, set()))[1].add(name)
-    documents = frozenset((_normalize_cib(known), frozenset(names)) for known, names in holders.values())
-    brought = frozenset(world.brought.failures), str(world.brought.promotion)
-    return normalize_network(world), frozenset(machines), documents, brought, held
+        cib = stack.cib or stack.disk
+        if cib is not None:
+            holders.setdefault(id(cib), (cib, set()))[1].add(name)
+    documents = frozenset((_normalize_cib(cib), frozenset(names)) for cib, names in holders.values())
+    imported = frozenset(world.brought.failures), str(world.brought.promotion)
+    return normalize_network(world), frozenset(machines), documents, imported, excluded
 
 
-def _normalize_cib(known: Cib) -> Hashable:
-    sections = tuple(_normalize_unordered(one) for one in known.configuration.children)
-    return sections, frozenset(normalize_node_state(one) for one in known.status.all("node_state"))
+def _normalize_cib(cib: Cib) -> Hashable:
+    sections = tuple(_normalize_unordered(element) for element in cib.configuration.children)
+    return sections, frozenset(normalize_node_state(element) for element in cib.status.all("node_state"))
 
 
 @cache_by_identity(500)
 def _normalize_unordered(element: Element) -> Hashable:
-    """A section of the configuration, without the order of nodes and of rules for places, and their ids."""
+    """Normalize a section, ignoring the order and ids of nodes and location constraints."""
     section: Any = normalize_section(element)
     tag, _, children = section
     if tag == "nodes":
         return frozenset(map(_strip_ids, children))
     if tag == "constraints":
-        places = frozenset(_strip_ids(one) for one in children if one[0] == "rsc_location")
-        return places, tuple(one for one in children if one[0] != "rsc_location")
+        locations = frozenset(_strip_ids(child) for child in children if child[0] == "rsc_location")
+        return locations, tuple(child for child in children if child[0] != "rsc_location")
     return tag, tuple(map(_normalize_host_lists, children))
 
 
 def _strip_ids(part: Any) -> Any:
-    """A part without its id, unless that tells what a move or ban has made."""
+    """Remove ids, except those of constraints created by a move or ban."""
     if len(part) != 3:
         return part
     tag, attributes, children = part
-    kept = tuple(each for each in attributes if each[0] != "id" or each[1].startswith("cli-"))
+    kept = tuple(attribute for attribute in attributes if attribute[0] != "id" or attribute[1].startswith("cli-"))
     return tag, kept, tuple(map(_strip_ids, children))
 
 

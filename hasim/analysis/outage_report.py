@@ -1,4 +1,4 @@
-"""What a check has found, as plain values: what every format is made of."""
+"""Collect the results of an outage search as plain data for the formatters."""
 
 from __future__ import annotations
 
@@ -20,17 +20,17 @@ from hasim.importers import ImportedConfig
 from hasim.pacemaker.services import find_stopped_ids
 
 MAX_UNGROUPED_FINDINGS: Final = 20
-"""Nobody reads more findings of single faults: then those that are alike are told as one."""
+"""Above this number of single-fault findings, similar ones are grouped."""
 MAX_DIAGNOSED_TRACES: Final = 20
-"""Series whose causes are worked out."""
+"""Maximum number of sequences to diagnose."""
 
 
 @dataclass(frozen=True, slots=True)
 class ExplainedFinding:
-    """A finding with its cause and what would have prevented it. `session` plays it; `file` is where that was saved.
+    """A finding with its cause and prevention.
 
-    `like` is the key of a finding before it with which it is told, as it has the same cause or differs only in its
-    machines.
+    `session` is the text of a session file that reproduces it, saved as `file`. `grouped_under` is the key of an
+    earlier finding that has the same cause or differs only in its nodes.
     """
 
     finding: OutageFinding
@@ -43,8 +43,7 @@ class ExplainedFinding:
 
 @dataclass(frozen=True, slots=True)
 class OutageReport:
-    """A check that has ended, or was ended. `length` is that of the series that were tried last, `left` how many worlds
-    nobody went on from; `left` is -1 where nothing could run here and only the scheduler was asked."""
+    """The results of a finished or interrupted search. `unexpanded` is -1 if only the scheduler was consulted."""
 
     nodes: tuple[str, ...]
     services: tuple[str, ...]
@@ -57,29 +56,26 @@ class OutageReport:
     unexpanded: int = 0
     max_depth: int = 1
     warnings: tuple[str, ...] = ()
-    """What somebody has to know of how the configuration was taken in."""
+    """Warnings from importing the configuration."""
     advisories: tuple[ConfigAdvisory, ...] = ()
     inactive_diagnosis: Diagnosis = field(default_factory=Diagnosis)
-    """The cause for the first of `silent`, and what helps."""
+    """The cause and remedy for the first inactive service."""
     unexplained: int = 0
-    """How many causes, and costs of settings, were not worked out, because there was no time."""
+    """The number of diagnoses and advisory checks skipped for lack of time."""
 
     @property
     def single_fault_keys(self) -> tuple[str, ...]:
-        """What a baseline would have to accept for the single faults that take a service down.
-
-        What does not even start needs no fault.
-        """
-        single = [each.finding.key for each in self.findings if each.finding.is_single_fault]
-        begun = [f"begins {name}={ServiceVerdict.DOWN}" for name in self.inactive]
-        return (*begun, *(single if self.unexpanded >= 0 else filter(None, map(_build_row_key, self.table))))
+        """The baseline keys of services that never start and of outages caused by one fault."""
+        single = [explained.finding.key for explained in self.findings if explained.finding.is_single_fault]
+        at_startup = [f"begins {name}={ServiceVerdict.DOWN}" for name in self.inactive]
+        return (*at_startup, *(single if self.unexpanded >= 0 else filter(None, map(_build_row_key, self.table))))
 
     def list_keys(self) -> tuple[str, ...]:
-        """Everything that a baseline may accept."""
-        return tuple(dict.fromkeys([*self.single_fault_keys, *(each.finding.key for each in self.findings)]))
+        """List all keys that a baseline can accept."""
+        return tuple(dict.fromkeys([*self.single_fault_keys, *(explained.finding.key for explained in self.findings)]))
 
     def list_failures(self, accepted: Collection[str] | None) -> tuple[str, ...]:
-        """What the check fails for: all of `lost`; with a baseline, all that is not in it."""
+        """List the keys that fail the check: those missing from the baseline or, without one, `single_fault_keys`."""
         return (
             self.single_fault_keys
             if accepted is None
@@ -87,14 +83,14 @@ class OutageReport:
         )
 
     def describe_limits(self, lang: str) -> list[str]:
-        """What was not tried."""
+        """Describe what the search did not cover."""
         if self.unexpanded < 0:
             return [translate("check.left.static", lang)]
-        found = []
+        limits = []
         if len(self.table) < self.fault_count:
-            found.append(translate("check.left.faults", lang, count=self.fault_count - len(self.table)))
+            limits.append(translate("check.left.faults", lang, count=self.fault_count - len(self.table)))
         elif self.unexpanded:
-            found.append(
+            limits.append(
                 translate(
                     "check.left.series",
                     lang,
@@ -104,127 +100,133 @@ class OutageReport:
                 )
             )
         if self.unexplained:
-            found.append(translate("check.left.causes", lang, count=self.unexplained))
-        return [*found, translate("check.left.always", lang, count=self.max_depth)]
+            limits.append(translate("check.left.causes", lang, count=self.unexplained))
+        return [*limits, translate("check.left.always", lang, count=self.max_depth)]
 
 
 def _build_row_key(row: FailoverRow) -> str:
-    lost = ",".join(f"{each.service}={each.verdict}" for each in row.outcomes if each.verdict.is_outage)
+    lost = ",".join(f"{outcome.service}={outcome.verdict}" for outcome in row.outcomes if outcome.verdict.is_outage)
     return f"{row.event.key} {lost}" if lost else ""
 
 
-def _group_similar(found: Sequence[OutageFinding]) -> Mapping[int, int]:
-    """Which single faults are told with an earlier one, by their places; none unless there are too many."""
-    single = [(number, each.trace) for number, each in enumerate(found) if each.is_single_fault]
+def _group_similar(findings: Sequence[OutageFinding]) -> Mapping[int, int]:
+    """Map the index of each single fault to that of an earlier similar one, if there are too many to list."""
+    single = [(index, finding.trace) for index, finding in enumerate(findings) if finding.is_single_fault]
     firsts: dict[Hashable, int] = {}
-    alike = {number: firsts.setdefault(similarity_key(way.events[0], way.outcomes), number) for number, way in single}
+    leaders = {
+        index: firsts.setdefault(similarity_key(trace.events[0], trace.outcomes), index) for index, trace in single
+    }
     return (
-        {number: first for number, first in alike.items() if number != first}
+        {index: first for index, first in leaders.items() if index != first}
         if len(single) > MAX_UNGROUPED_FINDINGS
         else {}
     )
 
 
-def _group_by_cause(found: Sequence[OutageFinding], causes: Mapping[int, Diagnosis]) -> Mapping[int, int]:
-    """Which findings have a cause that an earlier one has too, and take down the same services, by their places."""
+def _group_by_cause(findings: Sequence[OutageFinding], diagnoses: Mapping[int, Diagnosis]) -> Mapping[int, int]:
+    """Map the index of each finding to that of an earlier one with the same cause and lost services."""
     firsts: dict[Hashable, int] = {}
-    same: dict[int, int] = {}
+    leaders: dict[int, int] = {}
     losses: dict[int, set[Hashable]] = {}
-    for number in sorted(causes, key=lambda one: (len(found[one].trace.events), one)):
-        lost: set[Hashable] = {(each.service, each.verdict, each.conflict) for each in found[number].trace.outcomes}
-        keys = causes[number].facts
-        first = next((firsts[key] for key in keys if key in firsts and lost <= losses[firsts[key]]), number)
-        losses[number] = lost
-        if first != number:
-            same[number] = first
+    for index in sorted(diagnoses, key=lambda position: (len(findings[position].trace.events), position)):
+        lost: set[Hashable] = {
+            (outcome.service, outcome.verdict, outcome.conflict) for outcome in findings[index].trace.outcomes
+        }
+        keys = diagnoses[index].facts
+        first = next((firsts[key] for key in keys if key in firsts and lost <= losses[firsts[key]]), index)
+        losses[index] = lost
+        if first != index:
+            leaders[index] = first
         for key in keys:
             firsts.setdefault(key, first)
-    return same
+    return leaders
 
 
-def _select_for_diagnosis(found: Sequence[OutageFinding], alike: Collection[int]) -> list[int]:
-    """The places of the findings whose causes are worked out: first one of each kind, then the second ones."""
+def _select_for_diagnosis(findings: Sequence[OutageFinding], grouped: Collection[int]) -> list[int]:
+    """Return the indices of the findings to diagnose, in round-robin order of their kinds."""
     order, kinds = [], Counter[str]()
-    for number, each in enumerate(found):
-        if number not in alike:
-            kind = each.trace.events[0].kind if each.is_single_fault else ""
+    for index, finding in enumerate(findings):
+        if index not in grouped:
+            kind = finding.trace.events[0].kind if finding.is_single_fault else ""
             kinds[kind] += 1
-            if each.is_single_fault or kinds[kind] <= MAX_DIAGNOSED_TRACES:
-                order.append((kinds[kind], number))
-    return [number for _, number in sorted(order)]
+            if finding.is_single_fault or kinds[kind] <= MAX_DIAGNOSED_TRACES:
+                order.append((kinds[kind], index))
+    return [index for _, index in sorted(order)]
 
 
 def build_report(
-    check: OutageSearch, lang: str, more: Callable[[], bool], status: Callable[[str], None]
+    search: OutageSearch, lang: str, should_continue: Callable[[], bool], status: Callable[[str], None]
 ) -> OutageReport:
-    """What a check has found until now, with causes and what settings cost.
+    """Diagnose the findings so far and collect advisories.
 
-    These are worked out here while `more` says so; KeyboardInterrupt ends that too. `status` is told how far it is.
+    The work stops early on KeyboardInterrupt or when `should_continue` returns False. `status` receives progress text.
     """
-    found = check.list_findings()
-    alike = _group_similar(found)
-    asked = _select_for_diagnosis(found, alike)
-    causes: dict[int, Diagnosis] = {}
-    bites: dict[str, ConfigAdvisory] = {}
+    findings = search.list_findings()
+    leaders = _group_similar(findings)
+    selected = _select_for_diagnosis(findings, leaders)
+    diagnoses: dict[int, Diagnosis] = {}
+    advisories: dict[str, ConfigAdvisory] = {}
 
     def explained() -> Iterator[None]:
-        for number, cause in zip(asked, check.diagnose((found[number] for number in asked), lang), strict=True):
-            causes[number] = cause
+        for index, cause in zip(selected, search.diagnose((findings[index] for index in selected), lang), strict=True):
+            diagnoses[index] = cause
             yield
-        for some in check.iter_advisories():
+        for some in search.iter_advisories():
             for each in some:
-                bites.setdefault(each.key, each)
+                advisories.setdefault(each.key, each)
             yield
 
     def go_on() -> None:
         status(translate("check.doing.causes", lang, done=done, count=count))
-        if not more():
+        if not should_continue():
             raise TimeoutError
 
-    done, count = 0, len(asked) + len(check.nodes) + 1
-    check.trace_search.runner.on_wait = go_on
+    done, count = 0, len(selected) + len(search.nodes) + 1
+    search.trace_search.runner.on_wait = go_on
     with suppress(KeyboardInterrupt, TimeoutError):
         go_on()
         for _ in explained():
             done += 1
             go_on()
-    told = []
-    same = _group_by_cause(found, causes)
-    alike = {**same, **{number: same.get(first, first) for number, first in alike.items()}}
-    for number in sorted(range(len(found)), key=lambda one: (one in alike, not found[one].is_single_fault)):
-        like = found[alike[number]].key if number in alike else ""
-        reason = causes.get(number, Diagnosis())
-        told.append(
+    explained_findings = []
+    same_cause = _group_by_cause(findings, diagnoses)
+    leaders = {**same_cause, **{index: same_cause.get(first, first) for index, first in leaders.items()}}
+    for index in sorted(
+        range(len(findings)), key=lambda position: (position in leaders, not findings[position].is_single_fault)
+    ):
+        leader_key = findings[leaders[index]].key if index in leaders else ""
+        diagnosis = diagnoses.get(index, Diagnosis())
+        explained_findings.append(
             ExplainedFinding(
-                found[number],
-                reason.cause,
-                reason.prevention,
-                check.dump_trace(found[number].trace),
-                grouped_under=like,
+                findings[index],
+                diagnosis.cause,
+                diagnosis.prevention,
+                search.dump_trace(findings[index].trace),
+                grouped_under=leader_key,
             )
         )
-    search = check.trace_search
+    trace_search = search.trace_search
     return OutageReport(
-        nodes=check.nodes,
-        services=tuple(each.name for each in check.services),
-        inactive=check.inactive,
-        table=check.failover_table,
-        findings=tuple(told),
-        fault_count=check.fault_count,
-        injection_count=search.injection_count,
-        depth=search.depth,
-        unexpanded=search.unexpanded,
-        max_depth=check.max_depth,
-        advisories=tuple(bites.values()),
-        inactive_diagnosis=diagnose_inactive(check.initial_world, check.inactive, lang),
+        nodes=search.nodes,
+        services=tuple(each.name for each in search.services),
+        inactive=search.inactive,
+        table=search.failover_table,
+        findings=tuple(explained_findings),
+        fault_count=search.fault_count,
+        injection_count=trace_search.injection_count,
+        depth=trace_search.depth,
+        unexpanded=trace_search.unexpanded,
+        max_depth=search.max_depth,
+        advisories=tuple(advisories.values()),
+        inactive_diagnosis=diagnose_inactive(search.initial_world, search.inactive, lang),
         unexplained=count - done,
     )
 
 
-def build_static_report(taken: ImportedConfig) -> OutageReport:
-    """What the scheduler says of a configuration that cannot run here."""
-    table = build_static_table(taken)
-    names = tuple(each.service for each in table[0].outcomes) if table else ()
-    idle = {*names, *find_stopped_ids(taken.cib, read_timestamp(taken.cib))}
-    silent = tuple(name for name in map_service_primitives(taken) if name not in idle)
-    return OutageReport(taken.nodes, names, silent, table, fault_count=len(table), unexpanded=-1)
+def build_static_report(config: ImportedConfig) -> OutageReport:
+    """Build the report for a configuration that only the scheduler can evaluate."""
+    table = build_static_table(config)
+    names = tuple(outcome.service for outcome in table[0].outcomes) if table else ()
+    accounted = {*names, *find_stopped_ids(config.cib, read_timestamp(config.cib))}
+    inactive = tuple(name for name in map_service_primitives(config) if name not in accounted)
+    return OutageReport(config.nodes, names, inactive, table, fault_count=len(table), unexpanded=-1)

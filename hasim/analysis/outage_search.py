@@ -1,7 +1,4 @@
-"""A whole check: every single fault first, then series of events for as long as there is time.
-
-What has been found can be asked for at any moment, so a check can be interrupted.
-"""
+"""Search a cluster for outages: all single faults first, then sequences of events."""
 
 from __future__ import annotations
 
@@ -23,42 +20,73 @@ from hasim.session import Session
 from hasim.session.inputs import SessionInput, format_session_file
 
 WARMUP_SECONDS: Final = 60
-"""A cluster that has just been taken in may still wait for an attribute."""
+"""Time for a freshly imported cluster to set its node attributes."""
 MAX_DEPTH: Final = 4
-"""Events in a series. Longer ones than that nobody calls an accident."""
+"""Default maximum number of events in a sequence."""
 
 
 @dataclass(frozen=True, slots=True)
 class OutageFinding:
-    """A way to an outage, with others `like` it: they begin with the same kind of thing and end as badly."""
+    """An outage, with the sequence of events that causes it.
+
+    Attributes
+    ----------
+    trace : FaultTrace
+        A representative sequence.
+    similar : tuple of FaultTrace
+        Other sequences that start with the same kinds of events and have the same outcome.
+    """
 
     trace: FaultTrace
     similar: tuple[FaultTrace, ...] = ()
 
     @property
     def is_single_fault(self) -> bool:
-        """Whether one fault is enough."""
+        """Whether one event is enough."""
         return len(self.trace.events) == 1
 
     @property
     def key(self) -> str:
-        """Names the finding in a baseline. For a series only its kind counts: which of them is found first may vary."""
-        ends = ",".join(f"{each.service}={each.verdict}" for each in self.trace.outcomes)
+        """The identifier in a baseline. For a sequence it has only the kinds of events, which are stable across
+        runs.
+        """
+        outcomes = ",".join(f"{item.service}={item.verdict}" for item in self.trace.outcomes)
         if self.is_single_fault:
-            return f"{self.trace.events[0].key} {ends}"
-        return f"{'+'.join(each.kind for each in self.trace.events[:-1])}+... {ends}"
+            return f"{self.trace.events[0].key} {outcomes}"
+        return f"{'+'.join(item.kind for item in self.trace.events[:-1])}+... {outcomes}"
 
 
 class OutageSearch:
-    """What takes this cluster down? `session` is the cluster; it is left in peace for :data:`WARMUP_SECONDS` seconds first.
+    """Find the faults, and sequences of events, that take a service down or run it twice.
 
-    The work can be done by an `executor` of :mod:`concurrent.futures` in processes that can import hasim: those of a
-    ``ProcessPoolExecutor``, or of a Dask cluster (``distributed.Client(...).get_executor()``). It finds the same.
+    The search can be stopped at any time and keeps its results so far.
 
+    Parameters
+    ----------
+    session : Session
+        The cluster to analyze. It is not modified.
+    executor : concurrent.futures.Executor, optional
+        Runs the simulations in processes that can import hasim, for example a ``ProcessPoolExecutor`` or
+        ``distributed.Client(...).get_executor()``. The results do not depend on it.
+
+    Attributes
+    ----------
+    session : Session
+        A fork of the given session after 60 more seconds and settling. All traces start from it.
+    services : tuple
+        The top-level resources that serve clients.
+    inactive : tuple of str
+        Services that are configured but not running, and therefore not analyzed.
+    fault_count : int
+        The number of single faults; 0 until `run` starts.
+
+    Examples
+    --------
     >>> from hasim import Session
-    >>> check = Check(Session("tutorial"))
-    >>> next(check.run(lambda: True)).event.text("en")
-    'node1 loses power'
+    >>> search = OutageSearch(Session("tutorial"))
+    >>> _ = list(search.run(lambda: False, max_depth=1))
+    >>> search.list_findings()[0].key
+    'cut:node1:node2 web=twice'
     """
 
     def __init__(self, session: Session, executor: Executor | None = None) -> None:
@@ -79,89 +107,151 @@ class OutageSearch:
 
     @property
     def initial_world(self) -> World:
-        """The cluster at rest, before anything happens to it."""
+        """The settled cluster before any event."""
         return self.session.world
 
     @property
     def failover_table(self) -> tuple[FailoverRow, ...]:
-        """The failover table, as far as it has been made."""
-        return tuple(FailoverRow(event, reached.outcomes) for event, reached in self._single_faults.items())
+        """One `FailoverRow` for each single fault injected so far."""
+        return tuple(FailoverRow(event, summary.outcomes) for event, summary in self._single_faults.items())
 
-    def run(self, more: Callable[[], bool], longest: int = MAX_DEPTH) -> Iterator[InjectionSummary | FaultTrace]:
-        """Play every single fault, whatever `more` says, then series of events while it is true.
+    def run(
+        self, should_continue: Callable[[], bool], max_depth: int = MAX_DEPTH
+    ) -> Iterator[InjectionSummary | FaultTrace]:
+        """Inject every single fault, then search sequences of events, shortest first.
 
-        Gives what each event does, first those of the table, and each way to an outage, as they come. Between two of
-        them the check may rest for as long as one likes.
+        This is a generator: nothing happens until it is iterated.
+
+        Parameters
+        ----------
+        should_continue : callable
+            Called without arguments during the sequence search, which stops when it returns False. Single faults are
+            injected regardless.
+        max_depth : int, default 4
+            Maximum number of events in a sequence; 1 skips the sequence search.
+
+        Yields
+        ------
+        InjectionSummary or FaultTrace
+            The result of each injected event, and each sequence that ends in an outage.
+
+        Examples
+        --------
+        >>> from hasim import Session
+        >>> summary = next(OutageSearch(Session("tutorial")).run(lambda: True))
+        >>> summary.event.key, summary.outcomes[0].nodes
+        ('power-off:node1', ('node2',))
         """
         world = self.session.world
         single = [*iter_major_faults(world), *iter_minor_faults(world)]
-        self.fault_count, self.max_depth = len(single), longest
-        for _, event, reached in self._runner.inject_all((FaultTrace(), event) for event in single):
-            if reached is not None:
-                self._single_faults[event] = reached
-                yield reached
-        if self.services and longest > 1:
-            yield from self.trace_search.iter_steps(longest, more)
+        self.fault_count, self.max_depth = len(single), max_depth
+        for _, event, summary in self._runner.inject_all((FaultTrace(), event) for event in single):
+            if summary is not None:
+                self._single_faults[event] = summary
+                yield summary
+        if self.services and max_depth > 1:
+            yield from self.trace_search.iter_steps(max_depth, should_continue)
 
     def list_findings(self) -> list[OutageFinding]:
-        """What was found until now: single faults first; of series that are alike the first stands for all."""
+        """Return the outages found so far.
+
+        Returns
+        -------
+        list of OutageFinding
+            Single faults first, then sequences, of which similar ones are merged.
+        """
         single = [
-            FaultTrace((each.event,), each.outages, (each.inputs,))
-            for each in self._single_faults.values()
-            if each.outages
+            FaultTrace((item.event,), item.outages, (item.inputs,))
+            for item in self._single_faults.values()
+            if item.outages
         ]
-        alike: dict[tuple[object, ...], list[FaultTrace]] = {}
-        for way in self.trace_search.traces:
-            if len(way.events) > 1 or way.events[0] not in self._single_faults:
-                kinds = tuple(each.kind for each in way.events[:-1] or way.events)
-                ends = tuple((each.service, each.verdict, each.conflict) for each in way.outcomes)
-                alike.setdefault((kinds, ends), []).append(way)
-        # Whoever reads one of them believes it sooner if it ends with a fault than with what somebody did.
-        series = (sorted(ways, key=lambda way: not way.events[-1].is_fault) for ways in alike.values())
-        return [*map(OutageFinding, single), *(OutageFinding(first, tuple(more)) for first, *more in series)]
+        groups: dict[tuple[object, ...], list[FaultTrace]] = {}
+        for trace in self.trace_search.traces:
+            if len(trace.events) > 1 or trace.events[0] not in self._single_faults:
+                kinds = tuple(item.kind for item in trace.events[:-1] or trace.events)
+                outcomes = tuple((item.service, item.verdict, item.conflict) for item in trace.outcomes)
+                groups.setdefault((kinds, outcomes), []).append(trace)
+        # Prefer a representative that ends with a fault: it is more plausible than an administrator action.
+        sequences = (sorted(traces, key=lambda trace: not trace.events[-1].is_fault) for traces in groups.values())
+        return [*map(OutageFinding, single), *(OutageFinding(first, tuple(similar)) for first, *similar in sequences)]
 
     def diagnose(self, findings: Iterable[OutageFinding], lang: str) -> Iterator[Diagnosis]:
-        """For each finding its true cause, and what would have prevented it."""
-        return self._runner.map(diagnose_trace, ((each.trace, lang) for each in findings))
+        """Determine the cause of each finding and a verified way to prevent it.
+
+        Parameters
+        ----------
+        findings : iterable of OutageFinding
+            Results of `list_findings`.
+        lang : str
+            Language of the text.
+
+        Returns
+        -------
+        iterator of Diagnosis
+            One per finding, with the strings ``cause`` and ``prevention``; empty where none is known.
+        """
+        return self._runner.map(diagnose_trace, ((finding.trace, lang) for finding in findings))
 
     def iter_advisories(self) -> Iterator[list[ConfigAdvisory]]:
-        """What settings cost when nothing is down: first for each machine, then of clones."""
+        """Find settings that interrupt a service unnecessarily, such as a lack of stickiness.
+
+        Returns
+        -------
+        iterator of list of ConfigAdvisory
+            One list per node, then one for clones and addresses.
+        """
         return self._runner.map(find_advisories, (*self.nodes, ""))
 
     def list_worlds(self, finding: OutageFinding) -> tuple[World, ...]:
-        """The worlds before each event of a finding, and the last one."""
+        """Return the world before each event of `finding`, and the final one."""
         return self._runner.state_space.list_worlds(finding.trace.events)
 
-    def dump_trace(self, way: FaultTrace) -> str:
-        """A way from the start of this check as the text of a session file."""
+    def dump_trace(self, trace: FaultTrace) -> str:
+        """Serialize a trace as a session file.
+
+        Parameters
+        ----------
+        trace : FaultTrace
+            For example, the ``trace`` of a finding.
+
+        Returns
+        -------
+        str
+            JSON Lines for `Session.loads` or ``hasim play``, including the history before the search.
+        """
         inputs = [each.input for each in self.session.history]
-        inputs += [each for event in way.inputs for each in event]
+        inputs += [each for event in trace.inputs for each in event]
         return format_session_file(self.session.header, [SessionInput(each.action) for each in inputs])
 
 
 HARMLESS_CONFLICTS: Final = (PartKind.PROGRAM,)
-"""What may run twice without harm to users."""
+"""Kinds of resources that can be active twice without affecting clients."""
 
 
 def rank_findings(findings: Iterable[OutageFinding]) -> list[OutageFinding]:
-    """The most frightening first; single faults of one kind that end in the same way are told as one."""
-    found: dict[object, OutageFinding] = {}
-    for each in findings:
-        alike = _similarity_key(each)
-        first = found.get(alike)
-        found[alike] = each if first is None else replace(first, similar=(*first.similar, each.trace, *each.similar))
-    return sorted(found.values(), key=_severity_key)
+    """Sort findings by severity, merging single faults of the same kind and outcome."""
+    groups: dict[object, OutageFinding] = {}
+    for finding in findings:
+        key = _similarity_key(finding)
+        first = groups.get(key)
+        groups[key] = (
+            finding if first is None else replace(first, similar=(*first.similar, finding.trace, *finding.similar))
+        )
+    return sorted(groups.values(), key=_severity_key)
 
 
 def _severity_key(finding: OutageFinding) -> tuple[bool, bool, int]:
-    """Less is worse: first what destroys data, then what users notice, each with the fewest events first."""
-    ends = finding.trace.outcomes
-    torn = any(each.conflict is PartKind.DATA for each in ends)
-    mild = all(each.verdict is ServiceVerdict.MULTIPLE_ACTIVE and each.conflict in HARMLESS_CONFLICTS for each in ends)
-    return not torn, mild, len(finding.trace.events)
+    """Order data corruption first, then outages that clients notice, then shorter traces."""
+    outcomes = finding.trace.outcomes
+    corrupts = any(outcome.conflict is PartKind.DATA for outcome in outcomes)
+    harmless = all(
+        outcome.verdict is ServiceVerdict.MULTIPLE_ACTIVE and outcome.conflict in HARMLESS_CONFLICTS
+        for outcome in outcomes
+    )
+    return not corrupts, harmless, len(finding.trace.events)
 
 
 def _similarity_key(finding: OutageFinding) -> object:
-    """What single faults have in common that are told as one; nothing else is like a series."""
-    ends = tuple((each.service, each.verdict, each.conflict) for each in finding.trace.outcomes)
-    return (finding.trace.events[0].kind, ends) if finding.is_single_fault else finding.trace.events
+    """Return a key that is shared by similar single faults and unique for a sequence."""
+    outcomes = tuple((outcome.service, outcome.verdict, outcome.conflict) for outcome in finding.trace.outcomes)
+    return (finding.trace.events[0].kind, outcomes) if finding.is_single_fault else finding.trace.events

@@ -1,7 +1,7 @@
-"""The worlds that series of events lead to: played where they are asked for, here or in other processes.
+"""The worlds reachable by sequences of events, explored in this process or by an executor.
 
-A world is large and stays where it was played. What is sent is small: the text of the session (which each process plays
-once), series of events, and what became of services. A process that lacks a world plays the series again up to there.
+Worlds are too large to send between processes. Workers receive the session text and event paths, replay what they have
+not cached, and return only summaries.
 """
 
 from __future__ import annotations
@@ -26,18 +26,18 @@ from hasim.session.inputs import SessionInput
 EventPath = tuple[Disturbance, ...]
 
 MAX_CACHED_WORLDS: Final = 1000
-"""Worlds that a process keeps. The search goes on from them in the order in which it has met them."""
+"""Cache size per process. Eviction is first in, first out, which matches the search order."""
 BATCH_SIZE: Final = 4
-"""Events that are sent together: enough that sending them costs nothing, few enough that the end is not waited for."""
+"""Events per task: enough to amortize the transfer, few enough to stop promptly."""
 BATCH_PREFETCH: Final = 64
-"""Tasks that an executor is given before the result of the first is needed: enough for as many processes."""
+"""Batches submitted ahead of the first awaited result, which bounds the number of busy workers."""
 DEFAULT_PREFETCH: Final = 8
-"""The same for tasks that lead to more of them."""
+"""The same limit for other tasks."""
 
 
 @dataclass(frozen=True, slots=True)
 class InjectionSummary:
-    """What an event made of a world, without that world. `before` has who served each service until then."""
+    """An `InjectionResult` with a state key in place of the world."""
 
     event: Disturbance
     inputs: tuple[SessionInput, ...]
@@ -47,16 +47,16 @@ class InjectionSummary:
 
     @property
     def outages(self) -> tuple[ServiceOutcome, ...]:
-        """The services that it takes down, or runs twice."""
-        return tuple(each for each in self.outcomes if each.verdict.is_outage)
+        """The outcomes that need an administrator."""
+        return tuple(outcome for outcome in self.outcomes if outcome.verdict.is_outage)
 
 
 class PathHolder(Protocol):
-    """Where a series of events has led."""
+    """Anything that identifies a state by its event path."""
 
     @property
     def path(self) -> EventPath:
-        """The events."""
+        """The events from the initial world."""
 
 
 HolderT = TypeVar("HolderT", bound=PathHolder)
@@ -65,7 +65,7 @@ ResultT = TypeVar("ResultT")
 
 
 class StateSpace:
-    """The worlds that can be reached from one, by the events that lead there."""
+    """A cache of the worlds reachable from an initial one, indexed by event path."""
 
     def __init__(self, start: World) -> None:
         self.start = stop_client(start)
@@ -75,17 +75,17 @@ class StateSpace:
         """The essences of all worlds that were reached, also of those that are no longer kept."""
 
     def compute_initial_key(self) -> str:
-        """That of the first world."""
+        """Return the state key of the initial world."""
         return compute_state_key(self.start)
 
     def get_world(self, path: EventPath) -> World | None:
-        """The world after these events; None where one of them cannot happen."""
+        """Return the world after a path, or None if one of its events does not apply."""
         if not path:
             return self.start
         if path not in self._cache:
-            trial = self._inject(path[:-1], path[-1])
-            if trial is not None:
-                self._store(path, trial.world)
+            result = self._inject(path[:-1], path[-1])
+            if result is not None:
+                self._store(path, result.world)
         return self._cache.get(path)
 
     def _inject(self, path: EventPath, event: Disturbance) -> InjectionResult | None:
@@ -98,49 +98,46 @@ class StateSpace:
             self._cache.popitem(last=False)
 
     def list_worlds(self, path: EventPath) -> tuple[World, ...]:
-        """The worlds before each of these events, and the last one. KeyError where one of them cannot happen."""
-        found = [self.get_world(path[:length]) for length in range(len(path) + 1)]
-        if None in found:
+        """Return the world before each event and the final one. Raise KeyError if an event does not apply."""
+        worlds = [self.get_world(path[:length]) for length in range(len(path) + 1)]
+        if None in worlds:
             raise KeyError(path)
-        return tuple(each for each in found if each is not None)
+        return tuple(world for world in worlds if world is not None)
 
     def list_next_events(self, path: EventPath) -> tuple[Disturbance, ...]:
-        """What can happen next, each to one of several machines that do not differ.
-
-        What people do comes first: what they leave behind is what later faults meet.
-        """
-        world, held = self.get_world(path), frozenset[str]()
+        """List the applicable events up to symmetry; administrator actions come first, as they set up later faults."""
+        world, excluded = self.get_world(path), frozenset[str]()
         if world is None:
             return ()
         for event in path:
-            held = event.update_excluded(held)
-        events = (*iter_admin_actions(world, [each.name for each in self.services]), *iter_major_faults(world))
-        return tuple(drop_symmetric_events(events, group_symmetric_nodes(world, held), world.nodes))
+            excluded = event.update_excluded(excluded)
+        events = (*iter_admin_actions(world, [service.name for service in self.services]), *iter_major_faults(world))
+        return tuple(drop_symmetric_events(events, group_symmetric_nodes(world, excluded), world.nodes))
 
     def inject(self, path: EventPath, event: Disturbance) -> InjectionSummary | None:
-        """What the event does after those before it; None where it cannot happen."""
-        trial = self._inject(path, event)
-        if trial is None:
+        """Inject an event after a path. Return None if it does not apply."""
+        result = self._inject(path, event)
+        if result is None:
             return None
-        found = compute_state_key(trial.world)
-        # Of equal worlds the search goes on from the first. Those of single faults are needed for their causes.
-        if not path or found not in self._visited:
-            self._visited.add(found)
-            self._store((*path, event), trial.world)
-        return InjectionSummary(event, trial.inputs, trial.outcomes, trial.providers_before, found)
+        key = compute_state_key(result.world)
+        # The search expands only the first of equivalent worlds. Diagnosis needs those of all single faults.
+        if not path or key not in self._visited:
+            self._visited.add(key)
+            self._store((*path, event), result.world)
+        return InjectionSummary(event, result.inputs, result.outcomes, result.providers_before, key)
 
     def inject_batch(self, task: tuple[EventPath, Sequence[Disturbance]]) -> list[InjectionSummary | None]:
-        """The same for several events, each of them alone."""
+        """Inject several events independently after the same path."""
         path, events = task
         return [self.inject(path, event) for event in events]
 
 
 _process_cache: dict[str, StateSpace] = {}
-"""The worlds of the session that this process was asked about last. A forked process has those of its parent."""
+"""The state space of the most recent session, by session text. Forked workers inherit it."""
 
 
 def _run_in_worker(text: str, function: Callable[[StateSpace, TaskT], ResultT], task: TaskT) -> ResultT:
-    """In another process: what the function makes of a task, with the worlds of the session that has this text."""
+    """Run a task against the state space of the serialized session."""
     if text not in _process_cache:
         _process_cache.clear()
         _process_cache[text] = StateSpace(Session.loads(text).world)
@@ -148,10 +145,9 @@ def _run_in_worker(text: str, function: Callable[[StateSpace, TaskT], ResultT], 
 
 
 class InjectionRunner:
-    """Has events played by an executor, or here without one, and gives what became of them in the order asked for.
+    """Run injections on an executor, or in this process if there is none or it breaks.
 
-    So the results are the same with any executor and any number of processes. If the executor breaks down, the rest is
-    played here.
+    Results are returned in request order, so they do not depend on the number of workers.
     """
 
     def __init__(self, session: Session, executor: Executor | None = None) -> None:
@@ -167,63 +163,63 @@ class InjectionRunner:
         _process_cache[self._text] = self.state_space
 
     def inject(self, path: EventPath, event: Disturbance) -> InjectionSummary | None:
-        """What one event does after those before it; played here, unless that is known."""
+        """Inject one event in this process, unless its result is cached."""
         if (path, event) not in self._results:
             self._store(path, event, self.state_space.inject(path, event))
         return self._results[path, event]
 
-    def _store(self, path: EventPath, event: Disturbance, found: InjectionSummary | None) -> None:
+    def _store(self, path: EventPath, event: Disturbance, summary: InjectionSummary | None) -> None:
         self.injection_count += 1
-        self._results[path, event] = found
+        self._results[path, event] = summary
 
-    def iter_next_events(self, places: Iterable[PathHolder]) -> Iterator[tuple[Disturbance, ...]]:
-        """What can happen next at each of these places."""
-        return self.map(StateSpace.list_next_events, (place.path for place in places))
+    def iter_next_events(self, nodes: Iterable[PathHolder]) -> Iterator[tuple[Disturbance, ...]]:
+        """Yield the applicable events for each search node."""
+        return self.map(StateSpace.list_next_events, (node.path for node in nodes))
 
     def inject_all(
-        self, wanted: Iterable[tuple[HolderT, Disturbance]]
+        self, requests: Iterable[tuple[HolderT, Disturbance]]
     ) -> Iterator[tuple[HolderT, Disturbance, InjectionSummary | None]]:
-        """What each event does at its place; None where it cannot happen."""
+        """Yield each request with its result, which is None if the event does not apply."""
         if self._executor is None:
-            for place, event in wanted:
-                yield place, event, self.inject(place.path, event)
+            for node, event in requests:
+                yield node, event, self.inject(node.path, event)
             return
-        asked: deque[tuple[HolderT, list[Disturbance], list[Disturbance]]] = deque()
-        for found in self.map(StateSpace.inject_batch, self._iter_batches(wanted, asked), BATCH_PREFETCH):
-            place, events, new = asked.popleft()
-            results = dict(zip(new, found, strict=True))
+        pending: deque[tuple[HolderT, list[Disturbance], list[Disturbance]]] = deque()
+        for summaries in self.map(StateSpace.inject_batch, self._iter_batches(requests, pending), BATCH_PREFETCH):
+            node, events, new = pending.popleft()
+            results = dict(zip(new, summaries, strict=True))
             for event in events:
-                if (place.path, event) not in self._results:
-                    self._store(place.path, event, results[event])
-                yield place, event, self._results[place.path, event]
+                if (node.path, event) not in self._results:
+                    self._store(node.path, event, results[event])
+                yield node, event, self._results[node.path, event]
 
     def _iter_batches(
         self,
-        wanted: Iterable[tuple[HolderT, Disturbance]],
-        asked: deque[tuple[HolderT, list[Disturbance], list[Disturbance]]],
+        requests: Iterable[tuple[HolderT, Disturbance]],
+        pending: deque[tuple[HolderT, list[Disturbance], list[Disturbance]]],
     ) -> Iterator[tuple[EventPath, list[Disturbance]]]:
-        """What is sent at once: some events of the same place, those aside whose results are known."""
-        for path, pairs in groupby(wanted, key=lambda pair: pair[0].path):
-            while some := list(islice(pairs, BATCH_SIZE)):
-                events = [event for _, event in some]
+        """Batch the uncached events that share a path, and record each batch in `pending`."""
+        for path, pairs in groupby(requests, key=lambda pair: pair[0].path):
+            while batch := list(islice(pairs, BATCH_SIZE)):
+                events = [event for _, event in batch]
                 new = [event for event in events if (path, event) not in self._results]
-                asked.append((some[0][0], events, new))
+                pending.append((batch[0][0], events, new))
                 yield path, new
 
     def map(
-        self, function: Callable[[StateSpace, TaskT], ResultT], tasks: Iterable[TaskT], ahead: int = DEFAULT_PREFETCH
+        self, function: Callable[[StateSpace, TaskT], ResultT], tasks: Iterable[TaskT], prefetch: int = DEFAULT_PREFETCH
     ) -> Iterator[ResultT]:
-        """What the function makes of each task, in their order; `ahead` tasks are begun before the first is awaited."""
-        waiting: deque[tuple[TaskT, Future[ResultT] | None]] = deque()
+        """Yield the result of each task in order, submitting up to `prefetch` tasks in advance."""
+        pending: deque[tuple[TaskT, Future[ResultT] | None]] = deque()
         try:
             for task in tasks:
-                waiting.append((task, self._submit(function, task)))
-                if len(waiting) > ahead or self._executor is None:
-                    yield self._await_result(function, *waiting.popleft())
-            while waiting:
-                yield self._await_result(function, *waiting.popleft())
+                pending.append((task, self._submit(function, task)))
+                if len(pending) > prefetch or self._executor is None:
+                    yield self._await_result(function, *pending.popleft())
+            while pending:
+                yield self._await_result(function, *pending.popleft())
         finally:
-            for _, future in waiting:
+            for _, future in pending:
                 if future is not None:
                     future.cancel()
 
@@ -234,7 +230,7 @@ class InjectionRunner:
                 if self._executor is not None
                 else None
             )
-        except (BrokenExecutor, OSError):  # no process can be started here, or all have been killed
+        except (BrokenExecutor, OSError):  # Workers cannot be started, or were killed.
             self._executor = None
             return None
 

@@ -1,6 +1,6 @@
-"""A configuration that cannot run here is asked of the scheduler: what follows when a machine dies or leaves?
+"""Build a failover table with the scheduler alone, for configurations that cannot be simulated.
 
-No time passes, so nobody knows how long users wait, and nothing runs twice.
+No time passes, so downtimes are unknown and no resource is ever active twice.
 """
 
 from __future__ import annotations
@@ -17,49 +17,53 @@ from hasim.pacemaker.services import WATCHERS
 from hasim.session.scenarios.options import list_remote_nodes
 
 
-def build_static_table(taken: ImportedConfig) -> tuple[FailoverRow, ...]:
-    """The failover table of the loss and of the orderly leaving of each node, as the scheduler decides them.
+def build_static_table(config: ImportedConfig) -> tuple[FailoverRow, ...]:
+    """Predict the failure and the shutdown of each node, and the loss of each site.
 
-    A guest node is back with the resource that runs it, after a time that nobody knows here, so nothing is said of it.
+    Guest nodes are omitted, because they return with their resource after an unknown time.
     """
-    services = map_service_primitives(taken)
+    services = map_service_primitives(config)
     rows = []
-    members = [one.get("uname") or "" for one in taken.cib.nodes.all("node") if one.get("type") != "remote"]
-    for node in (*members, *list_remote_nodes(taken.cib)):
-        for event, found in (
-            (Disturbance("power-off", node), taken.forecast(dead=(node,))),
-            (Disturbance("leaves", node), taken.forecast(down=(node,))),
+    members = [
+        element.get("uname") or "" for element in config.cib.nodes.all("node") if element.get("type") != "remote"
+    ]
+    for node in (*members, *list_remote_nodes(config.cib)):
+        for event, forecast in (
+            (Disturbance("power-off", node), config.forecast(dead=(node,))),
+            (Disturbance("leaves", node), config.forecast(down=(node,))),
         ):
-            rows.append(_build_row(event, services, found))
-    for place, names in find_sites(taken.cib, members).items():
+            rows.append(_build_row(event, services, forecast))
+    for site, names in find_sites(config.cib, members).items():
         rows.append(
-            _build_row(Disturbance("site-off", other=place, site_nodes=names), services, taken.forecast(dead=names))
+            _build_row(Disturbance("site-off", other=site, site_nodes=names), services, config.forecast(dead=names))
         )
     return tuple(rows)
 
 
-def _build_row(event: Disturbance, services: Mapping[str, frozenset[str]], found: SchedulerForecast) -> FailoverRow:
-    outcomes = (_assess_outcome(name, inside, found.before, found.after) for name, inside in services.items())
-    return FailoverRow(event, tuple(each for each in outcomes if each is not None))
+def _build_row(event: Disturbance, services: Mapping[str, frozenset[str]], forecast: SchedulerForecast) -> FailoverRow:
+    outcomes = (_assess_outcome(name, members, forecast.before, forecast.after) for name, members in services.items())
+    return FailoverRow(event, tuple(outcome for outcome in outcomes if outcome is not None))
 
 
-def map_service_primitives(taken: ImportedConfig) -> Mapping[str, frozenset[str]]:
-    """Each service with its primitives."""
-    served = {one.id for one in list_primitives(taken.cib)
-              if one.get("class") != "stonith" and one.get("type") not in WATCHERS}  # fmt: skip
-    found = {}
-    for element in taken.cib.resources.children:
-        inside = frozenset(one.id for one in element.walk() if one.tag == "primitive" and one.id in served)
-        if inside:
-            found[element.id] = inside
-    return found
+def map_service_primitives(config: ImportedConfig) -> Mapping[str, frozenset[str]]:
+    """Map each service to the ids of its primitives."""
+    served = {primitive.id for primitive in list_primitives(config.cib)
+              if primitive.get("class") != "stonith" and primitive.get("type") not in WATCHERS}  # fmt: skip
+    services = {}
+    for element in config.cib.resources.children:
+        members = frozenset(
+            primitive.id for primitive in element.walk() if primitive.tag == "primitive" and primitive.id in served
+        )
+        if members:
+            services[element.id] = members
+    return services
 
 
 def _assess_outcome(
-    name: str, inside: frozenset[str], before: RolesByResource, after: RolesByResource
+    name: str, members: frozenset[str], before: RolesByResource, after: RolesByResource
 ) -> ServiceOutcome | None:
-    """What becomes of a service; None for one that did not run."""
-    ran = {part for part in inside if before.get(part)}
+    """Return the outcome for a service, or None if it was not running."""
+    ran = {part for part in members if before.get(part)}
     if not ran:
         return None
     if any(not after.get(part) for part in ran):

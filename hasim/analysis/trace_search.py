@@ -1,7 +1,6 @@
-"""The shortest ways to an outage: series of ordinary events, tried in the order of their length.
+"""Breadth-first search for the shortest sequences of events that end in an outage.
 
-Nothing is known beforehand about what is dangerous. Every event that is possible in a world is tried on it; worlds that
-are the same are gone on from once; and what ends in an outage is told only if no event of it can be left out.
+Equivalent states are expanded once, and a sequence is reported only if none of its events can be omitted.
 """
 
 from __future__ import annotations
@@ -18,7 +17,17 @@ from hasim.session.inputs import SessionInput
 
 @dataclass(frozen=True, slots=True)
 class FaultTrace:
-    """A way to an outage: what happens, what it does to which services, and the inputs that play it."""
+    """A sequence of events that ends in an outage.
+
+    Attributes
+    ----------
+    events : tuple of Disturbance
+        The events in order.
+    outcomes : tuple of ServiceOutcome
+        The resulting outages.
+    inputs : tuple of tuple of Input
+        For each event, the session inputs that reproduce it.
+    """
 
     events: EventPath = ()
     outcomes: tuple[ServiceOutcome, ...] = ()
@@ -26,13 +35,13 @@ class FaultTrace:
 
     @property
     def path(self) -> EventPath:
-        """The events."""
+        """The events, as a key into the state space."""
         return self.events
 
 
 @dataclass(frozen=True, slots=True)
 class _SearchNode:
-    """A world that was reached, how, and which machines nobody expects to serve in it."""
+    """A visited state, with the steps that led to it."""
 
     steps: tuple[InjectionSummary, ...] = ()
     excluded: frozenset[str] = frozenset()
@@ -40,15 +49,14 @@ class _SearchNode:
 
     @property
     def path(self) -> EventPath:
-        return tuple(each.event for each in self.steps)
+        return tuple(step.event for step in self.steps)
 
 
 @dataclass
 class TraceSearch:
-    """A search that can be stopped at any moment; what it has found until then stays.
+    """An interruptible search that keeps its partial results.
 
-    `length` is that of the series that are tried now, `left` how many worlds have not been gone on from, `tried` how
-    many events have been played.
+    `depth` is the current sequence length, and `unexpanded` the number of states left at that depth.
     """
 
     runner: InjectionRunner
@@ -60,90 +68,95 @@ class TraceSearch:
 
     @property
     def injection_count(self) -> int:
-        """How many events have been played since the search began."""
+        """The number of events injected since the search began."""
         return self.runner.injection_count - self._initial_count if self._initial_count is not None else 0
 
-    def run(self, longest: int, more: Callable[[], bool]) -> Iterator[FaultTrace]:
-        """Try all series up to a length, as long as `more` says so. Gives each way to an outage as it is found."""
-        return (each for each in self.iter_steps(longest, more) if isinstance(each, FaultTrace))
+    def run(self, max_depth: int, should_continue: Callable[[], bool]) -> Iterator[FaultTrace]:
+        """Yield each trace of up to `max_depth` events, while `should_continue` returns True."""
+        return (step for step in self.iter_steps(max_depth, should_continue) if isinstance(step, FaultTrace))
 
-    def iter_steps(self, longest: int, more: Callable[[], bool]) -> Iterator[InjectionSummary | FaultTrace]:
-        """The same, with what each event did, so that whoever asks can do something else in between."""
+    def iter_steps(
+        self, max_depth: int, should_continue: Callable[[], bool]
+    ) -> Iterator[InjectionSummary | FaultTrace]:
+        """Like `run`, but also yield the result of every injection."""
         self._initial_count = self.runner.injection_count
         seen = {(self.runner.state_space.compute_initial_key(), frozenset[str](), frozenset[tuple[str, object]]())}
-        places = [_SearchNode()]
-        for self.depth in range(1, longest + 1):
-            following: list[_SearchNode] = []
-            for place, event, reached in self._expand_level(places, more):
-                if reached is None:
+        frontier = [_SearchNode()]
+        for self.depth in range(1, max_depth + 1):
+            next_frontier: list[_SearchNode] = []
+            for parent, event, summary in self._expand_level(frontier, should_continue):
+                if summary is None:
                     continue
-                yield reached
-                held = event.update_excluded(place.excluded)
-                lost = self.find_outages(reached, held)
-                self._lost_by_path[*place.path, event] = frozenset(each.service for each in lost)
-                new = [each for each in lost if each.service not in place.lost_services]
-                # Data that was torn shows in no world that follows, so what was lost belongs to it.
-                key = reached.state_key, held, frozenset((each.service, each.conflict) for each in lost)
+                yield summary
+                excluded = event.update_excluded(parent.excluded)
+                lost = self.find_outages(summary, excluded)
+                self._lost_by_path[*parent.path, event] = frozenset(item.service for item in lost)
+                new = [item for item in lost if item.service not in parent.lost_services]
+                # A concurrent write leaves no trace in the world, so the key includes the outages.
+                key = summary.state_key, excluded, frozenset((item.service, item.conflict) for item in lost)
                 if key in seen:
                     continue
                 seen.add(key)
-                here = _SearchNode((*place.steps, reached), held, place.lost_services | {each.service for each in lost})
-                new = [each for each in new if self._is_minimal(here.path, each.service)]
+                node = _SearchNode(
+                    (*parent.steps, summary), excluded, parent.lost_services | {item.service for item in lost}
+                )
+                new = [item for item in new if self._is_minimal(node.path, item.service)]
                 if new:
-                    self.traces.append(FaultTrace(here.path, tuple(new), tuple(each.inputs for each in here.steps)))
+                    self.traces.append(FaultTrace(node.path, tuple(new), tuple(item.inputs for item in node.steps)))
                     yield self.traces[-1]
-                if len(here.lost_services) < len(self.runner.state_space.services):
-                    following.append(here)
+                if len(node.lost_services) < len(self.runner.state_space.services):
+                    next_frontier.append(node)
             if self.unexpanded:
                 return
-            places = following
+            frontier = next_frontier
 
     def _expand_level(
-        self, places: Sequence[_SearchNode], more: Callable[[], bool]
+        self, frontier: Sequence[_SearchNode], should_continue: Callable[[], bool]
     ) -> Iterator[tuple[_SearchNode, Disturbance, InjectionSummary | None]]:
-        """Every event that is possible at each place, and what it does; `left` stays above 0 if `more` ends it."""
-        possible = zip(places, self.runner.iter_next_events(places), strict=True)
-        found = self.runner.inject_all((place, event) for place, events in possible for event in events)
-        self.unexpanded, here = len(places), places[0] if places else None
-        while more():
-            one = next(found, None)
-            if one is None:
+        """Inject every applicable event at each node; `unexpanded` stays positive if the search is stopped."""
+        possible = zip(frontier, self.runner.iter_next_events(frontier), strict=True)
+        results = self.runner.inject_all((node, event) for node, events in possible for event in events)
+        self.unexpanded, current = len(frontier), frontier[0] if frontier else None
+        while should_continue():
+            result = next(results, None)
+            if result is None:
                 self.unexpanded = 0
                 return
-            if one[0] is not here:
-                self.unexpanded, here = self.unexpanded - 1, one[0]
-            yield one
+            if result[0] is not current:
+                self.unexpanded, current = self.unexpanded - 1, result[0]
+            yield result
 
     def find_outages(
-        self, reached: InjectionSummary | InjectionResult, held: frozenset[str]
+        self, result: InjectionSummary | InjectionResult, excluded: frozenset[str]
     ) -> tuple[ServiceOutcome, ...]:
-        """What counts as an outage: nobody serves although a machine is left that could, or something is worse.
+        """Return the outcomes that count as outages.
 
-        Where a resource keeps failing at this moment, or what it is just being moved away from, is none that could.
+        A stopped service counts only if some node could still run it. The node on which a resource keeps failing, or
+        from which it is being moved, cannot.
         """
-        event, found = reached.event, []
-        for index, each in enumerate(reached.outcomes):
-            now = held
+        event, outages = result.event, []
+        for index, outcome in enumerate(result.outcomes):
+            unavailable = excluded
             if event.kind == "fails":
-                now |= {event.node}
-            elif event.kind == "move" and event.other == each.service:
-                now |= set(reached.providers_before[index])
-            all_held = ALL_NODES in now or now.issuperset(self.runner.state_space.start.nodes)
-            if each.verdict.is_outage and (each.verdict is not ServiceVerdict.DOWN or not all_held):
-                found.append(each)
-        return tuple(found)
+                unavailable |= {event.node}
+            elif event.kind == "move" and event.other == outcome.service:
+                unavailable |= set(result.providers_before[index])
+            none_left = ALL_NODES in unavailable or unavailable.issuperset(self.runner.state_space.start.nodes)
+            if outcome.verdict.is_outage and (outcome.verdict is not ServiceVerdict.DOWN or not none_left):
+                outages.append(outcome)
+        return tuple(outages)
 
     def _is_minimal(self, path: EventPath, service: str) -> bool:
-        """Whether the service would be there still if any of the events had not happened."""
-        shorter = (each for length in range(1, len(path)) for each in combinations(path, length))
-        return not any(service in self._find_lost_services(each) for each in shorter)
+        """Return whether no proper subsequence of the path loses the service."""
+        shorter = (subsequence for length in range(1, len(path)) for subsequence in combinations(path, length))
+        return not any(service in self._find_lost_services(subsequence) for subsequence in shorter)
 
     def _find_lost_services(self, path: EventPath) -> frozenset[str]:
-        """The services that a series takes down at its end; played only if it was not yet."""
+        """Return the services lost at the end of a path, simulating it if necessary."""
         if path not in self._lost_by_path:
-            reached, held = self.runner.inject(path[:-1], path[-1]), frozenset[str]()
+            summary, excluded = self.runner.inject(path[:-1], path[-1]), frozenset[str]()
             for event in path:
-                held = event.update_excluded(held)
-            lost = self.find_outages(reached, held) if reached is not None else ()
-            self._lost_by_path[path] = frozenset(each.service for each in lost)
+                excluded = event.update_excluded(excluded)
+            lost = self.find_outages(summary, excluded) if summary is not None else ()
+            self._lost_by_path[path] = frozenset(outcome.service for outcome in lost)
         return self._lost_by_path[path]

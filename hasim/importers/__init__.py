@@ -1,10 +1,6 @@
-"""Takes in a user's own configuration: recognises its format, checks it, and makes a simulated cluster of it.
+"""Import existing Pacemaker configurations: CIB XML, crmsh or pcs output, and crm or pcs commands.
 
-============== ============================================================================================
-`parse_config`         makes a `ImportedConfig` of a pasted text or a file's bytes; raises `ConfigImportError` for anything else
-`ImportedConfig`        the configuration; `forecast()` asks the scheduler. To run one, use `Session.from_config`
-`ImportNote`      one difference from the cluster that the configuration comes from, and its consequences
-============== ============================================================================================
+Use `Session.from_config` to run a configuration, and `parse_config` to inspect it or to query only the scheduler.
 """
 
 from hasim.importers.config import ImportedConfig, ImportMode, parse_config

@@ -1,4 +1,4 @@
-"""Answers "why?" for a saved configuration with its status, without simulating any machine."""
+"""Explain the status recorded in a CIB, without simulating machines."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ from hasim.pacemaker.scheduler.unpack.cib import unpack_cluster
 
 
 class CibExplainer:
-    """A CIB to ask questions about; one without a status is assumed to be completely up and settled.
+    """Explain resources and nodes in a CIB. One without a status is assumed to be fully started.
 
-    `zone` is the time zone in which the rules with dates are read.
+    `zone` is the time zone for date rules.
     """
 
     def __init__(self, cib: Cib, lang: str = "en", zone: tzinfo = UTC) -> None:
@@ -30,16 +30,16 @@ class CibExplainer:
         self._lang, self._zone = lang, zone
 
     def why(self, name: str) -> Explanation:
-        """The answer about a resource or a node. Raises KeyError for another name."""
+        """Explain a resource or node. Raise KeyError for an unknown name."""
         if not resolve_primitives(self._cluster, name) and self._cluster.node(name) is not None:
             return explain_node(self.cib, self.now, name, lang=self._lang, witness=self._witness, zone=self._zone)
         return explain_resource(self.cib, self.now, name, lang=self._lang, witness=self._witness, zone=self._zone)
 
     def format_lines(self, name: str = "") -> list[str]:
-        """The whole answer; without a name, the first line about each resource or node with a problem."""
+        """Return the full explanation of `name` or, without one, a line for each resource or node with a problem."""
         if name:
             return self.why(name).format_lines()
         names = find_problem_resources(self.cib, self.now, zone=self._zone)
         names += [node.name for node in self._cluster.nodes if not node.available]
-        found = list(dict.fromkeys(self.why(each).cause for each in names))
-        return found or [translate("answer.all_well", self._lang)]
+        causes = list(dict.fromkeys(self.why(subject).cause for subject in names))
+        return causes or [translate("answer.all_well", self._lang)]

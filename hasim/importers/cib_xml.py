@@ -1,4 +1,4 @@
-"""Prepares a CIB from somewhere else: completes parts of a CIB, and adds missing node names."""
+"""Parse CIB XML, completing fragments and upgrading old fail counts."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ _SECTIONS: Final = ("resources", "nodes", "constraints", "crm_config")
 
 
 def parse_cib(text: str) -> tuple[Cib, bool]:
-    """Parse an XML text; return the CIB, and whether the text was only a part of one. Raises IntakeError."""
+    """Return the CIB and whether the text was only a fragment. Raise ConfigImportError if it is invalid."""
     try:
         root = parse_xml(text)
     except CibError as error:
@@ -28,42 +28,46 @@ def parse_cib(text: str) -> tuple[Cib, bool]:
 
 
 def add_status_nodes(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
-    """Add the nodes of the status section if the nodes section has no members; return the CIB and their names."""
-    if any(one.get("type") not in ("remote", "ping") for one in cib.nodes.all("node")):
+    """Fill an empty nodes section from the status section. Return the CIB and the added names."""
+    if any(element.get("type") not in ("remote", "ping") for element in cib.nodes.all("node")):
         return cib, ()
-    states = [one for one in cib.status.all("node_state") if one.get("uname") and one.get("remote_node") is None]
-    added = [Element("node", {"id": one.id, "uname": one.get("uname") or ""}) for one in states]
+    states = [
+        element
+        for element in cib.status.all("node_state")
+        if element.get("uname") and element.get("remote_node") is None
+    ]
+    added = [Element("node", {"id": element.id, "uname": element.get("uname") or ""}) for element in states]
     nodes = cib.nodes.with_children((*cib.nodes.children, *added))
-    return cib.with_section(nodes) if added else cib, tuple(one.get("uname") or "" for one in added)
+    return cib.with_section(nodes) if added else cib, tuple(element.get("uname") or "" for element in added)
 
 
 def upgrade_failcounts(cib: Cib) -> Cib:
-    """Rename old fail counts to names with the operation, as since feature set 3.0.13: `fail-count-web#start_0`.
+    """Convert fail counts to the per-operation names of feature set 3.0.13, such as ``fail-count-web#start_0``.
 
-    In an older CIB only the last failure in the history tells the operation; without one, a monitor is assumed.
+    The operation is taken from the last recorded failure, and defaults to a monitor.
     """
     if not has_legacy_failures(cib):
         return cib
     status = cib.status
     for state in status.all("node_state"):
-        failures = {one.id: one for one in state.walk() if one.tag == "lrm_rsc_op"}
+        failures = {entry.id: entry for entry in state.walk() if entry.tag == "lrm_rsc_op"}
 
-        def renamed(element: Element, failures: dict[str, Element] = failures) -> Element:
+        def rename(element: Element, failures: dict[str, Element] = failures) -> Element:
             name = element.get("name") or ""
-            prefix = next((each for each in (PREFIX, LAST_PREFIX) if name.startswith(each)), "")
+            prefix = next((candidate for candidate in (PREFIX, LAST_PREFIX) if name.startswith(candidate)), "")
             if element.tag != "nvpair" or not prefix:
-                return element.with_children(renamed(child) for child in element.children)
+                return element.with_children(rename(child) for child in element.children)
             last = failures.get(f"{name.removeprefix(prefix)}_last_failure_0")
             task, interval = (last.get("operation"), last.get("interval")) if last is not None else ("monitor", "0")
             return element.with_attributes({"name": f"{name}#{task}_{interval or 0}"})
 
-        status = status.with_children(renamed(one) if one is state else one for one in status.children)
+        status = status.with_children(rename(entry) if entry is state else entry for entry in status.children)
     return cib.with_section(status)
 
 
 def infer_dialect(cib: Cib) -> Dialect:
-    """The generation of software that a CIB was used with, by its dc-version, else its feature set, else 2.1."""
-    version = next((one.get("value") or "" for one in _list_properties(cib) if one.get("name") == "dc-version"), "")
+    """Infer the Pacemaker version from dc-version or the feature set, defaulting to 2.1."""
+    version = next((pair.get("value") or "" for pair in _list_properties(cib) if pair.get("name") == "dc-version"), "")
     named = {"1": Dialect.V1_1, "2": Dialect.V2_1, "3": Dialect.V3_0}.get(version[:1])
     if named is not None or not cib.feature_set:
         return named or Dialect.V2_1

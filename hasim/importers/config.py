@@ -1,4 +1,4 @@
-"""Takes in a user's own configuration, to run it in a session or only to examine it with the scheduler."""
+"""Parse and validate a configuration in any supported format."""
 
 from __future__ import annotations
 
@@ -39,17 +39,17 @@ from hasim.tools.crmsh.formatter.configuration import format_configuration
 from hasim.tools.crmsh.schema import CibSchema
 
 MAX_LIVE_SIZE: Final = 2_400
-"""The maximum number of primitives times nodes; larger clusters would respond too slowly."""
+"""Limit on primitives times nodes; larger clusters are too slow to simulate."""
 MAX_PRIMITIVES: Final = 4_000
 
 MAX_QUOTED_LENGTH: Final = 160
-"""How much of a line that was left out is told."""
+"""Characters of a skipped line that are quoted in a note."""
 
 _COMMENT_START: Final = re.compile(r"(?m)<!--|^\s*#")
 
 
 class ImportMode(StrEnum):
-    """Whether a configuration can run on simulated machines (live), or only be examined with the scheduler (static)."""
+    """Whether a configuration can be simulated (`LIVE`) or only evaluated by the scheduler (`STATIC`)."""
 
     LIVE = "live"
     STATIC = "static"
@@ -57,9 +57,28 @@ class ImportMode(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class ImportedConfig:
-    """A configuration that was taken in, and its differences from the cluster that it comes from.
+    """A validated configuration, as returned by `parse_config`.
 
-    `cib` has no passwords.
+    Attributes
+    ----------
+    format : {"cib", "crm", "script", "pcs"}
+        The detected input format: XML, crm statements, pcs commands or ``pcs config`` output.
+    mode : ImportMode
+        Whether `create_session` can run it.
+    cib : hasim.cib.Cib
+        The configuration and status, with passwords masked.
+    dialect : hasim.cib.Dialect
+        The inferred Pacemaker version.
+    notes : tuple of ImportNote
+        What was guessed, skipped or replaced.
+    sanitized : hasim.cib.Cib or None
+        The configuration without secrets, comments and surrounding text; None if the input had none of these.
+
+    Examples
+    --------
+    >>> config = parse_config("primitive app Dummy")
+    >>> config.resource_count, config.mode is ImportMode.LIVE
+    (1, True)
     """
 
     format: ConfigFormat
@@ -81,16 +100,35 @@ class ImportedConfig:
         return len(list_primitives(self.cib))
 
     def create_session(self, lang: str = "en") -> Session:
-        """Run the configuration in a new session, which continues from the status if there is one.
+        """Run the configuration in a new session, resuming from its status if it has one.
 
-        Raises IntakeError if the configuration cannot run on simulated machines.
+        Parameters
+        ----------
+        lang : str, default "en"
+            Language of explanations and errors.
+
+        Returns
+        -------
+        Session
+            A session with an empty history.
+
+        Raises
+        ------
+        ConfigImportError
+            If `mode` is not `ImportMode.LIVE`.
         """
         if self.mode is not ImportMode.LIVE:
             raise ConfigImportError("static")
         return Session("own", cib=self.cib.text(), dialect=str(self.dialect), lang=lang)
 
     def dump_sanitized(self) -> str | None:
-        """The part of the given text that may be stored, without secrets and comments; None if that is all of it."""
+        """Return text that is safe to store in place of the input.
+
+        Returns
+        -------
+        str or None
+            `sanitized` as crm statements if the input was, else as XML. None if the input itself is safe.
+        """
         if self.sanitized is None:
             return None
         if self.format is not ConfigFormat.CRM:
@@ -103,45 +141,116 @@ class ImportedConfig:
         )
 
     def list_warnings(self, lang: str = "en", *, runs: bool = True) -> list[str]:
-        """In short, what of the given text is missing, and, if the cluster `runs`, for which agents stand-ins act."""
+        """Summarize the notes without which an analysis could mislead.
+
+        Parameters
+        ----------
+        lang : str, default "en"
+            Language of the text.
+        runs : bool, default True
+            Also name the agents that stubs replace in a simulation.
+
+        Returns
+        -------
+        list of str
+            Lines of text.
+        """
         return format_warnings(self.notes, lang, runs=runs)
 
     def create_explainer(self, lang: str = "en", zone: tzinfo = UTC) -> CibExplainer:
-        """The configuration with its recorded status, to ask why the real cluster was in this state."""
+        """Create an object that explains the recorded status without simulating machines.
+
+        Parameters
+        ----------
+        lang : str, default "en"
+            Language of the explanations.
+        zone : datetime.tzinfo, default UTC
+            Time zone for date rules.
+
+        Returns
+        -------
+        CibExplainer
+            Its ``why(name)`` explains a resource or node.
+        """
         return CibExplainer(self.cib, lang, zone)
 
     def forecast(self, *, dead: tuple[str, ...] = (), down: tuple[str, ...] = ()) -> SchedulerForecast:
-        """Predict what the scheduler would do; see :func:`hasim.importers.scheduler_forecast.forecast_transition`."""
+        """Predict the scheduler's next transition, assuming that all actions succeed.
+
+        Parameters
+        ----------
+        dead : tuple of str, optional
+            Nodes that fail and must be fenced.
+        down : tuple of str, optional
+            Nodes that shut down cleanly.
+
+        Returns
+        -------
+        SchedulerForecast
+            The placement before and after, and the actions.
+
+        Raises
+        ------
+        hasim.cib.Unsupported
+            If the configuration uses a feature that the scheduler does not model.
+
+        Examples
+        --------
+        >>> from hasim import Session
+        >>> config = parse_config(Session("tutorial").cib().text())
+        >>> config.forecast(down=("node1",)).after["httpd"]
+        {'node2': 'Started'}
+        """
         return forecast_transition(self.cib, dead=dead, down=down)
 
 
 def parse_config(data: str | bytes, nodes: tuple[str, ...] = ()) -> ImportedConfig:
-    """Take in a CIB, the output of ``cibadmin -Q``, ``crm configure show`` or ``pcs config``, or crm or pcs commands.
+    """Parse a cluster configuration, detecting its format.
 
-    `nodes` are the cluster nodes, which are otherwise read from the text or guessed.
+    Parameters
+    ----------
+    data : str or bytes
+        The content, not a file name: CIB XML, the output of ``crm configure show`` or ``pcs config``, or crm or pcs
+        commands. Bytes may be compressed with gzip or bzip2.
+    nodes : tuple of str, optional
+        All cluster nodes. By default, those that `data` defines or mentions, or node1 and node2.
 
-    Raises IntakeError if the text is something else or invalid, and Unsupported (with the feature and the element) if
-    not even the scheduler supports the configuration.
+    Returns
+    -------
+    ImportedConfig
+        The configuration with passwords masked, and notes on what was guessed or skipped.
+
+    Raises
+    ------
+    ConfigImportError
+        If the format is not recognized or the configuration is invalid.
+    hasim.cib.Unsupported
+        If it uses a feature that the scheduler does not model.
+
+    Examples
+    --------
+    >>> parse_config("primitive db ocf:pacemaker:Dummy").nodes
+    ('node1', 'node2')
     """
-    given = detect_format(data)
+    detected = detect_format(data)
     notes: list[ImportNote] = []
-    if given.format is ConfigFormat.CRM:
-        cib, guessed = crmsh.parse_statements(given.text)
-        if given.dropped:
-            notes.append(_note_skipped_lines("dropped", "line", given.dropped))
-    elif given.format is ConfigFormat.SCRIPT:
-        (cib, failed), guessed = pcs_commands.run_script(given.text, nodes), ()
+    if detected.format is ConfigFormat.CRM:
+        cib, guessed = crmsh.parse_statements(detected.text)
+        if detected.dropped:
+            notes.append(_note_skipped_lines("dropped", "line", detected.dropped))
+    elif detected.format is ConfigFormat.SCRIPT:
+        (cib, failed), guessed = pcs_commands.run_script(detected.text, nodes), ()
         if failed:
             notes.append(_note_skipped_lines("failed", "command", failed))
-    elif given.format is ConfigFormat.PCS:
-        cib, strange = pcs_config.parse_pcs_config(given.text)
+    elif detected.format is ConfigFormat.PCS:
+        cib, unparsed = pcs_config.parse_pcs_config(detected.text)
         notes.append(ImportNote("shown" if cib.crm_config.children else "part", "pcs config"))
-        if strange:
-            notes.append(_note_skipped_lines("dropped", "line", strange))
+        if unparsed:
+            notes.append(_note_skipped_lines("dropped", "line", unparsed))
         cib, guessed = crmsh.add_guessed_nodes(cib)
     else:
-        cib, part = cib_xml.parse_cib(given.text)
-        if part:
+        cib, is_fragment = cib_xml.parse_cib(detected.text)
+        if is_fragment:
             notes.append(ImportNote("part", cib.root.tag))
         cib, from_status = cib_xml.add_status_nodes(cib)
         if from_status:
@@ -152,67 +261,69 @@ def parse_config(data: str | bytes, nodes: tuple[str, ...] = ()) -> ImportedConf
         cib = _complete_nodes(cib.with_section(cib.nodes.with_children(())) if guessed else cib, nodes)
     elif guessed:
         notes.append(ImportNote("nodes.guessed", "node", guessed))
-    bare = given.format not in (ConfigFormat.SCRIPT, ConfigFormat.PCS)  # a script may contain passwords of users
-    bare = bare and given.text.strip() == decode_text(data).strip() and _COMMENT_START.search(given.text) is None
-    return _validate_config(given.format, cib, notes, bare)
+    bare = detected.format not in (ConfigFormat.SCRIPT, ConfigFormat.PCS)  # a script may contain passwords of users
+    bare = bare and detected.text.strip() == decode_text(data).strip() and _COMMENT_START.search(detected.text) is None
+    return _validate_config(detected.format, cib, notes, bare)
 
 
 def _complete_nodes(cib: Cib, nodes: tuple[str, ...]) -> Cib:
-    """Add the nodes that a CIB lacks. Raises IntakeError if it defines others."""
-    defined = [one.get("uname") or "" for one in cib.nodes.all("node") if one.get("type") not in NON_MEMBER_TYPES]
+    """Add the missing nodes to a CIB. Raise ConfigImportError if it defines others."""
+    defined = [node.get("uname") or "" for node in cib.nodes.all("node") if node.get("type") not in NON_MEMBER_TYPES]
     if missing := [name for name in defined if name not in nodes]:
         raise ConfigImportError("nodes", names=", ".join(missing))
     return crmsh.add_nodes(cib, tuple(name for name in nodes if name not in defined))
 
 
 def _note_skipped_lines(key: str, tag: str, lines: tuple[str, ...]) -> ImportNote:
-    """The finding about lines of a text that are not part of the configuration."""
+    """Create the note for input lines that were skipped."""
     return ImportNote(key, tag, tuple(mask_text(line)[:MAX_QUOTED_LENGTH] for line in lines), {"count": len(lines)})
 
 
-def _validate_config(kind: ConfigFormat, cib: Cib, notes: list[ImportNote], bare: bool) -> ImportedConfig:
-    """Check a configuration and find its differences; `bare` says that the text had nothing else, not even comments."""
-    wrong = next(find_invalid_ids(cib.configuration), None)
-    if wrong is not None:
-        raise ConfigImportError("id", tag=wrong.tag, id=repr(wrong.id))
-    given, (cib, secrets) = cib, mask_cib(cib)
+def _validate_config(config_format: ConfigFormat, cib: Cib, notes: list[ImportNote], bare: bool) -> ImportedConfig:
+    """Validate a CIB, mask its secrets and collect notes; `bare` means that the input had no comments or other text."""
+    invalid = next(find_invalid_ids(cib.configuration), None)
+    if invalid is not None:
+        raise ConfigImportError("id", tag=invalid.tag, id=repr(invalid.id))
+    original, (cib, secrets) = cib, mask_cib(cib)
     if secrets:
         notes.append(ImportNote("secrets", "nvpair", secrets, {"count": len(secrets)}))
-        cib = recompute_digests(given, cib) if cib.status.children else cib
-    comments = sum(1 for one in given.root.walk() if one.tag == COMMENT)
+        cib = recompute_digests(original, cib) if cib.status.children else cib
+    comments = sum(1 for element in original.root.walk() if element.tag == COMMENT)
     if comments:
         notes.append(ImportNote("comments", fields={"count": comments}))
-    cleaned = None if bare and not secrets else cib
+    sanitized = None if bare and not secrets else cib
     dialect = cib_xml.infer_dialect(cib)
     notes.append(ImportNote("dialect", "cib", fields={"dialect": dialect}))
     static = [*iter_static_notes(cib), *_check_limits(cib)]
     mode = ImportMode.STATIC if static else ImportMode.LIVE
     if static:
-        findings = [*static, *iter_status_notes(cib, live=False)]
+        mode_notes = [*static, *iter_status_notes(cib, live=False)]
         cib = _ensure_schedulable(cib)
     else:
-        findings = list(iter_live_notes(cib))
-    return ImportedConfig(kind, mode, cib, dialect, (*findings, *iter_common_notes(cib), *notes), cleaned)
+        mode_notes = list(iter_live_notes(cib))
+    return ImportedConfig(config_format, mode, cib, dialect, (*mode_notes, *iter_common_notes(cib), *notes), sanitized)
 
 
 def _check_limits(cib: Cib) -> list[ImportNote]:
-    """The findings about size and node names that prevent simulated machines; IntakeError for a huge CIB."""
-    names = [one.get("uname") or "" for one in cib.nodes.all("node") if one.get("type") not in ("remote", "ping")]
+    """Return notes on sizes and node names that prevent simulation. Raise ConfigImportError for a huge CIB."""
+    names = [node.get("uname") or "" for node in cib.nodes.all("node") if node.get("type") not in ("remote", "ping")]
     count = len(list_primitives(cib))
     if count > MAX_PRIMITIVES:
         raise ConfigImportError("primitives", count=count, most=MAX_PRIMITIVES)
-    strange = tuple(name for name in names if not is_host_name(name))
-    found = [ImportNote("static.names", "node", strange)] if strange else []
+    invalid = tuple(name for name in names if not is_host_name(name))
+    notes = [ImportNote("static.names", "node", invalid)] if invalid else []
     if len(set(names)) != len(names):
-        found.append(ImportNote("static.twice", "node", tuple(sorted({n for n in names if names.count(n) > 1}))))
+        notes.append(
+            ImportNote("static.twice", "node", tuple(sorted({name for name in names if names.count(name) > 1})))
+        )
     if len(names) > MAX_NODES or count * len(names) > MAX_LIVE_SIZE:
         fields = {"nodes": len(names), "resources": count, "most": MAX_NODES, "product": MAX_LIVE_SIZE}
-        found.append(ImportNote("static.large", "node", (), fields))
-    return found
+        notes.append(ImportNote("static.large", "node", (), fields))
+    return notes
 
 
 def _ensure_schedulable(cib: Cib) -> Cib:
-    """Return the CIB with a status, after a test that the scheduler can make a decision for it."""
+    """Return the CIB with a status, after checking that the scheduler accepts it."""
     try:
         cib = cib if has_status(cib) else simulate_startup(cib)
         forecast_transition(cib)

@@ -1,4 +1,4 @@
-"""Converts crm configure statements to a CIB; nodes are added if only constraints name them."""
+"""Convert ``crm configure`` statements to a CIB."""
 
 from __future__ import annotations
 
@@ -15,33 +15,32 @@ from hasim.tools.crmsh.load import load_statements
 from hasim.tools.crmsh.message import Severity
 
 BUILTIN_ATTRIBUTE: Final = re.compile(r"#[\w.-]+")
-"""The name of a node attribute that Pacemaker itself evaluates."""
+"""The name of a node attribute that Pacemaker evaluates itself."""
 DEFAULT_NODES: Final = ("node1", "node2")
 MAX_ERRORS: Final = 3
 UNKNOWN_AGENT_MESSAGE: Final = "got no meta-data, does this RA exist?"
-"""crm's message about an agent that is not installed; it is ignored, because a stand-in replaces the agent."""
+"""crm's error for an agent that is not installed; ignored, because a stub replaces the agent."""
 
 
 def parse_statements(text: str) -> tuple[Cib, tuple[str, ...]]:
-    """Return the CIB that the statements describe, and the nodes that had to be guessed (none if they are given).
-
-    Raises IntakeError with the first errors and their line numbers.
-    """
+    """Return the CIB and the names of any guessed nodes. Raise ConfigImportError with the first errors."""
     draft = DraftCib(Cib.empty())
     loaded = load_statements(draft, text)
     errors = [
-        each
-        for each in draft.messages
-        if each.level is Severity.ERROR and not each.text.endswith(UNKNOWN_AGENT_MESSAGE)
+        message
+        for message in draft.messages
+        if message.level is Severity.ERROR and not message.text.endswith(UNKNOWN_AGENT_MESSAGE)
     ]
     if errors or not loaded:
-        said = "; ".join(f"{each.line}: {each.text}" if each.line else each.text for each in errors[:MAX_ERRORS])
-        raise ConfigImportError("crm", error=mask_text(said) or "?")
+        details = "; ".join(
+            f"{message.line}: {message.text}" if message.line else message.text for message in errors[:MAX_ERRORS]
+        )
+        raise ConfigImportError("crm", error=mask_text(details) or "?")
     return add_guessed_nodes(_fix_nvpair_ids(draft.cib))
 
 
 def add_guessed_nodes(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
-    """A CIB without nodes with those that it mentions, and these nodes."""
+    """Add the mentioned or default nodes to a CIB that has none. Return the CIB and the added names."""
     if cib.nodes.all("node"):
         return cib, ()
     names = find_mentioned_nodes(cib) or DEFAULT_NODES
@@ -49,9 +48,9 @@ def add_guessed_nodes(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
 
 
 def _fix_nvpair_ids(cib: Cib) -> Cib:
-    """Give name-value pairs valid ids: crm makes these from the names, which may be such as `#health-disk`."""
-    pairs = [each for each in cib.configuration.walk() if each.tag == "nvpair" and not is_id(each.id)]
-    for pair in (each for each in pairs if BUILTIN_ATTRIBUTE.fullmatch(each.get("name") or "")):
+    """Repair the ids that crm derives from names such as ``#health-disk``."""
+    pairs = [element for element in cib.configuration.walk() if element.tag == "nvpair" and not is_id(element.id)]
+    for pair in (element for element in pairs if BUILTIN_ATTRIBUTE.fullmatch(element.get("name") or "")):
         cib = cib.edit(pair, pair.with_attributes({"id": sanitize_id(pair.id)}))
     return cib
 
@@ -67,13 +66,13 @@ def add_nodes(cib: Cib, names: tuple[str, ...]) -> Cib:
 
 
 def find_mentioned_nodes(cib: Cib) -> tuple[str, ...]:
-    """The nodes that constraints and fence devices name, in that order."""
-    found: list[str] = []
+    """Return the nodes named by constraints and fence devices, in document order."""
+    names: list[str] = []
     for element in cib.configuration.walk():
         if element.tag == "rsc_location" and element.get("node"):
-            found.append(element.get("node") or "")
+            names.append(element.get("node") or "")
         elif element.tag == "expression" and element.get("attribute") == "#uname":
-            found.append(element.get("value") or "")
+            names.append(element.get("value") or "")
         elif element.tag == "nvpair" and element.get("name") == "pcmk_host_list":
-            found += re.split(r"[\s,;]+", (element.get("value") or "").strip())
-    return tuple(dict.fromkeys(name for name in found if name))
+            names += re.split(r"[\s,;]+", (element.get("value") or "").strip())
+    return tuple(dict.fromkeys(name for name in names if name))

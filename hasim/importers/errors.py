@@ -1,4 +1,4 @@
-"""The error for texts that cannot be taken in."""
+"""The exception raised by the importers."""
 
 from __future__ import annotations
 
@@ -6,12 +6,22 @@ from hasim.i18n import translate
 
 
 class ConfigImportError(ValueError):
-    """Raised for a text that is not a valid configuration; the message says what it is, or what is wrong with it."""
+    """Raised for input that is not a valid configuration.
+
+    Examples
+    --------
+    >>> from hasim.importers import parse_config
+    >>> try:
+    ...     parse_config("")
+    ... except ConfigImportError as error:
+    ...     print(error.key)
+    own.error.empty
+    """
 
     def __init__(self, key: str, **fields: object) -> None:
         self.key, self.fields = f"own.error.{key}", fields
         super().__init__(self.describe("en"))
 
     def describe(self, lang: str) -> str:
-        """The message in this language."""
+        """Return the message in the language `lang`."""
         return translate(self.key, lang, **self.fields)

@@ -1,4 +1,4 @@
-"""Recognises the format of a text: a CIB, output of pcs, commands, or something else, which is refused by name."""
+"""Decode the input and detect its configuration format."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ from hasim.importers.pcs_config import RESOURCE_LINE
 from hasim.session.share_link import is_link
 
 MAX_BYTES: Final = 8 * 1024 * 1024
-"""More than ten times the size of a CIB with hundreds of resources on dozens of nodes, including its status."""
+"""More than ten times the size of a CIB with hundreds of resources on dozens of nodes."""
 
 
 class ConfigFormat(StrEnum):
-    """The formats that can be taken in."""
+    """The supported input formats."""
 
     CIB = "cib"
     CRM = "crm"
@@ -30,7 +30,7 @@ class ConfigFormat(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class DetectedConfig:
-    """The text of a configuration without what stood around it; ``dropped`` are lines that were left out."""
+    """A configuration without its surrounding text, and the lines that were `dropped`."""
 
     format: ConfigFormat
     text: str
@@ -52,7 +52,7 @@ _DOCTYPE: Final = re.compile(r"<!(DOCTYPE|ENTITY)", re.IGNORECASE)
 
 
 def decode_text(data: str | bytes) -> str:
-    """Decode a text and convert its line ends to those of Linux. Raises IntakeError."""
+    """Decode the input and normalize its line endings. Raise ConfigImportError if it is empty, binary or too large."""
     if isinstance(data, bytes):
         data = _decompress(data)
     if len(data) > MAX_BYTES:
@@ -67,7 +67,7 @@ def decode_text(data: str | bytes) -> str:
 
 
 def _decompress(data: bytes) -> bytes:
-    """Decompress a file if necessary. Raises IntakeError if it is too large or cannot be decompressed."""
+    """Decompress the data if necessary. Raise ConfigImportError if it is too large or corrupt."""
     try:
         return decompress(data, MAX_BYTES)
     except DecompressionLimitError:
@@ -89,7 +89,7 @@ def _decode_bytes(data: bytes) -> str:
 
 
 def detect_format(data: str | bytes) -> DetectedConfig:
-    """Recognise a text's format and extract the configuration. Raises IntakeError, which names any other format."""
+    """Detect the format and extract the configuration. Raise ConfigImportError, naming the format if it is known."""
     text = decode_text(data)
     if text.lstrip().startswith("%PDF"):
         raise ConfigImportError("pdf")
@@ -104,9 +104,9 @@ def detect_format(data: str | bytes) -> DetectedConfig:
     script = extract_script(text)
     if script is not None:
         return DetectedConfig(ConfigFormat.SCRIPT, script)
-    found = extract_statements(text)
-    if found.lines:
-        return DetectedConfig(ConfigFormat.CRM, "\n".join(found.lines) + "\n", found.dropped)
+    statements = extract_statements(text)
+    if statements.lines:
+        return DetectedConfig(ConfigFormat.CRM, "\n".join(statements.lines) + "\n", statements.dropped)
     raise ConfigImportError(_name_unsupported_format(text) or "unknown")
 
 
@@ -126,7 +126,7 @@ def _has_matching_line(pattern: str, text: str) -> bool:
 
 
 def _extract_xml(text: str) -> str | None:
-    """The XML document in a text, without prompts and the like around it; None if there is none."""
+    """Return the XML document in a text without surrounding prompts, or None."""
     begin = _XML.search(text)
     if begin is None or re.match(r"\s*(<!doctype\s+html|<html[\s>])", text, re.I):
         return None

@@ -1,4 +1,4 @@
-"""Indented text as a tree of lines, and the name-value pairs and remarks in brackets that such lines consist of."""
+"""Parse indented text, name-value pairs and parenthesized annotations, as printed by pcs."""
 
 from __future__ import annotations
 
@@ -11,59 +11,59 @@ _PAIR: Final = re.compile(r"""(?<!\S)([^\s=()]+)=("(?:\\.|[^"\\])*"(?!\S)|'[^']*
 _ANNOTATION: Final = re.compile(r"\(([\w-]+)(?:[:=]\s*([^()]*))?\)")
 _ID: Final = re.compile(r"(?:^|\s+)\((?:id:\s*)?([^\s()]+)\)$")
 _SHOWN_ID: Final = re.compile(r"\s+\(id:\s*[^\s()]+\)$")
-"""What `pcs config --full` writes after a pair."""
+"""The id that ``pcs config --full`` appends to a pair."""
 _CONTINUATION_INDENT: Final = 4
-"""By how much pcs indents the rest of a line that was too long for the terminal; what stands below a line has less."""
+"""Extra indentation of a wrapped line; child lines are indented less."""
 
 
 @dataclass(slots=True)
 class IndentedLine:
-    """A line, and the lines below it that are indented more."""
+    """A line and the lines nested under it."""
 
     text: str
     children: list[IndentedLine] = field(default_factory=list)
 
     @property
     def label(self) -> str:
-        """What the line says it is about, which ends with the first colon: `Clone` of `Clone: web-clone`."""
+        """The text before the first colon."""
         return self.text.partition(":")[0]
 
     @property
     def value(self) -> str:
-        """What stands after the first colon."""
+        """The text after the first colon."""
         return self.text.partition(":")[2].strip()
 
     @property
     def full_text(self) -> str:
-        """The line with all lines below it as one text."""
-        return " ".join([self.text, *(each.full_text for each in self.children)])
+        """The line and all its descendants, joined by spaces."""
+        return " ".join([self.text, *(child.full_text for child in self.children)])
 
     def collect_pairs(self) -> dict[str, str]:
-        """The pairs after the colon, and those on the lines below that have no colon in front."""
-        found = parse_pairs(self.value)
-        for each in self.children:
-            if re.match(r"[^\s:]+=", each.text):
-                found |= parse_pairs(_SHOWN_ID.sub("", each.full_text))
-        return found
+        """Return the name-value pairs in this line and in its unlabelled children."""
+        pairs = parse_pairs(self.value)
+        for child in self.children:
+            if re.match(r"[^\s:]+=", child.text):
+                pairs |= parse_pairs(_SHOWN_ID.sub("", child.full_text))
+        return pairs
 
 
 def parse_outline(text: str) -> list[IndentedLine]:
-    """The lines of a text that are indented least, with the others below them."""
-    top = IndentedLine("")
-    above: list[tuple[int, IndentedLine]] = [(-1, top)]
-    for written in text.expandtabs().split("\n"):
-        if not written.strip():
+    """Parse indented text into a forest of lines."""
+    root = IndentedLine("")
+    ancestors: list[tuple[int, IndentedLine]] = [(-1, root)]
+    for raw in text.expandtabs().split("\n"):
+        if not raw.strip():
             continue
-        indent, line = len(written) - len(written.lstrip()), IndentedLine(written.strip())
-        while above[-1][0] >= indent:
-            above.pop()
-        over, last = above[-1]
-        if indent == over + _CONTINUATION_INDENT and last is not top:
-            last.text += line.text if last.text.endswith("-") else f" {line.text}"
+        indent, line = len(raw) - len(raw.lstrip()), IndentedLine(raw.strip())
+        while ancestors[-1][0] >= indent:
+            ancestors.pop()
+        parent_indent, parent = ancestors[-1]
+        if indent == parent_indent + _CONTINUATION_INDENT and parent is not root:
+            parent.text += line.text if parent.text.endswith("-") else f" {line.text}"
             continue
-        last.children.append(line)
-        above.append((indent, line))
-    return top.children
+        parent.children.append(line)
+        ancestors.append((indent, line))
+    return root.children
 
 
 def parse_pairs(text: str) -> dict[str, str]:
@@ -82,13 +82,13 @@ def _iter_pairs(text: str) -> Iterator[tuple[str, str]]:
 
 
 def split_id(text: str) -> tuple[str, str]:
-    """A text without the id in brackets at its end, and that id; "" for none."""
-    found = _ID.search(text)
-    return (text[: found.start()], found[1]) if found is not None else (text, "")
+    """Split off a trailing parenthesized id, which is "" if there is none."""
+    match = _ID.search(text)
+    return (text[: match.start()], match[1]) if match is not None else (text, "")
 
 
 def split_annotations(text: str) -> tuple[str, Mapping[str, str]]:
-    """A text without its remarks in brackets, and these by name, such as `(score:5)` and `(id: x)`."""
+    """Split off annotations such as ``(score:5)`` and ``(id: x)``, and return them by name."""
     return " ".join(_ANNOTATION.sub(" ", text).split()), {
         name: value.strip() for name, value in _ANNOTATION.findall(text)
     }

@@ -1,4 +1,4 @@
-"""The import behind `Session.from_config`."""
+"""Load a configuration from text or a path for `Session.from_config`."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ def import_config(source: str | bytes | PathLike[str], nodes: Sequence[str] | No
     check_name("language", lang, LANGUAGES, "en")
     data = source if isinstance(source, str | bytes) else read_bytes(fspath(source))
     try:
-        taken = parse_config(data, () if nodes is None else validate_nodes(nodes))
-        if taken.mode is not ImportMode.LIVE:
+        config = parse_config(data, () if nodes is None else validate_nodes(nodes))
+        if config.mode is not ImportMode.LIVE:
             raise ConfigImportError("static")
     except ConfigImportError as error:
         error.args = (error.describe(lang),)
         raise
-    if skipped := [finding for finding in taken.notes if finding.key in ("failed", "dropped")]:
+    if skipped := [note for note in config.notes if note.key in ("failed", "dropped")]:
         warnings.warn("\n".join(format_warnings(skipped, lang, runs=False)), stacklevel=3)
-    return taken
+    return config

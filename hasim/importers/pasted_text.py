@@ -1,4 +1,4 @@
-"""Extracts crm configure statements from a pasted text, without prompts and the commands around them."""
+"""Extract ``crm configure`` statements from pasted text with prompts, shell commands or mail quoting."""
 
 from __future__ import annotations
 
@@ -20,19 +20,19 @@ PROMPT: Final = re.compile(
     re.VERBOSE,
 )
 SUDO: Final = r"sudo[ \t]+(?:(?:-[A-Za-z]*[CDRTUghprtu]|--(?:user|group|host))[ \t]+[^\s-]\S*[ \t]+|-\S+[ \t]+)*"
-"""`sudo` before a command, with its options; some of them take a word."""
+"""``sudo`` and its options, some of which take an argument."""
 _CRM: Final = rf"({SUDO})?(/usr/sbin/)?crm(\s+-\S+)*\s+(configure|cfg|conf)"
 _COMMAND: Final = re.compile(rf"^{_CRM}\s+", re.ASCII)
 _WRAPPER: Final = re.compile(
     rf"{_CRM}?\s*(load\s+\w+\s+-\s*)?(<<-?\s*\S+)?|EOF|END|commit|verify|up|end|exit|quit|bye|[\"']"
 )
-"""Text around statements that are passed to crm by a shell, or typed into it."""
+"""Shell or crm syntax that surrounds statements."""
 _LOG_LINE: Final = re.compile(r"^(INFO|WARNING|ERROR|DEBUG):")
 
 
 @dataclass(frozen=True, slots=True)
 class ExtractedStatements:
-    """The lines of the statements, and the lines that were left out."""
+    """The statement lines, and the lines that were dropped."""
 
     lines: tuple[str, ...]
     dropped: tuple[str, ...] = ()
@@ -46,12 +46,12 @@ def extract_statements(text: str) -> ExtractedStatements:
     """
     kept: list[str] = []
     dropped: list[str] = []
-    goes_on, quote = False, ""
+    continued, quote = False, ""
     for line in text.split("\n"):
         plain = line.rstrip()
         if quote and plain.endswith(quote):  # crm configure "primitive ..."
             plain, quote = plain[:-1], ""
-        if goes_on:
+        if continued:
             plain = re.sub(r"^\s*>\s", "    ", plain)
             kept.append(plain)
         else:
@@ -61,10 +61,10 @@ def extract_statements(text: str) -> ExtractedStatements:
             elif plain.strip() and not _WRAPPER.fullmatch(PROMPT.sub("", plain, count=1).strip()):
                 dropped.append(plain.strip())
             plain = statement or ""
-        goes_on = plain.endswith("\\")
-    begun = sum(1 for line in kept if _get_first_word(line) in KEYWORDS)
-    strange = sum(1 for line in dropped if not PROMPT.match(line) and not _LOG_LINE.match(line))
-    if not begun or strange > begun:  # a sentence of a mail may also begin with "order"
+        continued = plain.endswith("\\")
+    statement_count = sum(1 for line in kept if _get_first_word(line) in KEYWORDS)
+    unknown_count = sum(1 for line in dropped if not PROMPT.match(line) and not _LOG_LINE.match(line))
+    if not statement_count or unknown_count > statement_count:  # Prose can also start with a keyword such as "order".
         return ExtractedStatements(())
     return ExtractedStatements(tuple(kept), tuple(dropped))
 
@@ -74,31 +74,31 @@ def _get_first_word(line: str) -> str:
 
 
 def _extract_statement(line: str) -> tuple[str | None, str]:
-    """Return the statement in a line, and the quotation mark that the shell still expects ("" for none).
+    """Return the statement in a line and the shell quote that is still open, if any.
 
-    The statement is "" for an empty line or a comment, None for any other line.
+    Blank lines and comments are returned as they are, and unrelated lines as None.
     """
     bare = PROMPT.sub("", line, count=1).strip()
-    shorter, quote = _COMMAND.sub("", bare, count=1), ""
-    if shorter != bare and shorter[:1] in ("'", '"'):
-        quote, shorter = shorter[0], shorter[1:]
-        if shorter.endswith(quote):
-            quote, shorter = "", shorter[:-1]
-    if _get_first_word(shorter) in KEYWORDS:
-        return shorter, quote
+    statement, quote = _COMMAND.sub("", bare, count=1), ""
+    if statement != bare and statement[:1] in ("'", '"'):
+        quote, statement = statement[0], statement[1:]
+        if statement.endswith(quote):
+            quote, statement = "", statement[:-1]
+    if _get_first_word(statement) in KEYWORDS:
+        return statement, quote
     if not line.strip() or line.lstrip().startswith("#"):
         return (line.strip() if not PROMPT.match(line) else None), ""
     return None, ""
 
 
 def strip_mail_quotes(text: str) -> str:
-    """Return a mail's quotation without its marks, and any other text unchanged.
-
-    On a terminal, lines that continue one with a backslash at its end begin with the same mark; these are kept.
-    """
+    """Remove the ``>`` marks from a quoted mail, but not the shell's identical continuation prompts."""
     lines = text.split("\n")
     quoted = [line for line in lines if line.startswith(">")]
-    continued = any(a.endswith("\\") and a[:1] != ">" and b.startswith(">") for a, b in pairwise(lines))
+    continued = any(
+        previous.endswith("\\") and previous[:1] != ">" and following.startswith(">")
+        for previous, following in pairwise(lines)
+    )
     if continued or 2 * len(quoted) <= sum(1 for line in lines if line.strip()):
         return text
     return "\n".join(re.sub(r"^(> ?)+", "", line) for line in quoted)

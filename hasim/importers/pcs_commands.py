@@ -1,4 +1,4 @@
-"""Converts pcs commands, from a script or a terminal session, to a CIB by running them on an empty cluster."""
+"""Convert a script or transcript of pcs commands to a CIB by running it against an empty CIB file."""
 
 from __future__ import annotations
 
@@ -39,12 +39,12 @@ _REWRITES: Final = tuple(
         (r"\b(add-remote)\s+([\d.]+)\s+([\w.-]+)(?=\s|$)", r"\1 \3 \2"),
     )
 )
-"""What older and newer releases of pcs call otherwise, and what a file need not wait for."""
+"""Substitutions that translate the syntax of other pcs releases and remove waits."""
 _MEMBERS: Final = (
     re.compile(r"\bpcs\s+cluster\s+(?:setup(?!.*\s--name)\s+(?:-\S+\s+)*\S+|setup|node\s+add)\s(.*)"),
     re.compile(r"\bpcs\s+(?:host|cluster)\s+auth\s(.*)"),
 )
-"""The commands that list the members of the cluster; `auth` may also name remote nodes."""
+"""Commands that list the cluster members; ``auth`` may also list remote nodes."""
 _OPTION: Final = re.compile(r"""(?<!\S)(?:-[up]\s*|--name[\s=]+)(?:'[^']*'|"[^"]*"|\S+)|(?<!\S)-\S+|\S+=\S*""")
 _MEMBERS_END: Final = re.compile(r"[;&|#]|(?<!\S)(?:transport|totem|quorum|link)\s")
 _VARIABLE: Final = re.compile(r"""(?m)^\s*(?:export\s+)?([A-Za-z_]\w*)=("[^"\n]*"|'[^'\n]*'|[^\s;]+)\s*(?:$|;|\#)""")
@@ -55,11 +55,11 @@ _NODE_MENTIONS: Final = (
     re.compile(r"\bpcmk_host_list=[\"']?([^\"'\n]+)"),
     re.compile(r"#uname\s+eq\s+(?:string\s+)?([\w.-]+)"),
 )
-"""Other places where commands name nodes: one word, or several up to the first option."""
+"""Other places where commands name nodes."""
 _FILE: Final = "/root/own.xml"
 _FAILED: Final = "hasim: failed: "
 _SYNTAX_ERROR: Final = re.compile(r"(?m)^/root/script: (.*(?:syntax error|unexpected EOF).*)")
-"""Where the shell stops reading, as at the apostrophe in a sentence: it does nothing of what follows."""
+"""An error that aborts the shell, caused for example by an apostrophe in prose."""
 _APOSTROPHE: Final = re.compile(r"(?<=[A-Za-z])'(?=(?:t|s|d|m|re|ve|ll)(?:[\s.,;:!?)]|$))")
 _PREAMBLE: Final = f"""\
 sudo() {{ "$@"; }}
@@ -83,24 +83,24 @@ pcs() {{
   command pcs "$@" || {{ echo "{_FAILED}pcs $*" >&2; return 1; }}
 }}
 """
-"""Makes a script work on a file: commands about machines do nothing. No failure ends it; those of pcs are named."""
+"""Shell functions that disable machine-level commands and report pcs failures without ending the script."""
 
 
 def extract_script(text: str) -> str | None:
-    """The commands in a text, without prompts and output; None if none of them configures anything."""
+    """Return the commands without prompts and output, or None if none of them configures anything."""
     if any(map(_COMMAND.match, text.split("\n"))):
         return text
-    typed: list[str] = []
-    goes_on = False
+    commands: list[str] = []
+    continued = False
     for line in text.split("\n"):
-        bare = re.sub(r"^\s*>\s", "", line) if goes_on else PROMPT.sub("", line, count=1)
-        goes_on = (goes_on or bare != line) and bare.endswith("\\")
-        typed += [bare] if bare != line or (typed and typed[-1].endswith("\\")) else []
-    return "\n".join(typed) if any(map(_COMMAND.match, typed)) else None
+        bare = re.sub(r"^\s*>\s", "", line) if continued else PROMPT.sub("", line, count=1)
+        continued = (continued or bare != line) and bare.endswith("\\")
+        commands += [bare] if bare != line or (commands and commands[-1].endswith("\\")) else []
+    return "\n".join(commands) if any(map(_COMMAND.match, commands)) else None
 
 
 def _keep_pcs_commands(text: str) -> str:
-    """Only the commands of a text that has more than a script, such as a mail."""
+    """Keep only the pcs commands of a text that also contains prose."""
     kept: list[str] = []
     for line in text.split("\n"):
         if _COMMAND.match(line) or (kept and kept[-1].endswith("\\")):
@@ -109,27 +109,27 @@ def _keep_pcs_commands(text: str) -> str:
 
 
 def find_nodes(text: str) -> tuple[str, ...]:
-    """The members of the cluster that the commands name, in that order; without any, the usual two."""
+    """Return the cluster members that the commands name, or the default nodes."""
     for name, value in _VARIABLE.findall(text):
         text = re.sub(rf"\$(?:{name}\b|{{{name}}})", value.strip("\"'").replace("\\", r"\\"), text)
     remote = set(_REMOTE.findall(text))
     for pattern in _MEMBERS:
         lists = (_OPTION.sub("", _MEMBERS_END.split(listed)[0]) for listed in pattern.findall(text))
-        found = dict.fromkeys(word.partition(",")[0] for words in lists for word in words.split())
-        members = [name for name in found if is_host_name(name) and name not in remote]
+        names = dict.fromkeys(word.partition(",")[0] for words in lists for word in words.split())
+        members = [name for name in names if is_host_name(name) and name not in remote]
         if members:
             return tuple(members)[:MAX_NODES]
-    found = {}
-    for words in (match[1] for one in _NODE_MENTIONS for match in one.finditer(text)):
+    names = {}
+    for words in (match[1] for mention in _NODE_MENTIONS for match in mention.finditer(text)):
         for word in re.split(r"[\s,;]+", re.split(r"\s-|\s\w+ (?=\w+=)", words)[0]):
             name = word.partition("=")[0]
             if is_host_name(name) and (word == name or word[-1:].isdigit() or "INF" in word):
-                found.setdefault(name)
-    return tuple(name for name in found if name not in remote)[:MAX_NODES] or DEFAULT_NODES
+                names.setdefault(name)
+    return tuple(name for name in names if name not in remote)[:MAX_NODES] or DEFAULT_NODES
 
 
 def _iter_failures(stderr: str) -> Iterator[str]:
-    """The commands that failed, each with its first error."""
+    """Yield each failed command with its first error."""
     error = ""
     for line in stderr.split("\n"):
         if line.startswith(_FAILED):
@@ -140,11 +140,11 @@ def _iter_failures(stderr: str) -> Iterator[str]:
 
 
 def run_script(script: str, nodes: tuple[str, ...] = ()) -> tuple[Cib, tuple[str, ...]]:
-    """Return the CIB that the commands create, and those that failed. IntakeError if they configure nothing."""
-    for pattern, instead in _REWRITES:
-        script = pattern.sub(instead, script)
+    """Return the resulting CIB and the failed commands. Raise ConfigImportError if no resource is created."""
+    for pattern, replacement in _REWRITES:
+        script = pattern.sub(replacement, script)
     script = re.sub(r"(?m)^(?!.*\bpcs\s).+", lambda line: _APOSTROPHE.sub("", line[0]), script)
-    found: list[tuple[Cib, tuple[str, ...]]] = []
+    candidates: list[tuple[Cib, tuple[str, ...]]] = []
     error = ""
     for text in dict.fromkeys((script, _keep_pcs_commands(script))):
         names = nodes or find_nodes(text)
@@ -154,14 +154,14 @@ def run_script(script: str, nodes: tuple[str, ...] = ()) -> tuple[Cib, tuple[str
         session.write(node, "/root/script", f"{_PREAMBLE}{text}\n")
         with tolerate_unknown_agents():
             result = session.run(node, f"CIB_file={_FILE} bash /root/script")
-        broken = _SYNTAX_ERROR.findall(result.stderr)
-        failed = (*_iter_failures(result.stderr), *broken)
+        syntax_errors = _SYNTAX_ERROR.findall(result.stderr)
+        failed = (*_iter_failures(result.stderr), *syntax_errors)
         error = error or next(iter(failed), "")
         written = session.run(node, f"cat {_FILE}").stdout
         if written.strip() and (cib := Cib.parse(written)).resources.children:
-            found.append((cib, failed))
-            if not broken:
+            candidates.append((cib, failed))
+            if not syntax_errors:
                 break
-    if not found:
+    if not candidates:
         raise ConfigImportError("commands", error=mask_text(error) or "?")
-    return max(reversed(found), key=lambda one: len(list_primitives(one[0])))
+    return max(reversed(candidates), key=lambda candidate: len(list_primitives(candidate[0])))

@@ -1,6 +1,6 @@
-"""Converts what `pcs config` prints to a CIB; so it does with the output of `pcs resource config` and the like.
+"""Convert the output of ``pcs config``, ``pcs resource config`` and similar commands to a CIB.
 
-pcs of before 0.11 writes the pairs of a set on one line, later ones write one on each, below the set's id.
+Before version 0.11, pcs prints the pairs of a set on one line; later versions print one per line.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from hasim.importers.pasted_text import PROMPT
 from hasim.importers.pcs_constraints import allocate_id, parse_constraints, parse_rule
 
 RESOURCE_LINE: Final = re.compile(r"(?m)^\s*Resource: \S+ \(.*\bclass=")
-"""A line that only such output has."""
+"""A line that identifies this format."""
 _SETS: Final = {
     "Attributes": "instance_attributes",
     "Meta Attrs": "meta_attributes",
@@ -32,28 +32,28 @@ _BEGIN: Final = re.compile(
     r"(?m)^( *)(?:Cluster Name:.*|(?:Resource|Group|Clone|Master|Bundle): \S+(?: \(.*)?|Cluster Properties:(?: \S+)?"
     r"|(?:(?:Corosync|Pacemaker) Nodes|Resources|Stonith Devices|Fencing Levels|\w+ (?:Set )?Constraints):) *$"
 )
-"""The first line of such output. What stands around it may have less indentation, as the text of a mail has."""
+"""The first line of the output. Surrounding text, as in a mail, may be indented less."""
 _TARGET: Final = re.compile(r"(?:Target|Node)(?: \((\w+)\))?: (.*)")
 _LEVEL: Final = re.compile(r"Level (\d+) - (.+)")
 
 
 def parse_pcs_config(text: str) -> tuple[Cib, tuple[str, ...]]:
-    """Return the CIB that is shown, and the lines that are not understood. IntakeError if no resource is found."""
-    reader = _PcsConfigParser()
+    """Return the CIB and the unparsed lines. Raise ConfigImportError if no resource can be parsed."""
+    parser = _PcsConfigParser()
     before, shown = _split_preamble(text.expandtabs())
     lines = [line for line in (*parse_outline(before), *parse_outline(shown)) if not PROMPT.match(line.text)]
     for line in lines:
-        reader.read_section(line)
-    cib = reader.build_cib(lines)
-    found = {one.id for one in cib.resources.walk() if one.tag == "primitive"}
-    lost = [id for id in (line[0].split()[1] for line in RESOURCE_LINE.finditer(text)) if id not in found]
-    if lost and not found:
+        parser.read_section(line)
+    cib = parser.build_cib(lines)
+    parsed_ids = {element.id for element in cib.resources.walk() if element.tag == "primitive"}
+    lost = [id for id in (line[0].split()[1] for line in RESOURCE_LINE.finditer(text)) if id not in parsed_ids]
+    if lost and not parsed_ids:
         raise ConfigImportError("line", line=f"Resource: {lost[0]}")
-    return cib, (*reader.unparsed, *(f"Resource: {id}" for id in lost))
+    return cib, (*parser.unparsed, *(f"Resource: {id}" for id in lost))
 
 
 def _split_preamble(text: str) -> tuple[str, str]:
-    """What stands before the output, and the output with what follows, moved to the left."""
+    """Split a text into what precedes the pcs output and the dedented remainder."""
     begin = _BEGIN.search(text)
     if begin is None:
         return "", text
@@ -61,7 +61,7 @@ def _split_preamble(text: str) -> tuple[str, str]:
 
 
 class _PcsConfigParser:
-    """What has been read so far."""
+    """Accumulate CIB sections from lines of pcs output."""
 
     def __init__(self) -> None:
         self.unparsed: list[str] = []
@@ -70,12 +70,12 @@ class _PcsConfigParser:
         self._used_ids: set[str] = set()
 
     def build_cib(self, lines: list[IndentedLine]) -> Cib:
-        """The sections that were read, on the nodes that the text names."""
+        """Assemble the parsed sections and the nodes listed in `lines`."""
         cib = Cib.empty()
         for section, elements in self._sections.items():
             cib = cib.with_section(Element(section, {}, tuple(elements)))
-        remote = {each.id for each in cib.resources.all("primitive") if each.get("type") == "remote"}
-        listed = {line.label: [name for each in line.children for name in each.text.split()] for line in lines}
+        remote = {item.id for item in cib.resources.all("primitive") if item.get("type") == "remote"}
+        listed = {line.label: [name for item in line.children for name in item.text.split()] for line in lines}
         names = listed.get("Pacemaker Nodes") or listed.get("Corosync Nodes") or []
         nodes = [
             Element("node", {"id": str(number), "uname": name}, tuple(self._nodes.get(name, ())))
@@ -85,7 +85,7 @@ class _PcsConfigParser:
         return cib.with_section(Element("nodes", {}, tuple(nodes)))
 
     def read_section(self, line: IndentedLine) -> None:
-        """Read a part that begins on the left, or a resource that stands there alone."""
+        """Parse a top-level section or resource."""
         readers: dict[str, tuple[str, Callable[[IndentedLine], Iterator[Element]]]] = {
             "Resources": ("resources", self._read_resources),
             "Stonith Devices": ("resources", self._read_resources),
@@ -108,7 +108,7 @@ class _PcsConfigParser:
             self._skip(line)
 
     def _skip(self, line: IndentedLine) -> None:
-        """Remember a line that is not understood."""
+        """Record an unparsed line, unless it is known to be irrelevant."""
         if not _IGNORED.match(line.text):
             self.unparsed.append(line.text)
 
@@ -116,69 +116,69 @@ class _PcsConfigParser:
         return allocate_id(wanted, self._used_ids)
 
     def _build_nvset(self, tag: str, id: str, values: Mapping[str, str], rules: tuple[Element, ...] = ()) -> Element:
-        own = self._allocate_id(id)
+        set_id = self._allocate_id(id)
         nvpairs = (
-            Element("nvpair", {"id": self._allocate_id(f"{own}-{name}"), "name": name, "value": value})
+            Element("nvpair", {"id": self._allocate_id(f"{set_id}-{name}"), "name": name, "value": value})
             for name, value in values.items()
         )
-        return Element(tag, {"id": own}, (*rules, *nvpairs))
+        return Element(tag, {"id": set_id}, (*rules, *nvpairs))
 
     # -- resources ---------------------------------------------------------------------------------------------------
 
     def _read_resources(self, line: IndentedLine) -> Iterator[Element]:
-        for each in line.children:
-            if each.label not in _KINDS:
-                self._skip(each)
-            elif each.value.partition(" ")[0] not in self._used_ids:  # a fence device in a group is shown twice
-                yield self._read_resource(each)
+        for child in line.children:
+            if child.label not in _KINDS:
+                self._skip(child)
+            elif child.value.partition(" ")[0] not in self._used_ids:  # a fence device in a group is shown twice
+                yield self._read_resource(child)
 
     def _read_resource(self, line: IndentedLine) -> Element:
         id, _, agent = line.value.partition(" ")
         self._used_ids.add(id)
         element = Element(_KINDS[line.label], {"id": id, **parse_pairs(agent.strip("()"))})
         sets, others = [], []
-        for each in line.children:
-            if each.label in _KINDS:
-                others.append(self._read_resource(each))
-            elif each.label in _SETS:
-                tag = _SETS[each.label]
-                written = each.value if each.value and "=" not in each.value else f"{id}-{tag}"
-                sets.append(self._build_nvset(tag, written, each.collect_pairs()))
-            elif each.label == "Operations":
-                others.append(Element("operations", {}, tuple(self._read_operations(id, each))))
-            elif each.label == "Description":
-                element = element.with_attributes({"description": each.value})
-            elif element.tag == "bundle" and (part := self._read_bundle_part(id, each)) is not None:
-                same = next((one for one in others if one.tag == part.tag), None)
-                if same is None:
+        for child in line.children:
+            if child.label in _KINDS:
+                others.append(self._read_resource(child))
+            elif child.label in _SETS:
+                tag = _SETS[child.label]
+                set_id = child.value if child.value and "=" not in child.value else f"{id}-{tag}"
+                sets.append(self._build_nvset(tag, set_id, child.collect_pairs()))
+            elif child.label == "Operations":
+                others.append(Element("operations", {}, tuple(self._read_operations(id, child))))
+            elif child.label == "Description":
+                element = element.with_attributes({"description": child.value})
+            elif element.tag == "bundle" and (part := self._read_bundle_part(id, child)) is not None:
+                existing = next((sibling for sibling in others if sibling.tag == part.tag), None)
+                if existing is None:
                     others.append(part)
-                else:  # the ports stand apart from the network that they belong to
-                    others[others.index(same)] = same.with_children((*same.children, *part.children))
+                else:  # pcs prints port mappings separately from their network.
+                    others[others.index(existing)] = existing.with_children((*existing.children, *part.children))
             else:
-                self._skip(each)
+                self._skip(child)
         if line.label == "Master":
             sets.append(self._build_nvset("meta_attributes", f"{id}-promotable", {"promotable": "true"}))
         return element.with_children((*sets, *others))
 
     def _read_operations(self, resource: str, line: IndentedLine) -> Iterator[Element]:
         first = [IndentedLine(line.value)] if line.value else []
-        for each in (*first, *line.children):
-            words, id = split_id(each.text)
+        for child in (*first, *line.children):
+            words, id = split_id(child.text)
             name, _, rest = words.partition(" ")
-            if name.endswith(":"):  # the later form
-                name, id, given = name[:-1], rest, each.collect_pairs()
+            if name.endswith(":"):  # pcs 0.11 and later.
+                name, id, attributes = name[:-1], rest, child.collect_pairs()
             else:
-                given = parse_pairs(rest)
-            level = given.pop("OCF_CHECK_LEVEL", "")
-            given.setdefault("interval", "0s")
-            own = self._allocate_id(id or f"{resource}-{name}-interval-{given['interval']}")
+                attributes = parse_pairs(rest)
+            level = attributes.pop("OCF_CHECK_LEVEL", "")
+            attributes.setdefault("interval", "0s")
+            op_id = self._allocate_id(id or f"{resource}-{name}-interval-{attributes['interval']}")
             inner = (
-                self._build_nvset("instance_attributes", f"{own}-instance_attributes", {"OCF_CHECK_LEVEL": level}),
+                self._build_nvset("instance_attributes", f"{op_id}-instance_attributes", {"OCF_CHECK_LEVEL": level}),
             )
-            yield Element("op", {"id": own, "name": name, **given}, inner if level else ())
+            yield Element("op", {"id": op_id, "name": name, **attributes}, inner if level else ())
 
     def _read_bundle_part(self, bundle: str, line: IndentedLine) -> Element | None:
-        """A part of a bundle: the container, its network, or its storage."""
+        """Parse the container, network or storage of a bundle."""
         if line.label in _CONTAINERS:
             return Element(_CONTAINERS[line.label], parse_pairs(line.full_text))
         if line.label == "Network":
@@ -187,57 +187,61 @@ class _PcsConfigParser:
         if line.label not in tags:
             return None
         outer, tag = tags[line.label]
-        found = []
-        for each in line.children:
-            words, id = split_id(each.full_text)
-            found.append(Element(tag, {"id": self._allocate_id(id or f"{bundle}-{tag}"), **parse_pairs(words)}))
-        return Element(outer, {}, tuple(found))
+        mappings = []
+        for child in line.children:
+            words, id = split_id(child.full_text)
+            mappings.append(Element(tag, {"id": self._allocate_id(id or f"{bundle}-{tag}"), **parse_pairs(words)}))
+        return Element(outer, {}, tuple(mappings))
 
-    # -- the rest ----------------------------------------------------------------------------------------------------
+    # -- other sections ----------------------------------------------------------------------------------------------
 
     def _read_levels(self, line: IndentedLine) -> Iterator[Element]:
-        for each in line.children:
-            target = _TARGET.match(each.text)
+        for child in line.children:
+            target = _TARGET.match(child.text)
             if target is None:
-                self._skip(each)
+                self._skip(child)
                 continue
             name, sign, value = target[2].partition("=")
-            to = {"target-pattern": target[2]} if target[1] == "regexp" else {"target": target[2]}
-            to = {"target-attribute": name, "target-value": value} if sign else to
-            for index, devices in (found for level in each.children for found in _LEVEL.findall(level.text)):
-                given = {**to, "index": index, "devices": ",".join(re.split(r"[\s,]+", devices))}
-                yield Element("fencing-level", {"id": self._allocate_id(f"fl-{name}-{index}"), **given})
+            selector = {"target-pattern": target[2]} if target[1] == "regexp" else {"target": target[2]}
+            selector = {"target-attribute": name, "target-value": value} if sign else selector
+            for index, devices in (match for level in child.children for match in _LEVEL.findall(level.text)):
+                attributes = {**selector, "index": index, "devices": ",".join(re.split(r"[\s,]+", devices))}
+                yield Element("fencing-level", {"id": self._allocate_id(f"fl-{name}-{index}"), **attributes})
 
     def _read_defaults(self, line: IndentedLine) -> Iterator[Element]:
         tag = "rsc_defaults" if line.label.startswith("Res") else "op_defaults"
-        plain = {each.label: each.value for each in line.children if each.label not in _SETS and each.value}
+        plain = {child.label: child.value for child in line.children if child.label not in _SETS and child.value}
         if plain:
             yield self._build_nvset("meta_attributes", f"{tag}-options", plain)
-        for each in line.children:
-            if each.label in _SETS:
-                id, _, options = each.value.partition(" ")
-                rules = tuple(parse_rule(one, self._used_ids) for one in each.children if one.label.startswith("Rule"))
-                values = IndentedLine("", each.children).collect_pairs()
+        for child in line.children:
+            if child.label in _SETS:
+                id, _, options = child.value.partition(" ")
+                rules = tuple(
+                    parse_rule(nested, self._used_ids) for nested in child.children if nested.label.startswith("Rule")
+                )
+                values = IndentedLine("", child.children).collect_pairs()
                 yield self._build_nvset("meta_attributes", id, values, rules).with_attributes(parse_pairs(options))
-            elif not each.value:
-                self._skip(each)
+            elif not child.value:
+                self._skip(child)
 
     def _read_properties(self, line: IndentedLine) -> Iterator[Element]:
-        plain = {each.label: each.value for each in line.children if "=" not in each.label}
+        plain = {child.label: child.value for child in line.children if "=" not in child.label}
         values = plain | IndentedLine("", line.children).collect_pairs()
         if values:
             yield self._build_nvset("cluster_property_set", line.value or "cib-bootstrap-options", values)
 
     def _read_tags(self, line: IndentedLine) -> Iterator[Element]:
-        for each in line.children:
-            if each.children:
-                references = tuple(Element("obj_ref", {"id": one.text}) for one in each.children)
-                yield Element("tag", {"id": self._allocate_id(each.text)}, references)
+        for child in line.children:
+            if child.children:
+                references = tuple(Element("obj_ref", {"id": reference.text}) for reference in child.children)
+                yield Element("tag", {"id": self._allocate_id(child.text)}, references)
             else:
-                self._skip(each)
+                self._skip(child)
 
     def _read_node_attributes(self, line: IndentedLine) -> None:
         tag = "utilization" if line.label.endswith("Utilization") else "instance_attributes"
-        for each in line.children:
-            name = each.value if each.label == "Node" else each.label
-            self._nodes.setdefault(name, []).append(self._build_nvset(tag, f"nodes-{name}-{tag}", each.collect_pairs()))
+        for child in line.children:
+            name = child.value if child.label == "Node" else child.label
+            self._nodes.setdefault(name, []).append(
+                self._build_nvset(tag, f"nodes-{name}-{tag}", child.collect_pairs())
+            )

@@ -1,7 +1,7 @@
-"""Reads constraints, and rules, as `pcs config` prints them.
+"""Parse the constraints and rules in ``pcs config`` output.
 
-pcs of before 0.11.7 writes `web with db (score:5) (id:x)`, later ones `resource 'web' with resource 'db' (id: x)` with
-`score=5` below it.
+Before version 0.11.7, pcs prints ``web with db (score:5) (id:x)``. Later versions print
+``resource 'web' with resource 'db' (id: x)`` with ``score=5`` on the next line.
 """
 
 from __future__ import annotations
@@ -29,56 +29,56 @@ _QUALIFIERS: Final = {
     "rsc_order": ("first-action", "then-action"),
     "rsc_ticket": ("rsc-role",),
 }
-"""What the words before the resources are, in this order."""
+"""The attributes for the words that precede each resource, in order."""
 _DATE: Final = re.compile(r"(\d{4}-\d\d-\d\d) (\d\d:\d\d(?::\d\d)?)(?: (Z|[+-]\d\d:?\d\d))?")
-"""A date with spaces, which nobody can type in a rule."""
+"""A date with spaces, which the rule parser does not accept."""
 _SET: Final = re.compile(r"\b(set|setoptions) (.*?)(?= set | setoptions |$)")
 
 
-def parse_constraints(line: IndentedLine, used: set[str], strange: list[str]) -> Iterator[Element]:
-    """The constraints of a section; lines that are not understood are added to `strange`."""
+def parse_constraints(line: IndentedLine, used: set[str], unparsed: list[str]) -> Iterator[Element]:
+    """Yield the constraints of a section, appending unrecognized lines to `unparsed`."""
     kind = next((tag for tag in (*_FORMS, "rsc_location") if tag[4:7] == line.label[:3].lower()), "rsc_location")
-    for each in line.children:
-        if each.label == "Resource Sets":
-            yield from (_parse_legacy_set_constraint(kind, one, used) for one in each.children)
-        elif each.label == "Set Constraint":
-            yield _parse_set_constraint(kind, each, used)
+    for child in line.children:
+        if child.label == "Resource Sets":
+            yield from (_parse_legacy_set_constraint(kind, nested, used) for nested in child.children)
+        elif child.label == "Set Constraint":
+            yield _parse_set_constraint(kind, child, used)
         elif kind == "rsc_location":
-            yield from _parse_locations(each, used, strange)
+            yield from _parse_locations(child, used, unparsed)
         else:
-            found = _parse_simple(kind, each, used)
-            if found is not None:
-                yield found
+            constraint = _parse_simple(kind, child, used)
+            if constraint is not None:
+                yield constraint
             else:
-                strange.append(each.text)
+                unparsed.append(child.text)
 
 
 def allocate_id(wanted: str, used: set[str]) -> str:
-    """A valid id like the wanted one that is not used; it is added to `used`."""
+    """Derive a valid, unused id from `wanted`, and add it to `used`."""
     id = make_unique_id(sanitize_id(wanted), used)
     used.add(id)
     return id
 
 
 def _split_options(text: str) -> tuple[str, dict[str, str]]:
-    """The words of a constraint, and its options, whatever way they are written."""
-    words, told = split_annotations(text)
-    options = {name: value for name, value in told.items() if name not in ("non-symmetrical", "Options")}
-    if "non-symmetrical" in told:
+    """Split a constraint into its words and its options, in either notation."""
+    words, annotations = split_annotations(text)
+    options = {name: value for name, value in annotations.items() if name not in ("non-symmetrical", "Options")}
+    if "non-symmetrical" in annotations:
         options["symmetrical"] = "false"
-    options |= parse_pairs(told.get("Options", "")) | parse_pairs(words)
+    options |= parse_pairs(annotations.get("Options", "")) | parse_pairs(words)
     return re.split(r"\s+(?=\S+=)", words, maxsplit=1)[0], options
 
 
 def _parse_simple(kind: str, line: IndentedLine, used: set[str]) -> Element | None:
     words, options = _split_options(
-        _QUOTED_NAME.sub(lambda found: found[2] or found[3], line.full_text).replace("on ticket", "on")
+        _QUOTED_NAME.sub(lambda match: match[2] or match[3], line.full_text).replace("on ticket", "on")
     )
-    found = _FORMS[kind].fullmatch(words)
-    if found is None:
+    match = _FORMS[kind].fullmatch(words)
+    if match is None:
         return None
-    ends = {name.replace("_", "-"): value for name, value in found.groupdict().items() if value}
-    before = [value for number, value in enumerate(found.groups(), 1) if number not in found.re.groupindex.values()]
+    ends = {name.replace("_", "-"): value for name, value in match.groupdict().items() if value}
+    before = [value for number, value in enumerate(match.groups(), 1) if number not in match.re.groupindex.values()]
     roles = {name: value for name, value in zip(_QUALIFIERS[kind], before, strict=True) if value}
     id = allocate_id(options.pop("id", "") or "-".join([kind[4:], *ends.values()]), used)
     return Element(kind, {"id": id, **ends, **roles, **options})
@@ -96,97 +96,99 @@ def _parse_set(words: str, id: str, used: set[str]) -> Element:
 def _parse_legacy_set_constraint(kind: str, line: IndentedLine, used: set[str]) -> Element:
     options: dict[str, str] = {}
     text, last = split_id(line.full_text)
-    own = allocate_id(last or kind, used)
+    constraint_id = allocate_id(last or kind, used)
     sets = []
-    for word, each in _SET.findall(text):
-        words, id = split_id(each)
+    for word, clause in _SET.findall(text):
+        words, id = split_id(clause)
         if word == "set":
-            sets.append(_parse_set(words, id or f"{own}_set", used))
+            sets.append(_parse_set(words, id or f"{constraint_id}_set", used))
         else:
             options = parse_pairs(words)
-    return Element(kind, {"id": own, **options}, tuple(sets))
+    return Element(kind, {"id": constraint_id, **options}, tuple(sets))
 
 
 def _parse_set_constraint(kind: str, line: IndentedLine, used: set[str]) -> Element:
-    own = allocate_id(line.value or kind, used)
+    constraint_id = allocate_id(line.value or kind, used)
     sets = []
-    for each in line.children:
-        if each.label == "Resource Set":
-            words = IndentedLine("", [one for one in each.children if one.label != "Resources"]).full_text
-            names = " ".join(re.findall(r"'([^']+)'", " ".join(one.full_text for one in each.children)))
-            sets.append(_parse_set(f"{names} {words}", each.value or f"{own}_set", used))
-    return Element(kind, {"id": own, **line.collect_pairs()}, tuple(sets))
+    for child in line.children:
+        if child.label == "Resource Set":
+            words = IndentedLine("", [nested for nested in child.children if nested.label != "Resources"]).full_text
+            names = " ".join(re.findall(r"'([^']+)'", " ".join(nested.full_text for nested in child.children)))
+            sets.append(_parse_set(f"{names} {words}", child.value or f"{constraint_id}_set", used))
+    return Element(kind, {"id": constraint_id, **line.collect_pairs()}, tuple(sets))
 
 
 # -- locations and rules -----------------------------------------------------------------------------------------------
 
 
-def _parse_locations(line: IndentedLine, used: set[str], strange: list[str]) -> Iterator[Element]:
-    later = re.match(
+def _parse_locations(line: IndentedLine, used: set[str], unparsed: list[str]) -> Iterator[Element]:
+    modern = re.match(
         rf"{_ROLE}resource( pattern)? '(.*?)'(?: (prefers|avoids) node '(.*?)' with score (\S+))?", line.text
     )
-    if later is not None:
-        role, pattern, name, verb, node, score = later.groups()
-        given = {"rsc-pattern" if pattern else "rsc": name} | ({"role": role} if role else {})
+    if modern is not None:
+        role, pattern, name, verb, node, score = modern.groups()
+        attributes = {"rsc-pattern" if pattern else "rsc": name} | ({"role": role} if role else {})
         if verb:
-            given |= {"node": node, "score": f"-{score}" if verb == "avoids" else score}
-        rules = [one for each in line.children if each.label == "Rules" for one in each.children]
+            attributes |= {"node": node, "score": f"-{score}" if verb == "avoids" else score}
+        rules = [nested for child in line.children if child.label == "Rules" for nested in child.children]
         id = allocate_id(split_id(line.text)[1] or f"location-{name}", used)
         yield Element(
             "rsc_location",
-            {"id": id, **given, **IndentedLine("", line.children).collect_pairs()},
+            {"id": id, **attributes, **IndentedLine("", line.children).collect_pairs()},
             _parse_rules(rules, used),
         )
         return
-    about = {"Resource": "rsc", "Resource pattern": "rsc-pattern"}.get(line.label)
-    if about is None:
-        strange.append(line.text)
+    selector = {"Resource": "rsc", "Resource pattern": "rsc-pattern"}.get(line.label)
+    if selector is None:
+        unparsed.append(line.text)
         return
-    for each in line.children:
-        if each.label.startswith("Constraint"):
-            id, _, options = each.value.partition(" ")
+    for child in line.children:
+        if child.label.startswith("Constraint"):
+            id, _, options = child.value.partition(" ")
             yield Element(
                 "rsc_location",
-                {"id": allocate_id(id, used), about: line.value, **parse_pairs(options.strip("()"))},
-                _parse_rules(each.children, used),
+                {"id": allocate_id(id, used), selector: line.value, **parse_pairs(options.strip("()"))},
+                _parse_rules(child.children, used),
             )
             continue
-        for one in ([IndentedLine(each.value)] if each.value else []) + each.children:
-            place, told = _split_options(one.full_text.removeprefix("Node: "))
-            id = allocate_id(told.pop("id", "") or f"location-{line.value}-{place}", used)
-            yield Element("rsc_location", {"id": id, about: line.value, "node": place, **told})
+        for nested in ([IndentedLine(child.value)] if child.value else []) + child.children:
+            node_name, node_options = _split_options(nested.full_text.removeprefix("Node: "))
+            id = allocate_id(node_options.pop("id", "") or f"location-{line.value}-{node_name}", used)
+            yield Element("rsc_location", {"id": id, selector: line.value, "node": node_name, **node_options})
 
 
 def _parse_rules(lines: list[IndentedLine], used: set[str]) -> tuple[Element, ...]:
-    return tuple(parse_rule(each, used) for each in lines if each.label.startswith("Rule"))
+    return tuple(parse_rule(line, used) for line in lines if line.label.startswith("Rule"))
 
 
 def parse_rule(line: IndentedLine, used: set[str]) -> Element:
-    """A rule with the expressions and rules below it."""
+    """Parse a rule with its nested expressions and rules."""
     words, id = split_id(line.value)
-    own = allocate_id(id or "rule", used)
+    rule_id = allocate_id(id or "rule", used)
     parts = (
-        parse_rule(each, used) if each.label.startswith("Rule") else _parse_expression(each, own, used)
-        for each in line.children
+        parse_rule(child, used) if child.label.startswith("Rule") else _parse_expression(child, rule_id, used)
+        for child in line.children
     )
-    return Element("rule", {"id": own, **parse_pairs(words)}, tuple(parts))
+    return Element("rule", {"id": rule_id, **parse_pairs(words)}, tuple(parts))
 
 
-def _parse_expression(line: IndentedLine, holder: str, used: set[str]) -> Element:
-    """An expression, which is written as it is typed, but for the parts of dates, which stand below it."""
+def _parse_expression(line: IndentedLine, rule_id: str, used: set[str]) -> Element:
+    """Parse an expression. It is printed in command syntax, except that date parts are on child lines."""
     words, id = split_id(line.value)
-    for each in line.children:
-        words += f" date-spec {split_id(each.value)[0]}" if each.label == "Date Spec" else f" {split_id(each.value)[0]}"
+    for child in line.children:
+        words += (
+            f" date-spec {split_id(child.value)[0]}" if child.label == "Date Spec" else f" {split_id(child.value)[0]}"
+        )
     words = _DATE.sub(lambda date: f"{date[1]}T{date[2]}{date[3] or ''}", words)
     try:
-        (found,) = build_rule_element(
-            parse_defaults_rule(words.strip()), Element("rule", {"id": holder}), set()
+        (expression,) = build_rule_element(
+            parse_defaults_rule(words.strip()), Element("rule", {"id": rule_id}), set()
         ).children
     except RuleSyntaxError:
         raise ConfigImportError("line", line=line.full_text) from None
-    own = allocate_id(id or f"{holder}-expr", used)
+    expression_id = allocate_id(id or f"{rule_id}-expr", used)
     inner = (
-        one.with_attributes({"id": allocate_id(split_id(each.value)[1] or f"{own}-part", used)})
-        for one, each in zip(found.children, line.children, strict=False)
+        part.with_attributes({"id": allocate_id(split_id(child.value)[1] or f"{expression_id}-part", used)})
+        for part, child in zip(expression.children, line.children, strict=False)
     )
-    return found.with_attributes({"id": own}).with_children(inner)
+    return expression.with_attributes({"id": expression_id}).with_children(inner)

@@ -1,4 +1,4 @@
-"""The decisions of a real cluster, read from the inputs of the scheduler that a DC keeps (``pe-input-12.bz2``)."""
+"""Reconstruct an incident from the scheduler inputs that a DC saves, such as ``pe-input-12.bz2``."""
 
 from __future__ import annotations
 
@@ -18,10 +18,9 @@ _INPUT: Final = re.compile(r"(^|[/\\-])pe-(input|warn|error)-(\d+)(\.xml)?(\.bz2
 
 @dataclass(frozen=True, slots=True)
 class RecordedTransition:
-    """One decision: its input, and what the scheduler makes of it.
+    """One scheduler input, with passwords masked, and the transition computed from it.
 
-    `file` is the input's name, `node` the DC that decided ("" unknown), `now` when (epoch seconds). The CIB has no
-    passwords any more.
+    `node` is the DC ("" if unknown), and `now` the time in seconds since the epoch.
     """
 
     file: str
@@ -33,14 +32,14 @@ class RecordedTransition:
 
 @dataclass(frozen=True, slots=True)
 class RecordedIncident:
-    """All decisions in their order, and the files that could not be used, each with the reason."""
+    """The transitions in chronological order, and (file, reason) for each unusable file."""
 
     transitions: tuple[RecordedTransition, ...]
     skipped: tuple[tuple[str, str], ...] = ()
 
 
 def is_pe_input(name: str) -> bool:
-    """Whether a file is called as the scheduler calls its inputs; the name of its node may stand before that."""
+    """Return whether a file name is that of a scheduler input, optionally prefixed with a node name."""
     return _INPUT.search(name) is not None
 
 
@@ -49,37 +48,42 @@ def read_incident(
     lang: str = "en",
     progress: Callable[[int, int], None] | None = None,
 ) -> RecordedIncident:
-    """Read scheduler inputs, each given by its name and a function that reads it.
+    """Read scheduler inputs from (name, read function) pairs, ignoring duplicates.
 
-    The same input found in several places counts once. `progress` is called with (files read, all files).
+    `progress` is called with the number of files read and their total.
     """
-    given = list(files)
-    found: dict[bytes, RecordedTransition] = {}
-    left_out: list[tuple[str, str]] = []
-    for number, (name, read) in enumerate(given, 1):
+    sources = list(files)
+    transitions: dict[bytes, RecordedTransition] = {}
+    skipped: list[tuple[str, str]] = []
+    for number, (name, read) in enumerate(sources, 1):
         try:
             data = read()
-            if data not in found:
-                found[data] = _read_transition(name, data)
+            if data not in transitions:
+                transitions[data] = _read_transition(name, data)
         except ConfigImportError as error:
-            left_out.append((name, error.describe(lang)))
+            skipped.append((name, error.describe(lang)))
         except (OSError, Unsupported) as error:
-            left_out.append((name, getattr(error, "strerror", None) or str(error)))
+            skipped.append((name, getattr(error, "strerror", None) or str(error)))
         if progress is not None:
-            progress(number, len(given))
-    return RecordedIncident(_sort_transitions(list(found.values())), tuple(left_out))
+            progress(number, len(sources))
+    return RecordedIncident(_sort_transitions(list(transitions.values())), tuple(skipped))
 
 
 def _read_transition(name: str, data: bytes) -> RecordedTransition:
-    taken = parse_config(data)
-    leader = taken.cib.root.get("dc-uuid")
-    node = next((each.get("uname") or "" for each in taken.cib.nodes.all("node") if each.id == leader), "")
-    return RecordedTransition(name, node, read_timestamp(taken.cib), taken.cib, taken.forecast())
+    config = parse_config(data)
+    dc_id = config.cib.root.get("dc-uuid")
+    node = next((element.get("uname") or "" for element in config.cib.nodes.all("node") if element.id == dc_id), "")
+    return RecordedTransition(name, node, read_timestamp(config.cib), config.cib, config.forecast())
 
 
-def _sort_transitions(found: Sequence[RecordedTransition]) -> tuple[RecordedTransition, ...]:
-    """By time; within a second by the DC and the number of the file."""
-    return tuple(sorted(found, key=lambda each: (each.now, each.node, _parse_sequence_number(each.file))))
+def _sort_transitions(transitions: Sequence[RecordedTransition]) -> tuple[RecordedTransition, ...]:
+    """Sort by time, then by DC and sequence number."""
+    return tuple(
+        sorted(
+            transitions,
+            key=lambda transition: (transition.now, transition.node, _parse_sequence_number(transition.file)),
+        )
+    )
 
 
 def _parse_sequence_number(name: str) -> int:

@@ -1,4 +1,4 @@
-"""A configuration that several tests of ``hasim check`` use."""
+"""A configuration shared by the outage analysis tests."""
 
 from __future__ import annotations
 

@@ -1,10 +1,10 @@
-"""Events that take a cluster down, as `hasim check` finds them, to be played on real nodes.
+"""Write outages predicted by ``hasim check`` as session files, to be verified on real nodes.
 
-    python -m tests.analysis.predicted_outages FOLDER [NAME...]                            writes them as session files
-    nice -n -10 python -m scripts.real_nodes play RECORDINGS --again FOLDER/*    plays them; root only
-    python -m scripts.real_nodes keep RECORDINGS/*.jsonl tests/data/foretold     where tests play them in the simulation
+    python -m tests.analysis.predicted_outages FOLDER [NAME...]                  write the session files
+    nice -n -10 python -m scripts.real_nodes play RECORDINGS --again FOLDER/*    record them (as root)
+    python -m scripts.real_nodes keep RECORDINGS/*.jsonl tests/data/foretold
 
-What hasim foretells of each event stands with it (``state``: where everything truly runs); real nodes are its judge.
+The ``state`` key after each event holds the predicted placement.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from hasim.session import Session
 GATEWAY, SWITCH = "192.168.0.1", "192.168.0.250"
 VIP: Final = "primitive vip IPaddr2 params ip=192.168.0.203 nic=ens33 op monitor interval=10s\n"
 APP: Final = "primitive app ocf:pacemaker:Dummy op monitor interval=10s\n"
-# Nodes that lose each other shoot at the same moment: which one is first is chance, unless a device has a delay.
+# Without a delay on one device, the winner of a fence race is random.
 FENCED: Final = f"""\
 primitive switch stonith:fence_apc \\
     params ip={SWITCH} username=apc pcmk_host_map="node1:1;node2:2" pcmk_delay_base="node1:5s;node2:0s"
@@ -101,22 +101,22 @@ PLAYS: Final[dict[str, tuple[str, tuple[Disturbance, ...]]]] = {
     "sites-cut": (SITES, (Disturbance("site-cut", other="site=one", site_nodes=SITE[0]),)),
     "pinged-gateway-unseen-then-power": (PINGED, (Disturbance("unreachable", "node1", GATEWAY), OFF["node2"])),
 }
-"""For each file what is configured in a cluster that has nothing ("": the tutorial's site), and what happens."""
+"""For each file, the configuration ("" for the tutorial's) and the events."""
 
 
 def build_session_file(configured: str, events: tuple[Disturbance, ...]) -> str:
-    """The text of a session file."""
+    """Return the text of a session file with the predicted placement after each event."""
     scenario = "two-servers" if configured else "tutorial"
-    nodes = [name for site in SITE for name in site] if any(each.site_nodes for each in events) else None
+    nodes = [name for site in SITE for name in site] if any(item.site_nodes for item in events) else None
     session = Session(scenario, dialect="2.1", configure=configured or None, nodes=nodes)
     session.settle()
     rows: list[dict[str, Any]] = [step.input.to_json() for step in session.history]
     world = session.world
     for event in events:
-        trial = inject_disturbance(world, event, find_services(session.world))
-        assert trial is not None, event
-        world = trial.world
-        rows += [each.to_json() for each in trial.inputs]
+        result = inject_disturbance(world, event, find_services(session.world))
+        assert result is not None, event
+        world = result.world
+        rows += [item.to_json() for item in result.inputs]
         rows[-1]["state"] = {"running": _list_running(world)}
     head = {**session.header, "about": "; ".join(event.describe("en") for event in events)}
     return "".join(json.dumps(row, ensure_ascii=False) + "\n" for row in (head, *rows))
@@ -129,7 +129,7 @@ def _list_running(world: Any) -> dict[str, list[str]]:
 
 
 def main() -> None:
-    """Write those that are named, else all."""
+    """Write the named scenarios, or all of them."""
     folder, *names = sys.argv[1:]
     Path(folder).mkdir(parents=True, exist_ok=True)
     for name in names or PLAYS:

@@ -1,4 +1,4 @@
-"""Settings that cost something although nothing is down: told only where that can be played, and spared."""
+"""Tests for advisories on settings that cause avoidable interruptions."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ property stonith-enabled=false no-quorum-policy=ignore
 
 
 def collect_advisories(text: str) -> list[ConfigAdvisory]:
-    return [one for some in OutageSearch(parse_config(text).create_session()).iter_advisories() for one in some]
+    return [item for some in OutageSearch(parse_config(text).create_session()).iter_advisories() for item in some]
 
 
 def test_failback_without_stickiness() -> None:
@@ -87,14 +87,14 @@ def test_address_is_misplaced_initially() -> None:
 
 def test_read_only_address_is_not_reported() -> None:
     writing = "primitive main IPaddr2 params ip=192.168.122.51\ncolocation main-with-db inf: main ms-db:Master\n"
-    assert not [each for each in collect_advisories(WRITERS + writing) if each.kind == "astray"]
+    assert not [advisory for advisory in collect_advisories(WRITERS + writing) if advisory.kind == "astray"]
 
 
 def test_unmonitored_failure_is_diagnosed() -> None:
-    check = OutageSearch(parse_config(UNMONITORED).create_session())
-    for _ in check.run(lambda: False, 1):
+    search = OutageSearch(parse_config(UNMONITORED).create_session())
+    for _ in search.run(lambda: False, 1):
         pass
-    (dead,) = [each for each in check.list_findings() if each.trace.events[0].kind == "fails"]
-    (reason,) = check.diagnose([dead], "en")
+    (dead,) = [finding for finding in search.list_findings() if finding.trace.events[0].kind == "fails"]
+    (reason,) = search.diagnose([dead], "en")
     assert "no monitor" in reason.cause
     assert "crm configure monitor app 10s:20s" in reason.prevention

@@ -1,4 +1,4 @@
-"""How available a cluster is: against what can be worked out by hand, and against playing every failure anew."""
+"""Tests for availability estimates, against analytic results and uncached simulation."""
 
 from __future__ import annotations
 
@@ -31,20 +31,20 @@ BUSY = parse_rates("machine=200d/4h,program=60d/1d,link=300d/1h")
 
 
 def build_state_graph(session: Session) -> SteadyStateGraph:
-    check = OutageSearch(session)
-    return SteadyStateGraph(check.initial_world, check.services)
+    search = OutageSearch(session)
+    return SteadyStateGraph(search.initial_world, search.services)
 
 
 def test_single_node_matches_analytic_availability() -> None:
-    """Its availability is MTBF / (MTBF + MTTR); and the intervals hold that in about 95 of 100 cases."""
+    """Availability is MTTF / (MTTF + MTTR), and about 95 % of the intervals cover it."""
     truth = MTTR / (MTTF + MTTR) * YEAR / HOUR
-    known = build_state_graph(parse_config(ALONE).create_session())
-    held = 0
+    graph = build_state_graph(parse_config(ALONE).create_session())
+    covered = 0
     for seed in range(100):
-        years = islice(MonteCarloRun(known, ONLY_MACHINES, seed).iter_years(), 10)
-        found = estimate_interval([sum(year.downtime[0].values()) / HOUR for year in years])
-        held += found.low <= truth <= found.high
-    assert 87 <= held <= 100
+        years = islice(MonteCarloRun(graph, ONLY_MACHINES, seed).iter_years(), 10)
+        interval = estimate_interval([sum(year.downtime[0].values()) / HOUR for year in years])
+        covered += interval.low <= truth <= interval.high
+    assert 87 <= covered <= 100
 
 
 def test_cached_states_match_full_simulation(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -83,16 +83,16 @@ def test_interrupt_keeps_completed_years() -> None:
 
 
 def test_interval_without_outages_has_upper_bound() -> None:
-    found = estimate_interval([0.0] * 100, rare=1)
-    assert (found.mean, found.low) == (0, 0)
-    assert found.high == pytest.approx(0.03, rel=0.01)
+    interval = estimate_interval([0.0] * 100, rare=1)
+    assert (interval.mean, interval.low) == (0, 0)
+    assert interval.high == pytest.approx(0.03, rel=0.01)
 
 
 def test_parse_rates() -> None:
-    found = parse_rates("machine=1y/2h,link=never,call=30min")
-    assert (found.machine, found.link, found.call.mttr) == (FailureModel(YEAR, 2 * HOUR), NEVER, 1800)
-    assert found.program == FailureRates().program
-    assert str(found.machine) == "1y/2h"
+    rates = parse_rates("machine=1y/2h,link=never,call=30min")
+    assert (rates.machine, rates.link, rates.call.mttr) == (FailureModel(YEAR, 2 * HOUR), NEVER, 1800)
+    assert rates.program == FailureRates().program
+    assert str(rates.machine) == "1y/2h"
 
 
 @pytest.mark.parametrize("text", ["disk=1y/2h", "machine=1y", "machine=soon/2h", "call=1y/2h", "machine=0s/1h"])
@@ -107,7 +107,7 @@ def test_apply_setting() -> None:
     assert 'value="5"' not in found
     assert 'name="migration-threshold" value="1"' in found
     assert 'interval="30000ms"' in apply_setting(given, "monitor-interval", "30s").text()
-    names = [one.get("uname") for one in apply_setting(given, "nodes", "3").nodes.children]
+    names = [element.get("uname") for element in apply_setting(given, "nodes", "3").nodes.children]
     assert names == ["a", "a1", "a2"]
     assert parse_config(apply_setting(given, "nodes", "3").text()).nodes == ("a", "a1", "a2")
     for setting, value in (("colour", "red"), ("nodes", "0"), ("monitor-interval", "often")):

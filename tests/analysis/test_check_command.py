@@ -1,4 +1,4 @@
-"""`hasim check` as it is typed."""
+"""Tests for ``hasim check``."""
 
 from __future__ import annotations
 
@@ -47,13 +47,13 @@ def test_single_fault_fails_check_unless_in_baseline(
     given: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     assert main(["check", given, "--seconds", "0", "--format", "json"]) == 1
-    told = json.loads(capsys.readouterr().out)
-    assert "cut:a:b vip=twice" in told["accepted"]
+    data = json.loads(capsys.readouterr().out)
+    assert "cut:a:b vip=twice" in data["accepted"]
     baseline = tmp_path / "accepted.json"
-    baseline.write_text(json.dumps(told), encoding="utf-8")
+    baseline.write_text(json.dumps(data), encoding="utf-8")
     assert main(["check", given, "--seconds", "0", "--baseline", str(baseline)]) == 0
-    told["accepted"].remove("cut:a:b vip=twice")
-    baseline.write_text(json.dumps(told), encoding="utf-8")
+    data["accepted"].remove("cut:a:b vip=twice")
+    baseline.write_text(json.dumps(data), encoding="utf-8")
     capsys.readouterr()
     assert main(["check", given, "--seconds", "0", "--baseline", str(baseline), "--format", "junit"]) == 1
     suite = ElementTree.fromstring(capsys.readouterr().out)[0]
@@ -68,8 +68,8 @@ def test_saved_findings_replay(given: str, tmp_path: Path, capsys: pytest.Captur
     printed = capsys.readouterr().out
     files = sorted(folder.iterdir())
     assert files
-    assert all(f"hasim play {each}" in printed.replace("\n    ", "") for each in files)
-    cut = next(each for each in files if "cut" in each.name)
+    assert all(f"hasim play {file}" in printed.replace("\n    ", "") for file in files)
+    cut = next(file for file in files if "cut" in file.name)
     assert Session.load(str(cut)).running() == {"vip": ["a", "b"]}
 
 
@@ -91,20 +91,20 @@ def test_static_config_uses_scheduler(tmp_path: Path, capsys: pytest.CaptureFixt
     path = tmp_path / "many.crm"
     path.write_text(TOO_MANY, encoding="utf-8")
     assert main(["check", str(path), "--format", "json"]) == 1
-    told = json.loads(capsys.readouterr().out)
-    rows = {row["key"]: row["services"]["pinned"]["outcome"] for row in told["table"]}
+    data = json.loads(capsys.readouterr().out)
+    rows = {row["key"]: row["services"]["pinned"]["outcome"] for row in data["table"]}
     assert rows["power-off:a"] == "down"
     assert rows["power-off:b"] == "stays"
-    assert told["accepted"] == ["power-off:a pinned=down", "leaves:a pinned=down"]
+    assert data["accepted"] == ["power-off:a pinned=down", "leaves:a pinned=down"]
 
 
 def test_interrupt_keeps_findings() -> None:
-    check = OutageSearch(Session("tutorial"))
-    trials = check.run(lambda: True)
+    search = OutageSearch(Session("tutorial"))
+    trials = search.run(lambda: True)
     for _ in range(5):
         next(trials)
     trials.close()
-    assert [each.trace.events[0].key for each in check.list_findings()] == ["cut:node1:node2"]
+    assert [finding.trace.events[0].key for finding in search.list_findings()] == ["cut:node1:node2"]
 
 
 @pytest.mark.parametrize(
@@ -130,19 +130,19 @@ def test_remote_node_loss_moves_resources(fencing: str) -> None:
     rows = {(row.event.kind, row.event.node): row.outcomes for row in build_static_table(parse_config(text))}
     assert {node for _, node in rows} == {"a", "b", "far"}
     for kind in ("power-off", "leaves"):
-        (app,) = [each for each in rows[kind, "far"] if each.service == "app"]
+        (app,) = [item for item in rows[kind, "far"] if item.service == "app"]
         assert (app.verdict, app.nodes != ("far",)) == (ServiceVerdict.MOVES, True)
 
 
 def test_inactive_service_is_diagnosed(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    """Without a fence device the cluster starts nothing: that is said, and not that no fault takes a service down."""
+    """Without a fence device nothing starts, which must not be reported as safe."""
     path = tmp_path / "cluster.crm"
     path.write_text(ONE_SERVICE.replace("stonith-enabled=false", "stonith-enabled=true"), encoding="utf-8")
     assert main(["check", str(path), "--seconds", "0"]) == 1
-    told = " ".join(capsys.readouterr().out.split())
-    assert "Not checked, because it runs nowhere to begin with: vip." in told
-    assert "Why: vip runs nowhere: no fence device is configured" in told
-    assert "No single fault takes a service down" not in told
+    output = " ".join(capsys.readouterr().out.split())
+    assert "Not checked, because it runs nowhere to begin with: vip." in output
+    assert "Why: vip runs nowhere: no fence device is configured" in output
+    assert "No single fault takes a service down" not in output
     main(["check", str(path), "--seconds", "0", "--format", "junit"])
     assert ElementTree.fromstring(capsys.readouterr().out)[0].get("failures") == "1"
     main(["check", str(path), "--seconds", "0", "--format", "json"])
@@ -157,18 +157,18 @@ def test_inactive_service_gets_verified_remedy(tmp_path: Path, capsys: pytest.Ca
     files = "primitive files Filesystem params device=/dev/vg/data directory=/srv fstype=xfs\n"
     path.write_text(f"{ONE_SERVICE}{volumes}{files}colocation together inf: files volumes\n", encoding="utf-8")
     assert main(["check", str(path), "--seconds", "0"]) == 1
-    told = " ".join(capsys.readouterr().out.split())
-    assert "What helps (tried): let files start only where volumes is" in told
+    output = " ".join(capsys.readouterr().out.split())
+    assert "What helps (tried): let files start only where volumes is" in output
 
 
 @pytest.mark.parametrize("error", [KeyboardInterrupt, TimeoutError])
 def test_diagnosis_timeout_keeps_findings(error: type[BaseException]) -> None:
-    """The other process never answers; whoever waits for it is interrupted, or has no more time."""
+    """The worker never responds, and the wait is interrupted or times out."""
 
     class Stuck(Executor):
         def submit(self, function, /, *args, **more):  # type: ignore[no-untyped-def]
             answer: Future[object] = Future()
-            if check.failover_table != full:
+            if search.failover_table != full:
                 answer.set_result(function(*args, **more))
             return answer
 
@@ -179,16 +179,16 @@ def test_diagnosis_timeout_keeps_findings(error: type[BaseException]) -> None:
             raise KeyboardInterrupt
         return asked < 2
 
-    alone = OutageSearch(parse_config(ONE_SERVICE).create_session())
-    assert list(alone.run(lambda: False, 1))
-    full, asked = alone.failover_table, 0
-    check = OutageSearch(parse_config(ONE_SERVICE).create_session(), Stuck())
-    assert list(check.run(lambda: False, 1))
-    found = build_report(check, "en", time_left, lambda words: None)
-    assert [each.finding for each in found.findings] == alone.list_findings()
-    assert found.single_fault_keys
-    assert not any(each.cause for each in found.findings)
-    assert any("not worked out" in words for words in found.describe_limits("en"))
+    serial = OutageSearch(parse_config(ONE_SERVICE).create_session())
+    assert list(serial.run(lambda: False, 1))
+    full, asked = serial.failover_table, 0
+    search = OutageSearch(parse_config(ONE_SERVICE).create_session(), Stuck())
+    assert list(search.run(lambda: False, 1))
+    report = build_report(search, "en", time_left, lambda words: None)
+    assert [entry.finding for entry in report.findings] == serial.list_findings()
+    assert report.single_fault_keys
+    assert not any(entry.cause for entry in report.findings)
+    assert any("not worked out" in words for words in report.describe_limits("en"))
 
 
 def test_invalid_baseline_is_named(given: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -1,4 +1,4 @@
-"""Two configurations compared by what faults do to them."""
+"""Tests for the comparison of two configurations."""
 
 from __future__ import annotations
 
@@ -39,19 +39,19 @@ def compare_texts(old: str, new: str) -> ConfigComparison:
 
 
 def collect_keys(found: ConfigComparison, kind: ChangeKind) -> set[str]:
-    return {event.key for each in found.select(kind) for event in each.events}
+    return {event.key for change in found.select(kind) for event in change.events}
 
 
 def test_equivalent_configs_have_no_changes() -> None:
-    found = compare_texts(OLD, OLD.replace("100", "200"))
-    assert not found.changes
-    assert not found.relocations
+    comparison = compare_texts(OLD, OLD.replace("100", "200"))
+    assert not comparison.changes
+    assert not comparison.relocations
 
 
 def test_forgotten_ban_is_worse() -> None:
-    found = compare_texts(OLD, BANNED)
-    assert "power-off:a" in collect_keys(found, ChangeKind.WORSE)
-    assert collect_keys(compare_texts(BANNED, OLD), ChangeKind.BETTER) == collect_keys(found, ChangeKind.WORSE)
+    comparison = compare_texts(OLD, BANNED)
+    assert "power-off:a" in collect_keys(comparison, ChangeKind.WORSE)
+    assert collect_keys(compare_texts(BANNED, OLD), ChangeKind.BETTER) == collect_keys(comparison, ChangeKind.WORSE)
 
 
 def test_new_ping_target_is_worse() -> None:
@@ -61,15 +61,17 @@ def test_new_ping_target_is_worse() -> None:
 
 
 def test_relocation_is_not_a_regression() -> None:
-    found = compare_texts(OLD, OLD + "location home web 50: b\n")
-    assert [(each.service, each.old, each.new) for each in found.relocations] == [("web", "a", "b")]
-    assert not found.changes
+    comparison = compare_texts(OLD, OLD + "location home web 50: b\n")
+    assert [(relocation.service, relocation.old, relocation.new) for relocation in comparison.relocations] == [
+        ("web", "a", "b")
+    ]
+    assert not comparison.changes
 
 
 def test_longer_monitor_interval_is_slower() -> None:
-    found = compare_texts(OLD, OLD.replace("Dummy op monitor interval=10s", "Dummy op monitor interval=60s"))
-    assert collect_keys(found, ChangeKind.SLOWER) == {"fails:a:app"}
-    (slower,) = found.select(ChangeKind.SLOWER)
+    comparison = compare_texts(OLD, OLD.replace("Dummy op monitor interval=10s", "Dummy op monitor interval=60s"))
+    assert collect_keys(comparison, ChangeKind.SLOWER) == {"fails:a:app"}
+    (slower,) = comparison.select(ChangeKind.SLOWER)
     assert slower.old is not None
     assert slower.new is not None
     assert 8 <= (slower.old.outcome.downtime or 0) <= 12
@@ -82,19 +84,19 @@ def test_failback_is_slower() -> None:
 
 
 def test_renaming_is_not_a_regression() -> None:
-    found = compare_texts(OLD, OLD.replace("node 2: b", "node 2: c").replace("group web", "group shop"))
-    assert (found.only_old, found.only_new) == (("b", "web"), ("c", "shop"))
-    assert {each.kind for each in found.changes} <= {ChangeKind.ADDED, ChangeKind.GONE}
+    comparison = compare_texts(OLD, OLD.replace("node 2: b", "node 2: c").replace("group web", "group shop"))
+    assert (comparison.only_old, comparison.only_new) == (("b", "web"), ("c", "shop"))
+    assert {change.kind for change in comparison.changes} <= {ChangeKind.ADDED, ChangeKind.GONE}
 
 
 def test_renaming_a_node_is_not_a_regression() -> None:
-    found = compare_texts(OLD, OLD.replace("node 2: b", "node 2: c"))
-    assert {each.kind for each in found.changes} <= {ChangeKind.ADDED, ChangeKind.GONE}
+    comparison = compare_texts(OLD, OLD.replace("node 2: b", "node 2: c"))
+    assert {change.kind for change in comparison.changes} <= {ChangeKind.ADDED, ChangeKind.GONE}
 
 
 def test_inactive_service_is_worse() -> None:
-    found = compare_texts(OLD, OLD + "location never web -inf: a\nlocation ever web -inf: b\n")
-    assert collect_keys(found, ChangeKind.WORSE) == {"begins"}
+    comparison = compare_texts(OLD, OLD + "location never web -inf: a\nlocation ever web -inf: b\n")
+    assert collect_keys(comparison, ChangeKind.WORSE) == {"begins"}
 
 
 @pytest.mark.slow
@@ -110,8 +112,8 @@ def test_command_output_and_exit_status(tmp_path: Path, capsys: pytest.CaptureFi
     assert len(files) == 2
     assert Session.load(str(files[0])).running()["vip"] == []
     assert main(["check", str(new), str(old), "--format", "json"]) == 1
-    told = json.loads(capsys.readouterr().out)
-    assert [each["services"] for each in told["better"]] == [["web"], ["web"]]
+    data = json.loads(capsys.readouterr().out)
+    assert [item["services"] for item in data["better"]] == [["web"], ["web"]]
     assert main(["check", str(old), str(new), "--format", "junit"]) == 1
     suite = ElementTree.fromstring(capsys.readouterr().out)[0]
     assert suite.get("failures") == "2"
@@ -129,8 +131,8 @@ def test_japanese_output_fits_terminal(tmp_path: Path, capsys: pytest.CaptureFix
 
 def test_static_configs_use_scheduler() -> None:
     crowd = "primitive each Dummy\nclone crowd each meta clone-max=101\n"
-    found = compare_texts(OLD + crowd, BANNED + crowd)
-    assert collect_keys(found, ChangeKind.WORSE) == {"power-off:a", "leaves:a"}
+    comparison = compare_texts(OLD + crowd, BANNED + crowd)
+    assert collect_keys(comparison, ChangeKind.WORSE) == {"power-off:a", "leaves:a"}
 
 
 def test_comparison_rejects_search_options(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

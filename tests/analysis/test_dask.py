@@ -1,4 +1,4 @@
-"""`hasim check` on a Dask cluster: two workers on this machine, reached by the loopback only."""
+"""Test the outage search on a local Dask cluster."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ property stonith-enabled=false no-quorum-policy=ignore
 @pytest.mark.packaging
 def test_dask_search_matches_serial() -> None:
     distributed = pytest.importorskip("distributed")
-    alone = OutageSearch(parse_config(CLUSTER).create_session())
-    list(alone.run(lambda: alone.trace_search.injection_count < 24, 2))
+    serial = OutageSearch(parse_config(CLUSTER).create_session())
+    list(serial.run(lambda: serial.trace_search.injection_count < 24, 2))
     with (
         distributed.LocalCluster(
             n_workers=2, threads_per_worker=1, host="127.0.0.1", dashboard_address=None
@@ -28,6 +28,8 @@ def test_dask_search_matches_serial() -> None:
     ):
         shared = OutageSearch(parse_config(CLUSTER).create_session(), client.get_executor())
         list(shared.run(lambda: shared.trace_search.injection_count < 24, 2))
-        assert shared.failover_table == alone.failover_table
-        assert shared.list_findings() == alone.list_findings()
-        assert list(shared.diagnose(shared.list_findings(), "en")) == list(alone.diagnose(alone.list_findings(), "en"))
+        assert shared.failover_table == serial.failover_table
+        assert shared.list_findings() == serial.list_findings()
+        assert list(shared.diagnose(shared.list_findings(), "en")) == list(
+            serial.diagnose(serial.list_findings(), "en")
+        )

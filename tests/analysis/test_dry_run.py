@@ -1,4 +1,4 @@
-"""A configuration is tried in a copy of the world: what it finds is what committing then does."""
+"""Tests that the dry run of a configuration matches committing it."""
 
 import pytest
 
@@ -38,32 +38,32 @@ def get_roles(session: Session, name: str) -> dict[str, str]:
     return view.resources.get(name, {})
 
 
-def commit(session: Session, trial: DryRun) -> Session:
-    """A branch of the session with what Apply does."""
+def commit(session: Session, dry_run: DryRun) -> Session:
+    """Commit the configuration on a fork of the session."""
     branch = session.fork("applied")
-    branch.write(trial.node, trial.path, trial.text)
-    assert branch.run(trial.node, trial.command).exit == 0
+    branch.write(dry_run.node, dry_run.path, dry_run.text)
+    assert branch.run(dry_run.node, dry_run.command).exit == 0
     branch.settle()
     return branch
 
 
 @pytest.mark.parametrize("change", CHANGES, ids=["threshold", "stopped", "no-clone", "no-policy", "lost-file"])
 def test_preview_matches_commit(session: Session, change: tuple[str, str]) -> None:
-    trial = dry_run_config(session, "node1", edit_config(session, change), xml=False)
-    assert trial.accepted, trial.output
+    dry_run = dry_run_config(session, "node1", edit_config(session, change), xml=False)
+    assert dry_run.accepted, dry_run.output
     assert session.history == ()
-    after = commit(session, trial)
-    assert trial.after == read_configuration(after, "node1", xml=False)
-    assert {each.resource: each.after for each in trial.impacts} == {
-        each.resource: get_roles(after, each.resource) for each in trial.impacts
+    after = commit(session, dry_run)
+    assert dry_run.after == read_configuration(after, "node1", xml=False)
+    assert {impact.resource: impact.after for impact in dry_run.impacts} == {
+        impact.resource: get_roles(after, impact.resource) for impact in dry_run.impacts
     }
 
 
 def test_resulting_config_matches_text(session: Session) -> None:
     for change in CHANGES:
         text = edit_config(session, change)
-        trial = dry_run_config(session, "node1", text, xml=False)
-        assert trial.after == text, change
+        dry_run = dry_run_config(session, "node1", text, xml=False)
+        assert dry_run.after == text, change
 
 
 def test_additive_change_uses_load_update(session: Session) -> None:
@@ -75,40 +75,40 @@ def test_additive_change_uses_load_update(session: Session) -> None:
 
 
 def test_stopped_group_has_reason(session: Session) -> None:
-    trial = dry_run_config(session, "node1", edit_config(session, STOPPED), xml=False)
-    vip = next(each for each in trial.impacts if each.resource == "vip")
+    dry_run = dry_run_config(session, "node1", edit_config(session, STOPPED), xml=False)
+    vip = next(item for item in dry_run.impacts if item.resource == "vip")
     assert (vip.before, vip.after) == ({"node1": "Started"}, {})
-    assert [each.verb for each in vip.actions] == ["Stop"]
+    assert [item.verb for item in vip.actions] == ["Stop"]
     assert "node availability" in vip.list_reasons("en")[0]
-    assert "* Stop       vip     ( node1 )  due to node availability" in trial.transition
+    assert "* Stop       vip     ( node1 )  due to node availability" in dry_run.transition
 
 
 def test_start_failure_is_predicted(session: Session) -> None:
-    trial = dry_run_config(session, "node1", edit_config(session, LOST_FILE), xml=False)
-    httpd = next(each for each in trial.impacts if each.resource == "httpd")
+    dry_run = dry_run_config(session, "node1", edit_config(session, LOST_FILE), xml=False)
+    httpd = next(impact for impact in dry_run.impacts if impact.resource == "httpd")
     assert set(httpd.failed) == {"node1", "node2"}
     assert httpd.after == {}
 
 
 def test_syntax_error_has_line_number(session: Session) -> None:
     text = read_configuration(session, "node1", xml=False) + "\nfoo bar\n"
-    trial = dry_run_config(session, "node1", text, xml=False)
-    assert not trial.accepted
-    assert "syntax: Unknown command near <foo> parsing 'foo bar'" in trial.output
-    assert find_error_lines(trial) == [(len(text.splitlines()), "foo bar")]
+    dry_run = dry_run_config(session, "node1", text, xml=False)
+    assert not dry_run.accepted
+    assert "syntax: Unknown command near <foo> parsing 'foo bar'" in dry_run.output
+    assert find_error_lines(dry_run) == [(len(text.splitlines()), "foo bar")]
     assert session.history == ()
 
 
 def test_unknown_resource_is_rejected(session: Session) -> None:
-    trial = dry_run_config(
+    dry_run = dry_run_config(
         session, "node1", read_configuration(session, "node1", xml=False) + "group g nobody\n", xml=False
     )
-    assert not trial.accepted
-    assert "nobody" in trial.output
+    assert not dry_run.accepted
+    assert "nobody" in dry_run.output
 
 
 def test_xml_is_supported(session: Session) -> None:
-    trial = dry_run_config(
+    dry_run = dry_run_config(
         session,
         "node1",
         edit_config(
@@ -116,23 +116,23 @@ def test_xml_is_supported(session: Session) -> None:
         ),
         xml=True,
     )
-    assert trial.command == f"cibadmin --replace --scope configuration --xml-file {XML_PATH}"
-    assert "migration-threshold=2" in trial.after
-    assert read_configuration(commit(session, trial), "node1", xml=False) == trial.after
+    assert dry_run.command == f"cibadmin --replace --scope configuration --xml-file {XML_PATH}"
+    assert "migration-threshold=2" in dry_run.after
+    assert read_configuration(commit(session, dry_run), "node1", xml=False) == dry_run.after
 
 
 def test_malformed_xml_has_line_number(session: Session) -> None:
     text = edit_config(session, ("</resources>", ""), xml=True)
-    trial = dry_run_config(session, "node1", text, xml=True)
-    assert not trial.accepted
-    assert trial.output == f"Couldn't parse input from {XML_PATH}.\n"
-    assert [line.strip() for _, line in find_error_lines(trial)] == ["</configuration>"]
+    dry_run = dry_run_config(session, "node1", text, xml=True)
+    assert not dry_run.accepted
+    assert dry_run.output == f"Couldn't parse input from {XML_PATH}.\n"
+    assert [line.strip() for _, line in find_error_lines(dry_run)] == ["</configuration>"]
 
 
 def test_schema_violation_is_rejected(session: Session) -> None:
-    trial = dry_run_config(session, "node1", edit_config(session, ('rsc="web"', 'rsc="wib"'), xml=True), xml=True)
-    assert not trial.accepted
-    assert "does not conform" in trial.output
+    dry_run = dry_run_config(session, "node1", edit_config(session, ('rsc="web"', 'rsc="wib"'), xml=True), xml=True)
+    assert not dry_run.accepted
+    assert "does not conform" in dry_run.output
 
 
 def test_find_statement_starts() -> None:

@@ -1,4 +1,4 @@
-"""What an event makes of each service, and how long users wait."""
+"""Tests for the verdict and downtime of injected events."""
 
 from __future__ import annotations
 
@@ -52,28 +52,28 @@ def world() -> World:
 
 
 def inject_outcome(world: World, event: Disturbance) -> ServiceOutcome:
-    trial = inject_disturbance(world, event, find_services(world))
-    assert trial is not None
-    return trial.outcomes[0]
+    result = inject_disturbance(world, event, find_services(world))
+    assert result is not None
+    return result.outcomes[0]
 
 
 def test_service_consists_of_group_members(world: World) -> None:
-    assert [(each.name, [part.id for part in each.parts]) for each in find_services(world)] == [
+    assert [(service.name, [part.id for part in service.parts]) for service in find_services(world)] == [
         ("web", ["vip", "httpd"])
     ]
 
 
 def test_failover_downtime_matches_client(world: World) -> None:
-    found = inject_outcome(world, Disturbance("power-off", "node1"))
-    assert (found.verdict, found.nodes) == (ServiceVerdict.MOVES, ("node2",))
+    outcome = inject_outcome(world, Disturbance("power-off", "node1"))
+    assert (outcome.verdict, outcome.nodes) == (ServiceVerdict.MOVES, ("node2",))
     session = Session("tutorial")
     session.wait(60)
     session.settle()
     session.fault("power-off", node="node1")
     session.settle()
     seen = float(session.downtime()["seconds"].iloc[0])
-    assert found.downtime is not None
-    assert abs(found.downtime - seen) <= 1
+    assert outcome.downtime is not None
+    assert abs(outcome.downtime - seen) <= 1
 
 
 def test_resource_moves_at_migration_threshold(world: World) -> None:
@@ -90,7 +90,7 @@ def test_conflict_distinguishes_data_from_address(world: World) -> None:
     assert inject_outcome(world, Disturbance("cut", "node1", "node2")).conflict is PartKind.ADDRESS
     disks = build_world(DATA)
     assert inject_outcome(disks, Disturbance("cut", "a", "b")).conflict is PartKind.DATA
-    # Nobody reaches the one without a cable, but its disk does.
+    # An unplugged node is unreachable, but can still write to the shared disk.
     assert inject_outcome(disks, Disturbance("unplug", find_provider(disks))).conflict is PartKind.DATA
 
 
@@ -100,69 +100,73 @@ def find_provider(world: World) -> str:
 
 def test_two_promoted_instances_conflict_on_data() -> None:
     world = build_world(PROMOTED)
-    assert [(each.clone, each.promoted) for each in find_services(world)] == [(True, 1)]
-    found = inject_outcome(world, Disturbance("cut", "a", "b"))
-    assert (found.verdict, found.conflict, found.nodes) == (ServiceVerdict.MULTIPLE_ACTIVE, PartKind.DATA, ("a", "b"))
+    assert [(service.clone, service.promoted) for service in find_services(world)] == [(True, 1)]
+    outcome = inject_outcome(world, Disturbance("cut", "a", "b"))
+    assert (outcome.verdict, outcome.conflict, outcome.nodes) == (
+        ServiceVerdict.MULTIPLE_ACTIVE,
+        PartKind.DATA,
+        ("a", "b"),
+    )
 
 
 def test_fence_loop_is_flapping() -> None:
-    found = inject_outcome(build_world(FENCED_WITHOUT_QUORUM), Disturbance("cut", "node1", "node2"))
-    assert found.verdict is ServiceVerdict.FLAPPING
+    outcome = inject_outcome(build_world(FENCED_WITHOUT_QUORUM), Disturbance("cut", "node1", "node2"))
+    assert outcome.verdict is ServiceVerdict.FLAPPING
 
 
 def test_livelock_detection_matches_time_limit(monkeypatch: pytest.MonkeyPatch) -> None:
     world, event = build_world(FENCED_WITHOUT_QUORUM), Disturbance("cut", "node1", "node2")
-    known = find_services(world)
-    seen = inject_disturbance(world, event, known)
+    services = find_services(world)
+    detected = inject_disturbance(world, event, services)
     monkeypatch.setattr(LivelockDetector, "detect", lambda *_: False)
-    played = inject_disturbance(world, event, known)
-    assert seen is not None
-    assert played is not None
-    assert seen.world.time < world.time + LIMIT <= played.world.time
-    assert [each.verdict for each in seen.outcomes] == [each.verdict for each in played.outcomes]
+    exhaustive = inject_disturbance(world, event, services)
+    assert detected is not None
+    assert exhaustive is not None
+    assert detected.world.time < world.time + LIMIT <= exhaustive.world.time
+    assert [outcome.verdict for outcome in detected.outcomes] == [outcome.verdict for outcome in exhaustive.outcomes]
 
 
 def test_pending_timer_is_not_a_livelock(world: World) -> None:
-    """As a resource that is tried again and again until a failure expires."""
-    stage, circle = MutableCluster(world), LivelockDetector()
+    """For example, a resource is retried until its failure expires."""
+    stage, detector = MutableCluster(world), LivelockDetector()
     stage.schedule(60_000, "recheck", "node1")
     for _ in range(2 * WARMUP_TRANSITIONS):
         stage.wait(1000)
         stage.record("transition", "node1", "")
-        assert not circle.detect(stage)
+        assert not detector.detect(stage)
     stage.wait(60_000)
     stage.record("transition", "node1", "")
-    assert circle.detect(stage)
+    assert detector.detect(stage)
 
 
 @pytest.mark.parametrize("text", ["", FENCED_WITHOUT_QUORUM])
 def test_disabled_logs_do_not_change_state(text: str) -> None:
     world = build_world(text)
-    known = find_services(world)
+    services = find_services(world)
     for event in (*iter_major_faults(world), *iter_minor_faults(world)):
-        trial = inject_disturbance(world, event, known)
-        if trial is None or ServiceVerdict.FLAPPING in {each.verdict for each in trial.outcomes}:
+        result = inject_disturbance(world, event, services)
+        if result is None or ServiceVerdict.FLAPPING in {item.verdict for item in result.outcomes}:
             continue
         with_logs = world
-        for each in trial.inputs:
-            with_logs = run_step(with_logs, each).world
-        assert compute_state_key(with_logs) == compute_state_key(trial.world), event
+        for item in result.inputs:
+            with_logs = run_step(with_logs, item).world
+        assert compute_state_key(with_logs) == compute_state_key(result.world), event
 
 
 def test_all_single_faults_are_enumerated(world: World) -> None:
     found = [*iter_major_faults(world), *iter_minor_faults(world)]
     assert len(found) == len(set(found))
-    kinds = {each.kind for each in found}
+    kinds = {item.kind for item in found}
     assert kinds == {"power-off", "unplug", "cut", "host-down", "unreachable", "fails", "reboot", "killed"}
-    assert {each.other for each in found if each.kind == "killed"} == set(list_daemons(world, "node1"))
+    assert {item.other for item in found if item.kind == "killed"} == set(list_daemons(world, "node1"))
 
 
 def test_faults_have_repair_actions(world: World) -> None:
     for event in (Disturbance("unplug", "node2"), Disturbance("standby", "node2"), Disturbance("move", other="web")):
-        trial = inject_disturbance(world, event, find_services(world))
-        assert trial is not None
+        result = inject_disturbance(world, event, find_services(world))
+        assert result is not None
         back = {"unplug": "plug", "standby": "online", "move": "clear"}[event.kind]
-        assert back in {each.kind for each in iter_admin_actions(trial.world, ["web"])}
+        assert back in {event.kind for event in iter_admin_actions(result.world, ["web"])}
 
 
 def test_independent_events_commute(world: World) -> None:
@@ -171,9 +175,9 @@ def test_independent_events_commute(world: World) -> None:
     for events in (pair, pair[::-1]):
         now = world
         for event in events:
-            trial = inject_disturbance(now, event, find_services(world))
-            assert trial is not None
-            now = trial.world
+            result = inject_disturbance(now, event, find_services(world))
+            assert result is not None
+            now = result.world
         ends.add(compute_state_key(now))
     assert len(ends) == 1
     assert compute_state_key(replace(world, time=world.time + 5)) == compute_state_key(world)
@@ -195,12 +199,12 @@ for event in (*iter_major_faults(worlds.start), *iter_minor_faults(worlds.start)
 
 @pytest.mark.slow
 def test_state_key_ignores_hash_seed() -> None:
-    """Each of them may order its sets in another way."""
-    told = []
+    """Set iteration order differs between processes."""
+    outputs = []
     for seed in "12":
         command, environment = [sys.executable, "-c", PRINT_STATE_KEYS], os.environ | {"PYTHONHASHSEED": seed}
-        told.append(subprocess.run(command, env=environment, capture_output=True, text=True, check=True).stdout)
-    assert told[0] == told[1] != ""
+        outputs.append(subprocess.run(command, env=environment, capture_output=True, text=True, check=True).stdout)
+    assert outputs[0] == outputs[1] != ""
 
 
 SWITCHED = """\
@@ -218,9 +222,9 @@ primitive fence stonith:{agent} op monitor interval=60s
 def test_broken_node_needs_external_fencing(agent: str, verdict: ServiceVerdict) -> None:
     session = parse_config(SWITCHED.format(agent=agent)).create_session()
     session.settle()
-    trial = inject_disturbance(session.world, Disturbance("broken", "node1"), find_services(session.world))
-    assert trial is not None
-    assert [verdict] == [each.verdict for each in trial.outcomes]
+    result = inject_disturbance(session.world, Disturbance("broken", "node1"), find_services(session.world))
+    assert result is not None
+    assert [verdict] == [outcome.verdict for outcome in result.outcomes]
 
 
 @pytest.mark.parametrize("home", ["node1", "node2"])
@@ -229,16 +233,16 @@ def test_fence_race_tries_both_dcs(home: str) -> None:
         SWITCHED.format(agent="fence_vmware_rest").replace("100: node1", f"100: {home}")
     ).create_session()
     session.settle()
-    trial = inject_disturbance(session.world, Disturbance("cut", "node1", "node2"), find_services(session.world))
-    assert trial is not None
-    assert trial.outcomes[0].downtime
-    played = replay_inputs(session, trial.inputs)
-    assert compute_state_key(played) == compute_state_key(trial.world)
+    result = inject_disturbance(session.world, Disturbance("cut", "node1", "node2"), find_services(session.world))
+    assert result is not None
+    assert result.outcomes[0].downtime
+    played = replay_inputs(session, result.inputs)
+    assert compute_state_key(played) == compute_state_key(result.world)
 
 
 def replay_inputs(session: Session, inputs: Iterable[SessionInput]) -> World:
-    for each in inputs:
-        session.apply(each.to_json())
+    for step_input in inputs:
+        session.apply(step_input.to_json())
     return session.world
 
 
@@ -258,8 +262,8 @@ def test_failure_timeout_is_awaited() -> None:
     session = parse_config(EXPIRING).create_session()
     session.settle()
     for name in ("soon", "later"):
-        trial = inject_disturbance(session.world, Disturbance("fails", "a", name), find_services(session.world))
-        assert trial is not None
-        outcome = next(each for each in trial.outcomes if each.service == name)
+        result = inject_disturbance(session.world, Disturbance("fails", "a", name), find_services(session.world))
+        assert result is not None
+        outcome = next(outcome for outcome in result.outcomes if outcome.service == name)
         assert outcome.verdict is ServiceVerdict.RECOVERS
         assert (outcome.downtime or 0) > (60 if name == "soon" else 600)

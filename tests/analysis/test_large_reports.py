@@ -1,4 +1,4 @@
-"""What is told of so many faults that nobody would read them all."""
+"""Tests for the grouping of findings and table rows in large clusters."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from hasim.importers import parse_config
 from hasim.pacemaker.services import PartKind
 
 NODES = "abcdefg"
-"""So many that there are more pairs of them than findings that are told one by one."""
+"""Enough nodes for their pairs to exceed the limit on ungrouped findings."""
 UNFENCED = "\n".join(
     [
         *(f"node {number}: {name}" for number, name in enumerate(NODES, 1)),
@@ -29,26 +29,26 @@ UNFENCED = "\n".join(
 
 
 def test_similar_faults_share_diagnosis_but_not_baseline_key() -> None:
-    check = OutageSearch(parse_config(UNFENCED).create_session())
-    assert list(check.run(lambda: False, 1))
-    found = build_report(check, "en", lambda: True, lambda words: None)
+    search = OutageSearch(parse_config(UNFENCED).create_session())
+    assert list(search.run(lambda: False, 1))
+    report = build_report(search, "en", lambda: True, lambda words: None)
     pairs = {f"cut:{one}:{other}" for one, other in combinations(NODES, 2)}
-    cuts = [each for each in found.findings if each.finding.trace.events[0].kind == "cut"]
+    cuts = [item for item in report.findings if item.finding.trace.events[0].kind == "cut"]
     assert len(cuts) > MAX_UNGROUPED_FINDINGS
-    explained = [each for each in cuts if each.cause]
-    assert [each.grouped_under for each in explained] == [""] * len(explained)
-    assert {each.grouped_under for each in found.findings} - {""} <= {
-        each.finding.key for each in found.findings if not each.grouped_under
+    explained = [item for item in cuts if item.cause]
+    assert [item.grouped_under for item in explained] == [""] * len(explained)
+    assert {item.grouped_under for item in report.findings} - {""} <= {
+        item.finding.key for item in report.findings if not item.grouped_under
     }
     assert len(explained) < len(cuts) / 2
-    told = format_text(found, "en")
-    others = [each for each in cuts if each.grouped_under]
-    assert f"(and {len(others) - MAX_GROUPED_FINDINGS} more like this)" in told
-    assert "findings are in the output of" not in told
-    known = json.loads(format_json(found, "en"))
-    assert {key.partition(" ")[0] for key in known["accepted"]} >= pairs
-    failures = list(ElementTree.fromstring(format_junit(found, "en", None)).iter("failure"))
-    assert all(each.text for each in failures)
+    output = format_text(report, "en")
+    others = [item for item in cuts if item.grouped_under]
+    assert f"(and {len(others) - MAX_GROUPED_FINDINGS} more like this)" in output
+    assert "findings are in the output of" not in output
+    data = json.loads(format_json(report, "en"))
+    assert {key.partition(" ")[0] for key in data["accepted"]} >= pairs
+    failures = list(ElementTree.fromstring(format_junit(report, "en", None)).iter("failure"))
+    assert all(item.text for item in failures)
 
 
 def test_condensed_table_accounts_for_all_faults() -> None:
@@ -65,8 +65,8 @@ def test_condensed_table_accounts_for_all_faults() -> None:
     losses = [row(Disturbance("power-off", name), ServiceVerdict.MOVES, 3) for name in NODES]
     down = [row(Disturbance("unplug", name), ServiceVerdict.DOWN) for name in NODES]
     table = group_rows([*cuts, *boots, *losses, *down])
-    told = condense_groups(table)
-    assert sum(len(line.rows) + line.similar_count for line in told) == len(table)
-    assert [line.rows[0].event.key for line in told[:2]] == ["cut:a:b", "reboot:g"]
-    assert [line.rows[0] for line in told[2:]] == [*losses, *down]
+    output = condense_groups(table)
+    assert sum(len(line.rows) + line.similar_count for line in output) == len(table)
+    assert [line.rows[0].event.key for line in output[:2]] == ["cut:a:b", "reboot:g"]
+    assert [line.rows[0] for line in output[2:]] == [*losses, *down]
     assert condense_groups(table[:MAX_GROUPS]) == table[:MAX_GROUPS]

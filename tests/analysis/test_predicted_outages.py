@@ -1,4 +1,4 @@
-"""What `hasim check` foretells of events that take a cluster down is what became of it on real nodes."""
+"""Compare predicted outages with recordings from real nodes."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def test_every_scenario_is_recorded() -> None:
 
 @pytest.mark.parametrize("name", RECORDED)
 def test_prediction_matches_recording(name: str) -> None:
-    foretold = [json.loads(line) for line in build_session_file(*PLAYS[name]).splitlines()]
+    predicted = [json.loads(line) for line in build_session_file(*PLAYS[name]).splitlines()]
     recorded = [json.loads(line) for line in RECORDED[name].read_text(encoding="utf-8").splitlines()]
-    assert _strip_metadata(recorded) == _strip_metadata(foretold)
-    assert foretold[-1]["state"]["running"].items() <= recorded[-1]["state"]["running"].items()
+    assert _strip_metadata(recorded) == _strip_metadata(predicted)
+    assert predicted[-1]["state"]["running"].items() <= recorded[-1]["state"]["running"].items()

@@ -1,4 +1,4 @@
-"""Which finding is told first."""
+"""Tests for the order of findings."""
 
 from hasim.analysis.outage_search import OutageSearch, rank_findings
 from hasim.importers import parse_config
@@ -16,21 +16,24 @@ property stonith-enabled=false
 
 
 def summarize_ranking(text: str, longest: int) -> list[tuple[str, int]]:
-    """The last event of each finding, and how many others are like it."""
-    check = OutageSearch(parse_config(text).create_session())
-    for _ in check.run(lambda: check.trace_search.injection_count < 60, longest):
+    """Return the event kinds of each finding and the number of similar traces."""
+    search = OutageSearch(parse_config(text).create_session())
+    for _ in search.run(lambda: search.trace_search.injection_count < 60, longest):
         pass
     return [
-        ("+".join(event.kind for event in each.trace.events), len(each.similar))
-        for each in rank_findings(check.list_findings())
+        ("+".join(event.kind for event in finding.trace.events), len(finding.similar))
+        for finding in rank_findings(search.list_findings())
     ]
 
 
 def test_data_corruption_ranks_first() -> None:
-    check = OutageSearch(parse_config(DATA).create_session())
-    for _ in check.run(lambda: check.trace_search.injection_count < 60, 2):
+    search = OutageSearch(parse_config(DATA).create_session())
+    for _ in search.run(lambda: search.trace_search.injection_count < 60, 2):
         pass
-    torn = [any(one.conflict == "data" for one in each.trace.outcomes) for each in rank_findings(check.list_findings())]
+    torn = [
+        any(outcome.conflict == "data" for outcome in finding.trace.outcomes)
+        for finding in rank_findings(search.list_findings())
+    ]
     assert torn[0]
     assert torn == sorted(torn, reverse=True)
 

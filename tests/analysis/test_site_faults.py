@@ -1,4 +1,4 @@
-"""A site that is lost as a whole: which machines belong to it, and what that takes down."""
+"""Tests for the loss of a whole site."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def build_world() -> World:
 
 
 def list_site_nodes(events: list[Disturbance], kind: str) -> list[tuple[str, ...]]:
-    return [each.site_nodes for each in events if each.kind == kind]
+    return [event.site_nodes for event in events if event.kind == kind]
 
 
 def test_location_attributes_define_sites() -> None:
@@ -54,21 +54,21 @@ def test_site_faults_are_enumerated_once() -> None:
 def test_site_nodes_fail_simultaneously() -> None:
     start = build_world()
     off = Disturbance("site-off", other="site=tokyo", site_nodes=("t1", "t2"))
-    trial = inject_disturbance(start, off, StateSpace(start).services)
-    assert trial is not None
+    result = inject_disturbance(start, off, StateSpace(start).services)
+    assert result is not None
     lost = [FaultAction("power-off", {"node": name}) for name in ("t1", "t2")]
-    assert [each.action for each in trial.inputs[:3]] == [*lost, SettleAction()]
+    assert [step_input.action for step_input in result.inputs[:3]] == [*lost, SettleAction()]
     assert len(build_inputs(start, Disturbance("site-cut", other="site=tokyo", site_nodes=("t1", "t2")))) == 4
 
 
 def test_losing_half_the_votes_suggests_quorum_device() -> None:
-    known = StateSpace(build_world())
+    state_space = StateSpace(build_world())
     for site in (("t1", "t2"), ("o1", "o2")):
         event = Disturbance("site-off", other="", site_nodes=site)
-        trial = known.inject((), event)
-        assert trial is not None
-        assert [each.verdict for each in trial.outages] == [ServiceVerdict.DOWN]
-        reason = diagnose_trace(known, (FaultTrace((event,), trial.outages, (trial.inputs,)), "en"))
+        result = state_space.inject((), event)
+        assert result is not None
+        assert [outcome.verdict for outcome in result.outages] == [ServiceVerdict.DOWN]
+        reason = diagnose_trace(state_space, (FaultTrace((event,), result.outages, (result.inputs,)), "en"))
         assert "2 of 4 votes" in reason.cause
         assert "quorum device" in reason.prevention
 

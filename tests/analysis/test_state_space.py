@@ -1,4 +1,4 @@
-"""A world is the same whether it was kept or is played again."""
+"""Tests for the cache of reachable worlds."""
 
 from __future__ import annotations
 
@@ -20,5 +20,5 @@ def test_equivalent_paths_keep_distinct_worlds(most: int, monkeypatch: pytest.Mo
     assert second is not None
     assert first.state_key == second.state_key
     ends = known.list_worlds((one, other))[-1], known.list_worlds((other, one))[-1]
-    assert {compute_state_key(each) for each in ends} == {first.state_key}
+    assert {compute_state_key(item) for item in ends} == {first.state_key}
     assert ends[0] != ends[1]

@@ -1,4 +1,4 @@
-"""The search finds exactly what trying everything finds, and the outages that real administrators walked into."""
+"""Tests for the trace search, against brute force and well-known outages."""
 
 from __future__ import annotations
 
@@ -52,25 +52,25 @@ def create_search(text: str = "", executor: Executor | None = None) -> TraceSear
     return TraceSearch(InjectionRunner(session, executor))
 
 
-def list_keys(way: FaultTrace) -> list[str]:
-    return [event.key for event in way.events]
+def list_keys(trace: FaultTrace) -> list[str]:
+    return [event.key for event in trace.events]
 
 
 def search_exhaustively(search: TraceSearch, longest: int) -> Iterator[tuple[tuple[Disturbance, ...], World]]:
-    """Each series that ends in an outage and needs all of its events, with the world that it ends in; no short cuts."""
+    """Yield every minimal sequence that ends in an outage, with its final world, without any pruning."""
     known = search.runner.state_space
     lost: dict[tuple[Disturbance, ...], bool] = {}
     worlds = {(): (known.start, frozenset[str]())}
     for length in range(1, longest + 1):
-        for path in [each for each in worlds if len(each) == length - 1]:
-            world, held = worlds[path]
+        for path in [item for item in worlds if len(item) == length - 1]:
+            world, excluded = worlds[path]
             for event in (*iter_admin_actions(world, ["app"]), *iter_major_faults(world)):
-                trial = inject_disturbance(world, event, known.services)
-                if trial is None:
+                result = inject_disturbance(world, event, known.services)
+                if result is None:
                     continue
-                now = event.update_excluded(held)
-                worlds[*path, event] = trial.world, now
-                lost[*path, event] = bool(search.find_outages(trial, now))
+                now = event.update_excluded(excluded)
+                worlds[*path, event] = result.world, now
+                lost[*path, event] = bool(search.find_outages(result, now))
     for path, bad in lost.items():
         parts = (part for size in range(1, len(path)) for part in combinations(path, size))
         if bad and not any(lost.get(part, False) for part in parts):
@@ -79,18 +79,18 @@ def search_exhaustively(search: TraceSearch, longest: int) -> Iterator[tuple[tup
 
 @pytest.mark.parametrize(("text", "same"), [(TINY, []), (SPARES, ["b", "c"])])
 def test_search_matches_brute_force(text: str, same: list[str]) -> None:
-    """Of worlds that differ in nothing but which of two twins is which, one is enough."""
+    """Worlds that differ only by a swap of symmetric nodes count as equal."""
     search = create_search(text)
-    ways = list(search.run(2, lambda: True))
+    traces = list(search.run(2, lambda: True))
     start = search.runner.state_space.start
-    assert [sorted(each) for each in group_symmetric_nodes(start) if len(each) > 1] == ([same] if same else [])
+    assert [sorted(group) for group in group_symmetric_nodes(start) if len(group) > 1] == ([same] if same else [])
     known = dict(search_exhaustively(search, 2))
-    assert {way.events for way in ways} <= known.keys()
-    found = {normalize_world(known[way.events]) for way in ways}
+    assert {trace.events for trace in traces} <= known.keys()
+    found = {normalize_world(known[trace.events]) for trace in traces}
     for path, world in known.items():
-        said = normalize_world(world)
-        assert said in found or (same and swap_nodes(world, said, *same) in found), path
-    assert max(len(way.events) for way in ways) == 2
+        state = normalize_world(world)
+        assert state in found or (same and swap_nodes(world, state, *same) in found), path
+    assert max(len(trace.events) for trace in traces) == 2
 
 
 @pytest.fixture
@@ -100,66 +100,68 @@ def two_processes() -> Iterator[Executor]:
 
 
 def test_parallel_search_matches_serial(two_processes: Executor) -> None:
-    alone, together = create_search(TINY), create_search(TINY, two_processes)
-    for search in (alone, together):
+    serial, parallel = create_search(TINY), create_search(TINY, two_processes)
+    for search in (serial, parallel):
         list(search.run(2, lambda search=search: search.injection_count < 60))  # type: ignore[misc]
-    assert together.traces == alone.traces
-    assert (together.injection_count, together.depth, together.unexpanded) == (
-        alone.injection_count,
-        alone.depth,
-        alone.unexpanded,
+    assert parallel.traces == serial.traces
+    assert (parallel.injection_count, parallel.depth, parallel.unexpanded) == (
+        serial.injection_count,
+        serial.depth,
+        serial.unexpanded,
     )
 
 
 def test_search_survives_killed_workers(two_processes: ProcessPoolExecutor) -> None:
-    alone, together = create_search(TINY), create_search(TINY, two_processes)
-    list(alone.run(2, lambda: True))
-    for number, _ in enumerate(together.run(2, lambda: True)):
+    serial, parallel = create_search(TINY), create_search(TINY, two_processes)
+    list(serial.run(2, lambda: True))
+    for number, _ in enumerate(parallel.run(2, lambda: True)):
         if not number:
             for process in (two_processes._processes or {}).values():
                 process.kill()
-    assert together.traces == alone.traces
+    assert parallel.traces == serial.traces
 
 
 def test_cut_without_fencing_duplicates_address() -> None:
     search = create_search()
-    way = next(way for way in search.run(1, lambda: True) if list_keys(way) == ["cut:node1:node2"])
-    assert [(each.verdict, each.conflict, each.nodes) for each in way.outcomes] == [
+    trace = next(trace for trace in search.run(1, lambda: True) if list_keys(trace) == ["cut:node1:node2"])
+    assert [(outcome.verdict, outcome.conflict, outcome.nodes) for outcome in trace.outcomes] == [
         (ServiceVerdict.MULTIPLE_ACTIVE, PartKind.ADDRESS, ("node1", "node2"))
     ]
 
 
 def test_forgotten_move_then_power_failure() -> None:
-    ways = create_search().run(2, lambda: True)
-    way = next(way for way in ways if list_keys(way) == ["move:web", "power-off:node2"])
-    assert [each.verdict for each in way.outcomes] == [ServiceVerdict.DOWN]
+    traces = create_search().run(2, lambda: True)
+    trace = next(trace for trace in traces if list_keys(trace) == ["move:web", "power-off:node2"])
+    assert [outcome.verdict for outcome in trace.outcomes] == [ServiceVerdict.DOWN]
 
 
 def test_standby_node_fences_active_node() -> None:
-    ways = create_search(FENCED).run(2, lambda: True)
-    way = next(way for way in ways if len(way.events) == 2)
-    assert list_keys(way) == ["standby:node1", "cut:node1:node2"]
-    assert [each.verdict for each in way.outcomes] == [ServiceVerdict.DOWN]
+    traces = create_search(FENCED).run(2, lambda: True)
+    trace = next(trace for trace in traces if len(trace.events) == 2)
+    assert list_keys(trace) == ["standby:node1", "cut:node1:node2"]
+    assert [outcome.verdict for outcome in trace.outcomes] == [ServiceVerdict.DOWN]
 
 
 def test_representative_trace_ends_with_fault() -> None:
-    check = OutageSearch(parse_config(TINY).create_session())
-    for _ in check.run(lambda: True, 2):
+    search = OutageSearch(parse_config(TINY).create_session())
+    for _ in search.run(lambda: True, 2):
         pass
-    series = [each for each in check.list_findings() if not each.is_single_fault]
+    series = [finding for finding in search.list_findings() if not finding.is_single_fault]
     assert series
     assert all(
-        each.trace.events[-1].is_fault for each in series if any(way.events[-1].is_fault for way in each.similar)
+        finding.trace.events[-1].is_fault
+        for finding in series
+        if any(trace.events[-1].is_fault for trace in finding.similar)
     )
-    assert sum(1 + len(each.similar) for each in series) == sum(
-        len(way.events) > 1 for way in check.trace_search.traces
+    assert sum(1 + len(finding.similar) for finding in series) == sum(
+        len(trace.events) > 1 for trace in search.trace_search.traces
     )
 
 
 @pytest.mark.parametrize("tries", [0, 5])
 def test_stopped_search_keeps_results(tries: int) -> None:
     search = create_search(TINY)
-    ways = list(search.run(3, lambda: search.injection_count < tries))
-    assert search.traces == ways
+    traces = list(search.run(3, lambda: search.injection_count < tries))
+    assert search.traces == traces
     assert search.injection_count == tries
     assert search.unexpanded == 1

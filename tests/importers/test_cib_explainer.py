@@ -1,4 +1,4 @@
-"""A file is asked as it stands: its status counts, and nothing is simulated."""
+"""Tests for ``hasim why`` on a CIB file with a status section."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A configuration that was taken in: what it becomes, and what is said about it."""
+"""Tests for imported configurations and their notes."""
 
 from __future__ import annotations
 
@@ -20,32 +20,34 @@ from tests.support.cib_xml import cib, primitive, promotable
 CASES = list_recordings("pacemaker-cts/xml", "*.xml")
 """The configurations of Pacemaker's own suite."""
 LIVE = (54, 52, 52, 52, 52, 52, 51, 52)
-"""How many of every eighth of them become a living cluster, at least; the others are decided about."""
+"""For each eighth of the suite, the minimum number of configurations that can be simulated."""
 
 
-def get_note(taken: ImportedConfig, key: str) -> ImportNote:
-    return next(each for each in taken.notes if each.key == key)
+def get_note(config: ImportedConfig, key: str) -> ImportNote:
+    return next(note for note in config.notes if note.key == key)
 
 
-def collect_keys(taken: ImportedConfig) -> set[str]:
-    return {each.key for each in taken.notes}
+def collect_keys(config: ImportedConfig) -> set[str]:
+    return {note.key for note in config.notes}
 
 
-def assert_notes_translate(taken: ImportedConfig) -> None:
-    """Everything that is found can be said in every language."""
-    for each in taken.notes:
+def assert_notes_translate(config: ImportedConfig) -> None:
+    """Check that every note can be rendered in every language."""
+    for note in config.notes:
         for lang in LANGUAGES:
-            assert each.describe_handling(lang)
-            assert each.describe_consequence(lang)
-            each.describe_elements(lang)
+            assert note.describe_handling(lang)
+            assert note.describe_consequence(lang)
+            note.describe_elements(lang)
 
 
 def test_stub_note_names_agent_and_resources() -> None:
-    taken = parse_config(cib(primitive("a", "ocf:heartbeat:SAPInstance") + primitive("b", "ocf:heartbeat:SAPInstance")))
-    found = get_note(taken, "stand-in")
-    assert found.ids == ("a", "b")
-    assert "ocf:heartbeat:SAPInstance" in found.describe_handling("en")
-    assert_notes_translate(taken)
+    config = parse_config(
+        cib(primitive("a", "ocf:heartbeat:SAPInstance") + primitive("b", "ocf:heartbeat:SAPInstance"))
+    )
+    note = get_note(config, "stand-in")
+    assert note.ids == ("a", "b")
+    assert "ocf:heartbeat:SAPInstance" in note.describe_handling("en")
+    assert_notes_translate(config)
 
 
 def test_long_id_list_is_abbreviated() -> None:
@@ -55,11 +57,11 @@ def test_long_id_list_is_abbreviated() -> None:
 
 def test_passwords_are_masked() -> None:
     text = cib(primitive("f", "stonith:fence_ipmilan", ip="10.0.0.9", passwd="hunter2", passwd_script="/bin/get"))
-    taken = parse_config(text.replace("<constraints/>", '<constraints/><!-- not "hunter2" -->'))
-    assert get_note(taken, "secrets").fields["count"] == 1
-    assert "hunter2" not in taken.cib.text().replace('<!-- not "hunter2" -->', "")
-    assert "/bin/get" in taken.cib.text()
-    assert 'value="hunter2"' not in taken.create_session().dumps()
+    config = parse_config(text.replace("<constraints/>", '<constraints/><!-- not "hunter2" -->'))
+    assert get_note(config, "secrets").fields["count"] == 1
+    assert "hunter2" not in config.cib.text().replace('<!-- not "hunter2" -->', "")
+    assert "/bin/get" in config.cib.text()
+    assert 'value="hunter2"' not in config.create_session().dumps()
 
 
 MANY = '<meta_attributes id="m"><nvpair id="n" name="clone-max" value="101"/></meta_attributes>'
@@ -71,8 +73,8 @@ MANY = '<meta_attributes id="m"><nvpair id="n" name="clone-max" value="101"/></m
 def test_status_note(state: str, key: str) -> None:
     history = '<lrm_rsc_op id="o" operation="start"/><nvpair id="n" name="fail-count-a#start_0" value="1"/>'
     status = f'<status><node_state id="3" uname="db3" {state}>{history}</node_state></status>'
-    found = get_note(parse_config(cib("").replace("<status/>", status)), key)
-    assert (found.fields["entries"], found.fields["failcounts"]) == (1, 1)
+    note = get_note(parse_config(cib("").replace("<status/>", status)), key)
+    assert (note.fields["entries"], note.fields["failcounts"]) == (1, 1)
 
 
 @pytest.mark.parametrize(
@@ -90,10 +92,10 @@ def test_status_note(state: str, key: str) -> None:
     ],
 )
 def test_remote_guest_and_bundle_nodes_are_live(resources: str, key: str) -> None:
-    taken = parse_config(cib(resources + primitive("a", "ocf:pacemaker:Dummy")))
-    assert taken.mode is ImportMode.LIVE
-    assert key in collect_keys(taken)
-    assert_notes_translate(taken)
+    config = parse_config(cib(resources + primitive("a", "ocf:pacemaker:Dummy")))
+    assert config.mode is ImportMode.LIVE
+    assert key in collect_keys(config)
+    assert_notes_translate(config)
 
 
 @pytest.mark.parametrize(
@@ -104,16 +106,16 @@ def test_remote_guest_and_bundle_nodes_are_live(resources: str, key: str) -> Non
     ],
 )
 def test_too_many_instances_are_static(resources: str, key: str) -> None:
-    taken = parse_config(cib(resources + primitive("a", "ocf:pacemaker:Dummy")))
-    assert taken.mode is ImportMode.STATIC
-    assert key in collect_keys(taken)
-    before = taken.forecast()
+    config = parse_config(cib(resources + primitive("a", "ocf:pacemaker:Dummy")))
+    assert config.mode is ImportMode.STATIC
+    assert key in collect_keys(config)
+    before = config.forecast()
     assert before.moved == ()
     (place,) = before.before["a"]
-    assert place not in taken.forecast(down=(place,)).after["a"]
+    assert place not in config.forecast(down=(place,)).after["a"]
     with pytest.raises(ConfigImportError, match="only decided about"):
-        taken.create_session()
-    assert_notes_translate(taken)
+        config.create_session()
+    assert_notes_translate(config)
 
 
 @pytest.mark.parametrize(
@@ -124,23 +126,23 @@ def test_too_many_instances_are_static(resources: str, key: str) -> None:
     ],
 )
 def test_sbd_is_provided_when_required(resources: str, properties: dict[str, str], key: str) -> None:
-    taken = parse_config(cib(resources, **properties))
-    assert taken.mode is ImportMode.LIVE
-    assert key in collect_keys(taken)
-    assert_notes_translate(taken)
-    session = taken.create_session()
+    config = parse_config(cib(resources, **properties))
+    assert config.mode is ImportMode.LIVE
+    assert key in collect_keys(config)
+    assert_notes_translate(config)
+    session = config.create_session()
     assert all(session.world.stacks[node].sbd is not None for node in session.nodes)
     assert "have-watchdog=true" in session.run(session.nodes[0], "crm configure show").stdout
 
 
 def test_too_many_or_invalid_nodes_are_static() -> None:
     many = parse_config(cib("", [f"n{number}" for number in range(17)]))
-    strange = parse_config(cib("", ["n 1", "n2"]))
+    unparsed = parse_config(cib("", ["n 1", "n2"]))
     twice = parse_config(cib("", ["n1", "n1"]))
-    for taken, key in ((many, "large"), (strange, "names"), (twice, "twice")):
-        assert taken.mode is ImportMode.STATIC
-        assert f"static.{key}" in collect_keys(taken)
-        assert_notes_translate(taken)
+    for config, key in ((many, "large"), (unparsed, "names"), (twice, "twice")):
+        assert config.mode is ImportMode.STATIC
+        assert f"static.{key}" in collect_keys(config)
+        assert_notes_translate(config)
 
 
 def test_too_many_primitives_are_rejected() -> None:
@@ -152,27 +154,27 @@ def test_unset_attribute_note_names_constraint() -> None:
     rule = '<rule id="r" score="-INFINITY"><expression id="e" attribute="colour" operation="not_defined"/></rule>'
     text = cib(primitive("a", "ocf:pacemaker:Dummy"))
     constraint = f'<constraints><rsc_location id="l" rsc="a">{rule}</rsc_location></constraints>'
-    taken = parse_config(text.replace("<constraints/>", constraint))
-    assert get_note(taken, "attribute").ids == ("l",)
-    assert_notes_translate(taken)
+    config = parse_config(text.replace("<constraints/>", constraint))
+    assert get_note(config, "attribute").ids == ("l",)
+    assert_notes_translate(config)
 
 
 def test_cib_fragment_is_imported() -> None:
-    taken = parse_config(f"<resources>{primitive('a', 'ocf:pacemaker:Dummy')}</resources>")
-    assert {"part", "nodes.guessed"} <= collect_keys(taken)
-    assert taken.create_session().nodes == ("node1", "node2")
+    config = parse_config(f"<resources>{primitive('a', 'ocf:pacemaker:Dummy')}</resources>")
+    assert {"part", "nodes.guessed"} <= collect_keys(config)
+    assert config.create_session().nodes == ("node1", "node2")
 
 
 def test_nodes_are_read_from_status() -> None:
     status = '<status><node_state id="7" uname="seven"/><node_state id="8" uname="eight"/></status>'
-    taken = parse_config(cib("", []).replace("<status/>", status))
-    assert get_note(taken, "nodes.status").ids == ("seven", "eight")
-    assert taken.create_session().nodes == ("seven", "eight")
+    config = parse_config(cib("", []).replace("<status/>", status))
+    assert get_note(config, "nodes.status").ids == ("seven", "eight")
+    assert config.create_session().nodes == ("seven", "eight")
 
 
 def test_nodes_are_guessed_from_constraints() -> None:
-    taken = parse_config("primitive a Dummy\nlocation l a 50: web1\nlocation m a -inf: web2\n")
-    assert get_note(taken, "nodes.guessed").ids == ("web1", "web2")
+    config = parse_config("primitive a Dummy\nlocation l a 50: web1\nlocation m a -inf: web2\n")
+    assert get_note(config, "nodes.guessed").ids == ("web1", "web2")
 
 
 @pytest.mark.parametrize(
@@ -183,19 +185,19 @@ def test_dialect_follows_feature_set(feature_set: str, dialect: str) -> None:
 
 
 def test_forecast_moves_resources_off_dead_node() -> None:
-    taken = parse_config(cib(primitive("a", "ocf:pacemaker:Dummy"), ["n1", "n2"], **{"no-quorum-policy": "ignore"}))
-    session = taken.create_session()
+    config = parse_config(cib(primitive("a", "ocf:pacemaker:Dummy"), ["n1", "n2"], **{"no-quorum-policy": "ignore"}))
+    session = config.create_session()
     document = session.cib()
     assert document is not None
-    now = ImportedConfig(taken.format, taken.mode, document, taken.dialect, ())
+    now = ImportedConfig(config.format, config.mode, document, config.dialect, ())
     (place,) = session.running()["a"]
     (other,) = {"n1", "n2"} - {place}
-    found = now.forecast(dead=(place,))
-    assert found.before["a"] == {place: "Started"}
-    assert found.after["a"] == {other: "Started"}
-    assert found.moved == ("a",)
+    forecast = now.forecast(dead=(place,))
+    assert forecast.before["a"] == {place: "Started"}
+    assert forecast.after["a"] == {other: "Started"}
+    assert forecast.moved == ("a",)
     assert now.forecast().moved == ()
-    assert any("a" in line for line in found.actions)
+    assert any("a" in line for line in forecast.actions)
 
 
 @pytest.mark.conformance
@@ -205,32 +207,32 @@ def test_all_cts_configs_are_imported(first: int) -> None:
     modes: dict[str, list[str]] = {}
     for path in CASES[first :: len(LIVE)]:
         try:
-            taken = parse_config(path.read_bytes())
+            config = parse_config(path.read_bytes())
         except (ConfigImportError, Unsupported) as error:
             modes.setdefault(f"refused: {error}", []).append(path.name)
             continue
-        assert_notes_translate(taken)
-        modes.setdefault(taken.mode, []).append(path.name)
-        _assert_usable(taken, path)
+        assert_notes_translate(config)
+        modes.setdefault(config.mode, []).append(path.name)
+        _assert_usable(config, path)
     print({mode: len(names) for mode, names in modes.items()})
     assert modes.keys() <= {ImportMode.LIVE, ImportMode.STATIC}  # none is refused
-    assert len(modes[ImportMode.LIVE]) >= LIVE[first]  # what is only decided about today may live one day
+    assert len(modes[ImportMode.LIVE]) >= LIVE[first]  # More configurations may become live later.
 
 
-def _assert_usable(taken: ImportedConfig, path: Path) -> None:
-    if taken.mode is ImportMode.LIVE:
-        session = taken.create_session()
+def _assert_usable(config: ImportedConfig, path: Path) -> None:
+    if config.mode is ImportMode.LIVE:
+        session = config.create_session()
         session.fault("power-off", node=session.nodes[-1])
         assert session.world.machines[session.nodes[-1]].power == "off", path.name
     else:
-        for node in taken.nodes[:2]:
-            assert taken.forecast(dead=(node,)).after, path.name
+        for node in config.nodes[:2]:
+            assert config.forecast(dead=(node,)).after, path.name
 
 
 SHOWN = list_recordings("peer/show", "*.txt")
-"""What the real crm prints for them."""
+"""The output of the real crmsh for these configurations."""
 UNREADABLE = 18
-"""Texts that crm prints and cannot read itself, such as nodes with ids of the time of Heartbeat."""
+"""The number of outputs that crmsh itself cannot parse, for example because of Heartbeat-era node ids."""
 
 
 @pytest.mark.conformance
@@ -240,13 +242,13 @@ def test_crm_output_matches_cts_configs() -> None:
     refused = {}
     for path in SHOWN:
         try:
-            taken = parse_config(path.read_bytes())
+            config = parse_config(path.read_bytes())
         except ConfigImportError as error:
             refused[path.name] = error.key
             continue
         original = list_recordings("pacemaker-cts/xml", f"{path.stem}.xml")
-        if original and not {"nodes.guessed", "dropped"} & collect_keys(taken):
-            assert taken.resource_count == parse_config(original[0].read_bytes()).resource_count, path.name
+        if original and not {"nodes.guessed", "dropped"} & collect_keys(config):
+            assert config.resource_count == parse_config(original[0].read_bytes()).resource_count, path.name
     assert len(refused) == UNREADABLE
     assert set(refused.values()) == {"own.error.crm", "own.error.id"}
 
@@ -271,13 +273,13 @@ def test_generated_configs_are_live(chosen: list[tuple[str, bool]], nodes: int, 
         one = primitive(f"r{number}", agent, **parameters)
         parts.append(promotable(one, f"c{number}") if cloned and agent.startswith("ocf") else one)
     text = cib("".join(parts), [f"n{n}" for n in range(nodes)], **{"stonith-enabled": str(fencing).lower()})
-    taken = parse_config(text)
-    assert taken.mode is ImportMode.LIVE
-    session = taken.create_session()
+    config = parse_config(text)
+    assert config.mode is ImportMode.LIVE
+    session = config.create_session()
     session.fault("power-off", node="n0")
     session.settle()
-    assert Cib.parse(taken.cib.text()) == taken.cib
-    assert_notes_translate(taken)
+    assert Cib.parse(config.cib.text()) == config.cib
+    assert_notes_translate(config)
 
 
 def test_guide_states_current_limits() -> None:
@@ -287,7 +289,7 @@ def test_guide_states_current_limits() -> None:
 
 
 def test_legacy_failcounts_are_upgraded() -> None:
-    """Before feature set 3.0.13 their names did not tell the operation; the last failure in the history does."""
+    """Before feature set 3.0.13, only the last failure in the history identifies the operation."""
     key = "1:1:0:aaaaaaaa-0000-4000-8000-000000000001"
     failed = (
         '<lrm id="1"><lrm_resources><lrm_resource id="a" class="ocf" provider="pacemaker" type="Dummy"><lrm_rsc_op '
@@ -300,13 +302,15 @@ def test_legacy_failcounts_are_upgraded() -> None:
     )
     state = f'<node_state id="1" uname="n1" in_ccm="true" crmd="online" join="member">{attributes}{failed}</node_state>'
     text = cib(primitive("a", "ocf:pacemaker:Dummy"), ["n1"]).replace("3.16.2", "3.0.10")
-    taken = parse_config(text.replace("<status/>", f"<status>{state}</status>"))
-    assert "fail-count-a#start_0" in taken.cib.text()
-    assert "failed to start" in taken.create_explainer().why("a").cause
+    config = parse_config(text.replace("<status/>", f"<status>{state}</status>"))
+    assert "fail-count-a#start_0" in config.cib.text()
+    assert "failed to start" in config.create_explainer().why("a").cause
 
 
 @pytest.mark.parametrize("keyword", ["property", "rsc_defaults", "op_defaults"])
 def test_repeated_option_statements_are_merged(keyword: str) -> None:
     cib = parse_config(f"{keyword} a=1 b=2\nprimitive app Dummy\n{keyword} b=3 c=4").cib
-    pairs = [(one.get("name"), one.get("value")) for one in cib.configuration.walk() if one.tag == "nvpair"]
+    pairs = [
+        (element.get("name"), element.get("value")) for element in cib.configuration.walk() if element.tag == "nvpair"
+    ]
     assert pairs == [("a", "1"), ("b", "3"), ("c", "4")]

@@ -1,4 +1,4 @@
-"""What is pasted or loaded: recognised for what it is, or refused by its name."""
+"""Tests for detecting supported formats and naming unsupported ones."""
 
 from __future__ import annotations
 
@@ -45,8 +45,8 @@ property cib-bootstrap-options: \\
     ],
 )
 def test_cib_is_extracted_from_prompts(around: str) -> None:
-    found = detect_format(around.format(XML))
-    assert found.format is ConfigFormat.CIB
+    detected = detect_format(around.format(XML))
+    assert detected.format is ConfigFormat.CIB
     assert parse_config(around.format(XML)).nodes == ("db-1.example.com", "db3", "db_2")
 
 
@@ -84,11 +84,11 @@ def test_encodings_and_line_endings(data: bytes) -> None:
     ids=["plain", "CRLF", "BOM", "bash", "suse", "debian", "crm", "typed", "comment", "commands", "continued"],
 )
 def test_statements_are_extracted_from_prompts(text: str) -> None:
-    taken = parse_config(text)
-    assert taken.format is ConfigFormat.CRM
-    assert taken.nodes == ("alpha", "beta")
-    assert taken.resource_count == 2
-    assert taken.create_session().nodes == ("alpha", "beta")
+    config = parse_config(text)
+    assert config.format is ConfigFormat.CRM
+    assert config.nodes == ("alpha", "beta")
+    assert config.resource_count == 2
+    assert config.create_session().nodes == ("alpha", "beta")
 
 
 @pytest.mark.parametrize(
@@ -158,8 +158,8 @@ def test_corrupted_input_does_not_crash(place: int, inserted: str) -> None:
 
 
 def test_unrelated_line_is_dropped_with_note() -> None:
-    taken = parse_config("INFO: hello\n" + CRM)
-    assert [each.ids for each in taken.notes if each.key == "dropped"] == [("INFO: hello",)]
+    config = parse_config("INFO: hello\n" + CRM)
+    assert [note.ids for note in config.notes if note.key == "dropped"] == [("INFO: hello",)]
 
 
 def test_prose_with_keyword_is_not_a_config() -> None:
@@ -194,9 +194,9 @@ DUMMY = "primitive a ocf:pacemaker:Dummy"
     ],
 )
 def test_scripts_and_mails_are_imported(text: str, nodes: tuple[str, ...]) -> None:
-    taken = parse_config(text)
-    assert (taken.mode, taken.nodes, taken.resource_count) == ("live", nodes, 1)
-    assert "s3cret" not in (taken.dump_sanitized() or "")
+    config = parse_config(text)
+    assert (config.mode, config.nodes, config.resource_count) == ("live", nodes, 1)
+    assert "s3cret" not in (config.dump_sanitized() or "")
 
 
 def test_compressed_input_is_size_limited() -> None:

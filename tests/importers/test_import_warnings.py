@@ -1,4 +1,4 @@
-"""What a command line says of the configuration before it answers about it."""
+"""Tests for the import warnings that commands print."""
 
 from __future__ import annotations
 
@@ -31,8 +31,8 @@ def test_failed_commands_are_listed_on_stderr(
 
 
 def test_long_warning_list_is_truncated() -> None:
-    taken = parse_config(SCRIPT + "".join(f"{MISSING} absent{number}\n" for number in range(30)))
-    remarks = taken.list_warnings()
+    config = parse_config(SCRIPT + "".join(f"{MISSING} absent{number}\n" for number in range(30)))
+    remarks = config.list_warnings()
     assert len(remarks) < 10
     assert remarks[0].startswith("30 ")
     assert any("24 more" in line for line in remarks)
@@ -54,8 +54,8 @@ def test_json_and_junit_include_warnings(tmp_path: Path, capsys: pytest.CaptureF
     for files, count in ([new], 1), ([old, new], 1), ([old], 0):
         words = ["check", *map(str, files), *(["--seconds", "0"] if len(files) == 1 else []), "--format"]
         main([*words, "json"])
-        told = json.loads(capsys.readouterr().out)["remarks"]
-        assert sum(f"{MISSING} absent" in line for line in told) == count
+        output = json.loads(capsys.readouterr().out)["remarks"]
+        assert sum(f"{MISSING} absent" in line for line in output) == count
         main([*words, "junit"])
-        said = ElementTree.fromstring(capsys.readouterr().out).findtext("testsuite/system-err") or ""
-        assert said.split("\n") == told
+        stderr = ElementTree.fromstring(capsys.readouterr().out).findtext("testsuite/system-err") or ""
+        assert stderr.split("\n") == output

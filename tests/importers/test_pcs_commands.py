@@ -1,4 +1,4 @@
-"""Scripts of pcs commands: everything that a real cluster accepted is taken in, and what fails is named."""
+"""Tests for importing scripts of pcs commands."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ from hasim.session import Session
 
 
 def build_cib(script: str) -> Cib:
-    """The CIB that the commands create, none of which fails."""
+    """Run the commands, check that none fails, and return the CIB."""
     cib, failed = run_script(script)
     assert failed == ()
     return cib
 
 
 def find_element(cib: Cib, id: str) -> Element:
-    return next(each for each in cib.configuration.walk() if each.id == id)
+    return next(element for element in cib.configuration.walk() if element.id == id)
 
 
 def test_unknown_agents_and_options_are_accepted() -> None:
@@ -42,12 +42,12 @@ def test_unknown_agents_and_options_are_accepted() -> None:
 
 def test_interactive_pcs_rejects_unknown_agent() -> None:
     session = Session("two-servers")
-    said = session.run(session.nodes[0], "pcs resource create db ocf:acme:database").stderr
-    assert "Agent 'ocf:acme:database' is not installed" in said
+    stderr = session.run(session.nodes[0], "pcs resource create db ocf:acme:database").stderr
+    assert "Agent 'ocf:acme:database' is not installed" in stderr
 
 
 def test_remote_and_guest_nodes_are_imported() -> None:
-    taken = parse_config(
+    config = parse_config(
         "pcs host auth a b far -u hacluster -p x\n"
         "pcs cluster setup c a b --start\n"
         "pcs property set stonith-enabled=false\n"
@@ -57,10 +57,10 @@ def test_remote_and_guest_nodes_are_imported() -> None:
         "pcs resource create job ocf:pacemaker:Dummy\n"
         "pcs constraint location job rule score=-INFINITY '#kind' ne remote\n"
     )
-    assert taken.nodes == ("a", "b", "far", "inner")
-    assert find_element(taken.cib, "far").get("type") == "remote"
-    assert find_element(taken.cib, "vm-meta_attributes-remote-node").get("value") == "inner"
-    assert taken.create_session().running()["job"] == ["far"]
+    assert config.nodes == ("a", "b", "far", "inner")
+    assert find_element(config.cib, "far").get("type") == "remote"
+    assert find_element(config.cib, "vm-meta_attributes-remote-node").get("value") == "inner"
+    assert config.create_session().running()["job"] == ["far"]
 
 
 def test_syntax_before_pcs_0_10_is_translated() -> None:
@@ -81,7 +81,7 @@ def test_syntax_before_pcs_0_10_is_translated() -> None:
 
 
 def test_script_continues_after_unrelated_failures() -> None:
-    taken = parse_config(
+    config = parse_config(
         "set -euo pipefail\n"
         'NODES="app1 app2"\n'
         "IP=10.0.0.9\n"
@@ -96,19 +96,19 @@ def test_script_continues_after_unrelated_failures() -> None:
         "for name in back front; do\n  pcs resource create $name systemd:$name --group app\ndone\n"
         "pcs resource cleanup\n"
     )
-    assert (taken.nodes, taken.resource_count) == (("app1", "app2"), 3)
-    assert "failed" not in {each.key for each in taken.notes}
+    assert (config.nodes, config.resource_count) == (("app1", "app2"), 3)
+    assert "failed" not in {note.key for note in config.notes}
 
 
 def test_failed_commands_are_reported_without_passwords() -> None:
     script = "pcs resource create a ocf:pacemaker:Dummy\npcs resource clone b passwd=hunter2\npcs resource enable c\n"
     _, failed = run_script(script)
-    assert [each.partition(":")[0] for each in failed] == [
+    assert [item.partition(":")[0] for item in failed] == [
         "pcs resource clone b passwd=hunter2",
         "pcs resource enable c",
     ]
     assert "unable to find group or resource: b" in failed[0]
-    (finding,) = (each for each in parse_config(script).notes if each.key == "failed")
+    (finding,) = (item for item in parse_config(script).notes if item.key == "failed")
     assert finding.fields["count"] == 2
     assert "hunter2" not in finding.describe_elements("en")
 
@@ -144,26 +144,26 @@ WEB = "pcs resource create web systemd:nginx\n"
     ],
 )
 def test_prose_and_reboots_do_not_end_script(between: str) -> None:
-    assert [one.id for one in build_cib(VIP + between + WEB).resources.children] == ["vip", "web"]
+    assert [element.id for element in build_cib(VIP + between + WEB).resources.children] == ["vip", "web"]
 
 
 def test_apostrophes_do_not_hide_commands() -> None:
     cib = build_cib(f"{VIP}It doesn't work.\n{WEB}Can't you help?\n")
-    assert [one.id for one in cib.resources.children] == ["vip", "web"]
+    assert [element.id for element in cib.resources.children] == ["vip", "web"]
 
 
 def test_unclosed_quote_is_reported() -> None:
     cib, failed = run_script(f"{VIP}pcs resource create a systemd:a meta description='x\n{WEB}")
-    assert [one.id for one in cib.resources.children] == ["vip"]
+    assert [element.id for element in cib.resources.children] == ["vip"]
     assert failed == ("unexpected EOF while looking for matching `''",)
 
 
 @pytest.mark.parametrize("line", [": > $CIB_file", "command reboot"])
 def test_pcs_commands_run_alone_if_script_loses_cib(line: str) -> None:
-    assert [one.id for one in parse_config(f"{VIP}{line}\n").cib.resources.children] == ["vip"]
+    assert [element.id for element in parse_config(f"{VIP}{line}\n").cib.resources.children] == ["vip"]
 
 
 @pytest.mark.parametrize("options", ["-E", "-u root", "-iu root", "-n -H", "--user root", "--", "LANG=C"])
 def test_sudo_options_are_accepted(options: str) -> None:
-    taken = parse_config(f"sudo {options} {VIP}sudo {WEB}")
-    assert [one.id for one in taken.cib.resources.children] == ["vip", "web"]
+    config = parse_config(f"sudo {options} {VIP}sudo {WEB}")
+    assert [element.id for element in config.cib.resources.children] == ["vip", "web"]

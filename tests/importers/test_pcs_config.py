@@ -1,4 +1,4 @@
-"""What `pcs config` prints is taken in as the CIB that it was printed from."""
+"""Tests that ``pcs config`` output is imported as the CIB that it was printed from."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ from tests.support.pcs_sequences import BASE, SEQUENCES
 WITH_ID = ("primitive", "group", "clone", "bundle", "op", "obj_ref", "resource_ref", "tag")
 SETS = ("meta_attributes", "instance_attributes", "utilization")
 DEFAULTS = {"kind": "Mandatory", "symmetrical": "1", "enabled": "1"}
-"""Defaults, which may be told or not."""
+"""Default values, which pcs may omit."""
 NormalizedElement = tuple[str, frozenset[tuple[str, str]], frozenset[object]]
 
 
 def normalize_element(element: Element) -> NormalizedElement | None:
-    """An element as far as `pcs config` tells it: without the ids of pairs, defaults, and any second set of a kind."""
+    """Reduce an element to what ``pcs config`` shows: no nvpair ids, defaults or repeated sets."""
     if element.tag == "#comment":
         return None
     shows_id = element.tag in WITH_ID or (element.tag.startswith("rsc_") and element.tag != "rsc_expression")
@@ -38,26 +38,26 @@ def normalize_element(element: Element) -> NormalizedElement | None:
     }
     chosen = frozenset((name, value) for name, value in given.items() if DEFAULTS.get(name) != value)
     firsts = [element.first(tag) for tag in SETS]
-    inner = (normalize_element(one) for one in element.children if one.tag not in SETS or one in firsts)
-    found = frozenset(one for one in inner if one is not None)
+    inner = (normalize_element(element) for element in element.children if element.tag not in SETS or element in firsts)
+    found = frozenset(element for element in inner if element is not None)
     own = frozenset(pair for pair in chosen if shows_id or pair[0] != "id")
     return (element.tag, own, found) if own or found else None
 
 
 def normalize_cib(cib: Cib) -> dict[str, frozenset[object]]:
-    """The facts of all sections that `pcs config` shows."""
+    """Normalize all sections that ``pcs config`` shows."""
     sections = ("resources", "constraints", "rsc_defaults", "op_defaults", "fencing-topology", "tags")
     found = {name: frozenset(map(normalize_element, cib.section(name).children)) - {None} for name in sections}
     properties = [pair for block in cib.crm_config.all("cluster_property_set") for pair in block.all("nvpair")]
-    return found | {"properties": frozenset((one.get("name"), one.get("value")) for one in properties)}
+    return found | {"properties": frozenset((item.get("name"), item.get("value")) for item in properties)}
 
 
 def assert_equivalent(shown: str, cib: Cib) -> None:
-    found, strange = parse_pcs_config(shown)
-    assert strange == ()
+    found, unparsed = parse_pcs_config(shown)
+    assert unparsed == ()
     assert normalize_cib(found) == normalize_cib(cib)
-    names = {one.get("uname") for one in found.nodes.all("node")}
-    assert names == {one.get("uname") for one in cib.nodes.all("node")}
+    names = {element.get("uname") for element in found.nodes.all("node")}
+    assert names == {element.get("uname") for element in cib.nodes.all("node")}
 
 
 @pytest.fixture(scope="module")
@@ -69,7 +69,7 @@ def real(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RealPcs]:
 
 
 def run_commands(lines: list[str], begin: str) -> str:
-    """The CIB after some commands of pcs."""
+    """Return the CIB after some pcs commands."""
     files = MemoryFiles({"/cib.xml": begin})
     for line in filter(None, lines):
         run_simulated(files, line)
@@ -209,15 +209,17 @@ Cluster Properties: cib-bootstrap-options
 
 
 def get_attributes(cib: Cib, id: str) -> dict[str, str]:
-    (found,) = (each for each in cib.configuration.walk() if each.id == id and each.tag != "resource_ref")
+    (found,) = (element for element in cib.configuration.walk() if element.id == id and element.tag != "resource_ref")
     return {name: value for name, value in found.attributes.items() if name != "id"}
 
 
 def test_pcs_0_9_format() -> None:
-    cib, strange = parse_pcs_config(PCS_0_9)
-    assert strange == ()
-    assert [one.id for one in cib.resources.children] == ["site", "disks", "off-a"]
-    values = {one.get("name"): one.get("value") for one in cib.configuration.walk() if one.tag == "nvpair"}
+    cib, unparsed = parse_pcs_config(PCS_0_9)
+    assert unparsed == ()
+    assert [element.id for element in cib.resources.children] == ["site", "disks", "off-a"]
+    values = {
+        element.get("name"): element.get("value") for element in cib.configuration.walk() if element.tag == "nvpair"
+    }
     assert (
         values.items() >= {"options": "rw,noatime data=x", "promotable": "true", "resource-stickiness": "100"}.items()
     )
@@ -233,12 +235,12 @@ def test_pcs_0_9_format() -> None:
     }  # fmt: skip
     assert get_attributes(cib, "s1") == {"sequential": "false"}
     assert get_attributes(cib, "both") == {"kind": "Optional"}
-    assert [one.get("devices") for one in cib.section("fencing-topology").children] == ["off-a"]
+    assert [element.get("devices") for element in cib.section("fencing-topology").children] == ["off-a"]
 
 
 def test_pcs_0_11_7_format() -> None:
-    cib, strange = parse_pcs_config(PCS_0_11_7)
-    assert strange == ()
+    cib, unparsed = parse_pcs_config(PCS_0_11_7)
+    assert unparsed == ()
     assert get_attributes(cib, "l1") == {"rsc": "app", "node": "a", "score": "INFINITY"}
     assert get_attributes(cib, "l2") == {"rsc": "db-clone", "role": "Promoted", "node": "b", "score": "-5"}
     assert get_attributes(cib, "l3-expr") == {"attribute": "pingd", "operation": "not_defined"}
@@ -250,18 +252,18 @@ def test_pcs_0_11_7_format() -> None:
         get_attributes(cib, "o1").items() >= {"first-action": "promote", "symmetrical": "0", "kind": "Optional"}.items()
     )
     assert get_attributes(cib, "t1") == {"rsc": "app", "ticket": "T", "loss-policy": "stop"}
-    assert "stonith-enabled" in {one.get("name") for one in cib.crm_config.walk()}
+    assert "stonith-enabled" in {element.get("name") for element in cib.crm_config.walk()}
 
 
 @pytest.mark.parametrize("text", [PCS_0_9, PCS_0_11_7])
 def test_pasted_output_is_imported(text: str) -> None:
     pasted = f"[root@a ~]# pcs config\n{text}[root@a ~]# \n"
-    for one in (pasted, "\n".join(f"> {line}" for line in pasted.split("\n"))):
-        taken = parse_config(one)
-        assert taken.nodes == ("a", "b")
-        assert taken.create_session().nodes == ("a", "b")
-        assert "hunter2" not in (taken.dump_sanitized() or "")
-        assert "shown" in {each.key for each in taken.notes}
+    for item in (pasted, "\n".join(f"> {line}" for line in pasted.split("\n"))):
+        config = parse_config(item)
+        assert config.nodes == ("a", "b")
+        assert config.create_session().nodes == ("a", "b")
+        assert "hunter2" not in (config.dump_sanitized() or "")
+        assert "shown" in {note.key for note in config.notes}
 
 
 def test_wrapped_lines_are_joined() -> None:
@@ -273,8 +275,10 @@ def test_wrapped_lines_are_joined() -> None:
 
 
 def test_unparsed_line_is_reported() -> None:
-    strange = next(each for each in parse_config(f"{PCS_0_11_7}\nNovelties:\n  new=1\n").notes if each.key == "dropped")
-    assert strange.ids == ("Novelties:",)
+    unparsed = next(
+        note for note in parse_config(f"{PCS_0_11_7}\nNovelties:\n  new=1\n").notes if note.key == "dropped"
+    )
+    assert unparsed.ids == ("Novelties:",)
 
 
 def test_dialect_follows_dc_version() -> None:
@@ -298,9 +302,9 @@ def test_invalid_rule_is_rejected() -> None:
 @pytest.mark.parametrize("indent", [2, 4])
 def test_indented_output_in_mail(text: str, indent: int) -> None:
     moved = "".join(" " * indent + line for line in text.splitlines(keepends=True))
-    cib, strange = parse_pcs_config(f"Hi, here is our configuration:\n\n{moved}\nThanks\n")
+    cib, unparsed = parse_pcs_config(f"Hi, here is our configuration:\n\n{moved}\nThanks\n")
     assert cib == parse_pcs_config(text)[0]
-    assert strange == ("Hi, here is our configuration:", "Thanks")
+    assert unparsed == ("Hi, here is our configuration:", "Thanks")
 
 
 def test_unparsed_resources_are_reported() -> None:
@@ -316,5 +320,5 @@ def test_value_keeps_parentheses_but_not_id() -> None:
         "  Attributes: email=a@b subject=Alarm(prod)\n"
         "  Meta Attributes: m\n    is-managed=false (id: m-is-managed)\n"
     )
-    values = {one.get("name"): one.get("value") for one in cib.resources.walk() if one.tag == "nvpair"}
+    values = {element.get("name"): element.get("value") for element in cib.resources.walk() if element.tag == "nvpair"}
     assert values == {"email": "a@b", "subject": "Alarm(prod)", "is-managed": "false"}

@@ -1,4 +1,4 @@
-"""What a real cluster decided, read from the inputs that its scheduler kept."""
+"""Tests for reading an incident from scheduler input files."""
 
 from __future__ import annotations
 
@@ -31,16 +31,16 @@ def failover() -> RecordedIncident:
 def test_transitions_match_recordings(shared: Callable[..., Path]) -> None:
     root = shared("real-cluster")
     paths = [path for path in sorted(root.rglob("*")) if is_pe_input(path.name)]
-    found = read_incident((str(path), path.read_bytes) for path in paths)
-    assert () == found.skipped
-    assert len({path.read_bytes() for path in paths}) == len(found.transitions) > 50
-    for each in found.transitions:
-        recorded = Path(each.file).with_suffix(".simulate.txt").read_text(encoding="utf-8").splitlines()
-        assert tuple(" ".join(line.split()) for line in recorded if ROW.match(line)) == each.forecast.actions
+    incident = read_incident((str(path), path.read_bytes) for path in paths)
+    assert () == incident.skipped
+    assert len({path.read_bytes() for path in paths}) == len(incident.transitions) > 50
+    for transition in incident.transitions:
+        recorded = Path(transition.file).with_suffix(".simulate.txt").read_text(encoding="utf-8").splitlines()
+        assert tuple(" ".join(line.split()) for line in recorded if ROW.match(line)) == transition.forecast.actions
 
 
 def test_transitions_are_sorted_and_deduplicated(failover: RecordedIncident) -> None:
-    times = [each.now for each in failover.transitions]
+    times = [transition.now for transition in failover.transitions]
     assert times == sorted(times)
     one = failover.transitions[0]
     again = read_incident([("a/pe-input-1.xml", one.cib.text().encode), ("b/pe-input-1.xml", one.cib.text().encode)])
@@ -51,18 +51,18 @@ def test_unusable_files_are_skipped_with_reason() -> None:
     def gone() -> bytes:
         raise FileNotFoundError(2, "No such file or directory")
 
-    found = read_incident([("pe-input-1.bz2", lambda: b"hello"), ("pe-input-2.bz2", gone)])
-    assert () == found.transitions
-    (_, first), second = found.skipped
+    incident = read_incident([("pe-input-1.bz2", lambda: b"hello"), ("pe-input-2.bz2", gone)])
+    assert () == incident.transitions
+    (_, first), second = incident.skipped
     assert "CIB" in first
     assert ("pe-input-2.bz2", "No such file or directory") == second
 
 
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_animation_explains_failover(failover: RecordedIncident, lang: str) -> None:
-    told = list(animate_incident(failover, lang))
-    assert len(failover.transitions) == len(told)
-    moved = [each for each in told if any("Move" in action for action in each.transition.forecast.actions)]
+    output = list(animate_incident(failover, lang))
+    assert len(failover.transitions) == len(output)
+    moved = [item for item in output if any("Move" in action for action in item.transition.forecast.actions)]
     assert 1 == len(moved)
     before, after = moved[0].frames
     where = [
@@ -78,7 +78,7 @@ def test_animation_reports_config_changes() -> None:
     for line in ("pkill -9 httpd", "crm node standby node1"):
         session.run("node1", line)
         session.settle()
-    told = [
-        frame.text for each in animate_incident(read_incident(export_pe_inputs(session)), "en") for frame in each.frames
+    output = [
+        frame.text for item in animate_incident(read_incident(export_pe_inputs(session)), "en") for frame in item.frames
     ]
-    assert "node1 went on standby." in told
+    assert "node1 went on standby." in output

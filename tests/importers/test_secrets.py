@@ -1,4 +1,4 @@
-"""Somebody's passwords: by whatever way a configuration comes in, they are in nothing that goes out."""
+"""Tests that imported passwords appear in no output."""
 
 from __future__ import annotations
 
@@ -46,18 +46,18 @@ SHOWN = ("crm configure show", "pcs resource config f", "pcs stonith config", "c
 
 @pytest.mark.parametrize("way", INPUT_FORMS)
 def test_no_output_contains_secrets(way: str) -> None:
-    taken = parse_config(INPUT_FORMS[way])
-    session = taken.create_session()
+    config = parse_config(INPUT_FORMS[way])
+    session = config.create_session()
     answers = [session.run(session.nodes[0], line) for line in SHOWN]
     out = [
-        taken.cib.text(),
-        taken.dump_sanitized() or "",
+        config.cib.text(),
+        config.dump_sanitized() or "",
         session.dumps(),
         decode_link(session.to_link()),
         render_report(session, "en"),
     ]
     out += [answer.stdout + answer.stderr for answer in answers]
-    out += [render_import_notes(taken, lang) for lang in LANGUAGES]
+    out += [render_import_notes(config, lang) for lang in LANGUAGES]
     assert [text for text in out if "S3CRET" in text] == []
     assert "eu-de" in out[1]
     assert MASK in answers[0].stdout
@@ -97,7 +97,7 @@ def test_pasted_text_is_sanitized() -> None:
 
 
 def restore_passwords(cleaned: Cib) -> Cib:
-    """The same cluster before its passwords were replaced."""
+    """Return the CIB with a password in place of every mask."""
 
     def back(element: Element) -> Element:
         new = {name: value.replace(MASK, "hunter2") for name, value in element.attributes.items()}
@@ -114,11 +114,11 @@ def test_digests_hide_passwords_but_detect_changes() -> None:
     running = recompute_digests(clean, restore_passwords(clean))
     digests = set(re.findall(r'op-digest="(\w+)"', running.text()))
     assert forecast_transition(running).actions == ()
-    taken = parse_config(running.text())
-    assert forecast_transition(taken.cib).actions == ()
-    told = set(re.findall(r'op-digest="(\w+)"', taken.cib.text()))
-    assert told == set(re.findall(r'op-digest="(\w+)"', clean.text()))
-    assert len(digests - told) >= 2
+    config = parse_config(running.text())
+    assert forecast_transition(config.cib).actions == ()
+    output = set(re.findall(r'op-digest="(\w+)"', config.cib.text()))
+    assert output == set(re.findall(r'op-digest="(\w+)"', clean.text()))
+    assert len(digests - output) >= 2
     changed = parse_config(running.text().replace("eu-de", "eu-gb"))
     assert PLACEHOLDER_DIGEST in changed.cib.text()
     assert any("f" in line for line in forecast_transition(changed.cib).actions)
@@ -131,7 +131,7 @@ def test_invalid_id_is_rejected(text: str, schema: str) -> None:
     for section, tag in (("resources", "primitive"), ("constraints", "rsc_location")):
         hostile = empty.with_section(Element(section, {}, (Element(tag, {"id": text, "class": "lsb", "type": "x"}),)))
         if "\x1b" in text:
-            continue  # no letter of XML at all
+            continue  # Not a valid XML character.
         with pytest.raises(ConfigImportError, match=f"<{tag}> has the id"):
             parse_config(hostile.text())
         with pytest.raises(CibError, match=f"<{tag}> has the id"):

@@ -1,4 +1,4 @@
-"""How available is it? The years that were played, as figures with intervals."""
+"""Summarize simulated years as availability figures with confidence intervals."""
 
 from __future__ import annotations
 
@@ -18,13 +18,13 @@ if TYPE_CHECKING:
     import pandas as pd
 
 Z_95: Final = 1.96
-"""Standard errors on either side of a mean that hold the truth in 95 of 100 cases."""
+"""The two-sided 95 % quantile of the normal distribution."""
 MIN_SAMPLES: Final = 2
 
 
 @dataclass(frozen=True, slots=True)
 class ConfidenceInterval:
-    """A mean with the bounds that hold the true value in 95 of 100 cases."""
+    """A mean with the bounds of its 95 % confidence interval."""
 
     mean: float
     low: float
@@ -32,10 +32,10 @@ class ConfidenceInterval:
 
 
 def estimate_interval(values: Sequence[float], rare: float = 0) -> ConfidenceInterval:
-    """The interval of the mean of independent values that are never negative.
+    """Estimate the mean of independent, non-negative samples.
 
-    A few long outages make up most of such a mean, so its logarithm is nearer to a bell curve than the mean itself.
-    Where nothing has happened, it may still be what happens up to three times in so many years; `rare` is its size.
+    A few long outages dominate the mean, so the interval is computed on a log scale. If all samples are zero, the upper
+    bound follows the rule of three for an event of size `rare`.
     """
     count = len(values)
     mean = sum(values) / count
@@ -43,18 +43,28 @@ def estimate_interval(values: Sequence[float], rare: float = 0) -> ConfidenceInt
         return ConfidenceInterval(0, 0, -log(0.05) * rare / count)
     if count < MIN_SAMPLES:
         return ConfidenceInterval(mean, 0, float("inf"))
-    error = sqrt(sum((one - mean) ** 2 for one in values) / (count - 1) / count) / mean
-    # Student's t for few values, to the first order in 1 / count
-    wide = Z_95 * (1 + (Z_95**2 + 1) / (4 * (count - 1)))
-    return ConfidenceInterval(mean, mean * exp(-wide * error), mean * exp(wide * error))
+    error = sqrt(sum((value - mean) ** 2 for value in values) / (count - 1) / count) / mean
+    # Student's t quantile, to first order in 1 / count.
+    quantile = Z_95 * (1 + (Z_95**2 + 1) / (4 * (count - 1)))
+    return ConfidenceInterval(mean, mean * exp(-quantile * error), mean * exp(quantile * error))
 
 
 @dataclass(frozen=True, slots=True)
 class ServiceAvailability:
-    """What a year is like for the users of a service.
+    """Yearly averages for one service.
 
-    Hours in which they are not served, how often that begins, and how often two machines write its data. `causes` has
-    the hours a year by what they come from.
+    Attributes
+    ----------
+    name : str
+        Id of the top-level resource.
+    hours_down : ConfidenceInterval
+        Hours of downtime per year, as ``mean``, ``low`` and ``high`` (95 %).
+    outages : float
+        Interruptions per year.
+    concurrent_writes : float
+        Times per year that two nodes write its data.
+    causes : mapping of str to float
+        Hours of downtime per year by cause.
     """
 
     name: str
@@ -65,13 +75,25 @@ class ServiceAvailability:
 
     @property
     def availability(self) -> float:
-        """The part of the time in which it is served."""
+        """The fraction of time that the service is up."""
         return 1 - self.hours_down.mean * HOUR / YEAR
 
 
 @dataclass(frozen=True, slots=True)
 class AvailabilityEstimate:
-    """What `years` simulated years say of each service."""
+    """The result of `estimate_availability`.
+
+    Attributes
+    ----------
+    years : int
+        The number of years that were simulated.
+    services : tuple of ServiceAvailability
+        The figures for each service.
+    rates : FailureRates
+        The assumed rates.
+    interrupted : bool
+        Whether KeyboardInterrupt ended the simulation.
+    """
 
     years: int
     services: tuple[ServiceAvailability, ...]
@@ -79,28 +101,42 @@ class AvailabilityEstimate:
     interrupted: bool = False
 
     def to_frame(self) -> pd.DataFrame:
-        """A row for each service, in hours a year."""
+        """Return one row per service.
+
+        Returns
+        -------
+        pandas.DataFrame
+            ``service``; ``available`` (fraction of time); ``hours_down`` per year with its 95 % bounds ``low`` and
+            ``high``; ``outages`` and ``data_torn`` (concurrent writes) per year.
+        """
         measures = ["available", "hours_down", "low", "high", "outages", "data_torn"]
         rows = (
             (
-                one.name,
-                one.availability,
-                one.hours_down.mean,
-                one.hours_down.low,
-                one.hours_down.high,
-                one.outages,
-                one.concurrent_writes,
+                service.name,
+                service.availability,
+                service.hours_down.mean,
+                service.hours_down.low,
+                service.hours_down.high,
+                service.outages,
+                service.concurrent_writes,
             )
-            for one in self.services
+            for service in self.services
         )
         return build_frame(rows, {"service": str, **dict.fromkeys(measures, float)})
 
     def causes_to_frame(self) -> pd.DataFrame:
-        """A row for each service and cause: hours a year, and the share of all its hours."""
+        """Return one row per service and cause of downtime.
+
+        Returns
+        -------
+        pandas.DataFrame
+            ``service``; ``cause`` ("machine", "link", "host", "program" or "repair"); ``hours_down`` per year;
+            ``share`` of the service's downtime.
+        """
         rows = [
-            (one.name, cause, hours, hours / one.hours_down.mean)
-            for one in self.services
-            for cause, hours in sorted(one.causes.items(), key=lambda each: -each[1])
+            (service.name, cause, hours, hours / service.hours_down.mean)
+            for service in self.services
+            for cause, hours in sorted(service.causes.items(), key=lambda item: -item[1])
         ]
         return build_frame(rows, {"service": str, "cause": str, "hours_down": float, "share": float})
 
@@ -110,34 +146,55 @@ def estimate_availability(
     years: int = 1000,
     rates: FailureRates | None = None,
     seed: int = 1,
-    more: Callable[[], bool] = lambda: True,
+    should_continue: Callable[[], bool] = lambda: True,
     progress: Callable[[int, int], None] = lambda done, of: None,
 ) -> AvailabilityEstimate:
-    """Let a cluster live for so many years, and say how long its services are down.
+    """Estimate the downtime of each service by simulating random failures and repairs.
 
-    The cluster begins as it is in `session`, once it has come to rest. It ends earlier when `more` says so, or with a
-    KeyboardInterrupt; the years until then count. `progress` is called with (years played, all of them).
+    KeyboardInterrupt stops the simulation and returns the estimate for the completed years.
 
-    >>> found = availability(Session("tutorial"), years=20)
-    >>> [(one.name, one.available > 0.99) for one in found.services]
+    Parameters
+    ----------
+    session : Session
+        The cluster. It is not modified.
+    years : int, default 1000
+        The number of years to simulate.
+    rates : FailureRates, optional
+        By default, ``FailureRates()``.
+    seed : int, default 1
+        Random seed. Each component has its own stream, so configurations can be compared on the same failures.
+    should_continue : callable, optional
+        Called without arguments after each year; the simulation stops when it returns False.
+    progress : callable, optional
+        Called after each year with the number of completed years and `years`.
+
+    Returns
+    -------
+    AvailabilityEstimate
+        The figures for each service that is running initially.
+
+    Examples
+    --------
+    >>> estimate = estimate_availability(Session("tutorial"), years=20)
+    >>> [(service.name, service.availability > 0.99) for service in estimate.services]
     [('web', True)]
     """
-    check = OutageSearch(session)
+    search = OutageSearch(session)
     rates = rates or FailureRates()
-    states = SteadyStateGraph(check.initial_world, check.services)
-    played: list[YearTotals] = []
+    states = SteadyStateGraph(search.initial_world, search.services)
+    totals: list[YearTotals] = []
     interrupted = False
     try:
         for year in MonteCarloRun(states, rates, seed).iter_years():
-            played.append(year)
-            progress(len(played), years)
-            if len(played) >= years or not more():
+            totals.append(year)
+            progress(len(totals), years)
+            if len(totals) >= years or not should_continue():
                 break
     except KeyboardInterrupt:
         interrupted = True
-    names = [one.name for one in states.services]
-    found = (_summarize_service(name, index, played, rates) for index, name in enumerate(names)) if played else ()
-    return AvailabilityEstimate(len(played), tuple(found), rates, interrupted)
+    names = [service.name for service in states.services]
+    services = (_summarize_service(name, index, totals, rates) for index, name in enumerate(names)) if totals else ()
+    return AvailabilityEstimate(len(totals), tuple(services), rates, interrupted)
 
 
 def _summarize_service(name: str, index: int, years: Sequence[YearTotals], rates: FailureRates) -> ServiceAvailability:
@@ -145,6 +202,8 @@ def _summarize_service(name: str, index: int, years: Sequence[YearTotals], rates
     causes = {cause: sum(year.downtime[index].get(cause, 0) for year in years) for cause in names}
     down = [sum(year.downtime[index].values()) / HOUR for year in years]
     outages = sum(year.outages[index] for year in years) / len(years)
-    torn = sum(year.concurrent_writes[index] for year in years) / len(years)
+    concurrent_writes = sum(year.concurrent_writes[index] for year in years) / len(years)
     shares = {cause: seconds / HOUR / len(years) for cause, seconds in causes.items()}
-    return ServiceAvailability(name, estimate_interval(down, rates.call.mttr / HOUR), outages, torn, shares)
+    return ServiceAvailability(
+        name, estimate_interval(down, rates.call.mttr / HOUR), outages, concurrent_writes, shares
+    )

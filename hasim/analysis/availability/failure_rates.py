@@ -1,8 +1,4 @@
-"""How often things fail, and how long it takes until somebody has mended them.
-
-The defaults are round numbers for machines in a server room that somebody looks after. Nobody has measured yours: put
-in your own figures where you have any.
-"""
+"""Failure and repair rates of the components of a cluster."""
 
 from __future__ import annotations
 
@@ -20,7 +16,20 @@ _TIME: Final = re.compile(r"(\d+(?:\.\d+)?)(s|min|h|d|y)")
 
 @dataclass(frozen=True, slots=True)
 class FailureModel:
-    """Mean seconds from one failure to the next while the thing works, and until it is mended. 0: it never fails."""
+    """Exponentially distributed failure and repair times of a component.
+
+    Parameters
+    ----------
+    mttf : float
+        Mean time to failure in seconds; 0 if the component never fails.
+    mttr : float
+        Mean time to repair in seconds.
+
+    Examples
+    --------
+    >>> print(FailureModel(mttf=30 * 86400, mttr=3600))
+    30d/1h
+    """
 
     mttf: float
     mttr: float
@@ -31,7 +40,28 @@ class FailureModel:
 
 @dataclass(frozen=True, slots=True)
 class FailureRates:
-    """The rates of everything that fails by itself, and of the people who look after it."""
+    """The failure model for each kind of component.
+
+    The defaults are round numbers for an attended server room, not measurements. Use your own figures if you have any.
+
+    Parameters
+    ----------
+    machine : FailureModel, default 2 years / 4 hours
+        A node stops because of its hardware, kernel or power supply. Four hours is a typical service contract.
+    program : FailureModel, default 180 days / 1 day
+        A resource fails. The cluster recovers it; the repair is the cleanup of its fail count.
+    link : FailureModel, default 5 years / 1 hour
+        A node's cable or port fails, or the path between two nodes.
+    host : FailureModel, default 1 year / 10 minutes
+        A ping target or fence device is unreachable, for example during a firmware update.
+    call : FailureModel, default 1 hour
+        Only ``mttr`` is used: the response time of an operator to an outage.
+
+    Examples
+    --------
+    >>> print(FailureRates().machine)
+    2y/4h
+    """
 
     machine: FailureModel = FailureModel(2 * YEAR, 4 * HOUR)
     """A machine stops. Every second year a part, the kernel or the power fails; service contracts promise hands within
@@ -48,15 +78,15 @@ class FailureRates:
 
 
 def parse_rates(text: str) -> FailureRates:
-    """The rates as typed: ``machine=1y/2h,link=never,call=30min``; others keep their defaults. Raises ValueError."""
-    names = {each.name for each in fields(FailureRates)}
-    found: dict[str, FailureModel] = {}
-    for word in filter(None, text.split(",")):
-        name, _, value = word.strip().partition("=")
+    """Parse overrides such as ``machine=1y/2h,link=never,call=30min``. Raise ValueError if they are invalid."""
+    names = {field.name for field in fields(FailureRates)}
+    models: dict[str, FailureModel] = {}
+    for item in filter(None, text.split(",")):
+        name, _, value = item.strip().partition("=")
         if name not in names:
             raise ValueError(f"unknown rate {name!r}; known are {', '.join(sorted(names))}")
-        found[name] = _parse_model(name, value)
-    return replace(FailureRates(), **found)
+        models[name] = _parse_model(name, value)
+    return replace(FailureRates(), **models)
 
 
 def _parse_model(name: str, value: str) -> FailureModel:
@@ -74,7 +104,7 @@ def _parse_model(name: str, value: str) -> FailureModel:
 
 
 def parse_time(text: str) -> float:
-    """The seconds of ``10min``, ``4h``, ``30d`` or ``2y``. ValueError for anything else."""
+    """Convert ``10min``, ``4h``, ``30d`` or ``2y`` to seconds. Raise ValueError for other text."""
     match = _TIME.fullmatch(text)
     if match is None:
         raise ValueError(f"{text!r} is no time such as 10min, 4h, 30d or 2y")
@@ -82,7 +112,7 @@ def parse_time(text: str) -> float:
 
 
 def format_time(seconds: float) -> str:
-    """Seconds in the largest unit that needs no decimals, or few."""
+    """Format seconds in the largest unit that needs at most one decimal."""
     for unit, size in reversed(_UNITS.items()):
         if seconds >= size and seconds / size == round(seconds / size, 1):
             return f"{seconds / size:g}{unit}"
@@ -90,6 +120,6 @@ def format_time(seconds: float) -> str:
 
 
 def serialize_rates(rates: FailureRates) -> Mapping[str, str]:
-    """The rates as they are typed."""
-    found = {each.name: str(getattr(rates, each.name)) for each in fields(FailureRates)}
-    return {**found, "call": format_time(rates.call.mttr)}
+    """Return each rate in the syntax of `parse_rates`."""
+    texts = {field.name: str(getattr(rates, field.name)) for field in fields(FailureRates)}
+    return {**texts, "call": format_time(rates.call.mttr)}

@@ -1,4 +1,4 @@
-"""What `hasim availability` answers, without files."""
+"""The logic and output formats of ``hasim availability``, without file access."""
 
 from __future__ import annotations
 
@@ -22,15 +22,15 @@ USAGE_TEXT: Final = (
     f"SETTING: {', '.join(SETTINGS)}"
 )
 MIN_CAUSE_SHARE: Final = 0.01
-"""Causes with a smaller share are not told."""
+"""Causes with a smaller share of the downtime are omitted from the text."""
 TEN: Final = 10
 _UNITS: Final = (("s", 1.0, 0.0), ("min", 60.0, 60.0), ("h", HOUR, HOUR), ("d", DAY, 2 * DAY), ("y", YEAR, 2 * YEAR))
-"""Each unit, its seconds, and from how many on it is used: nobody has to read of "1 days"."""
+"""Each unit, its length in seconds, and the duration from which it is used (to avoid "1 days")."""
 
 
 @dataclass(frozen=True, slots=True)
 class AvailabilityOptions:
-    """What is asked for; `seconds` is the longest time that all of it may take."""
+    """Options of ``hasim availability``. `seconds` limits the total run time."""
 
     years: int = 1000
     seconds: float = 60
@@ -44,16 +44,16 @@ class AvailabilityOptions:
 
 @dataclass(frozen=True, slots=True)
 class AvailabilityReport:
-    """The estimate for the configuration as it is, and those for the values of a setting."""
+    """The estimates for the current configuration and for each value of a varied setting."""
 
     options: AvailabilityOptions
     current: AvailabilityEstimate
     variants: tuple[tuple[str, AvailabilityEstimate], ...] = ()
     warnings: tuple[str, ...] = ()
-    """What somebody has to know of how the configuration was taken in."""
+    """Warnings from importing the configuration."""
 
     def list_estimates(self) -> list[tuple[str, AvailabilityEstimate]]:
-        """All estimates, each with what it is of."""
+        """List all estimates with their labels."""
         return [(translate("years.now", self.options.lang), self.current), *self.variants]
 
 
@@ -78,155 +78,169 @@ def parse_options(given: Mapping[str, str]) -> AvailabilityOptions:
 
 
 def build_report(
-    taken: ImportedConfig,
-    chosen: AvailabilityOptions,
+    config: ImportedConfig,
+    options: AvailabilityOptions,
     limit: Callable[[float], Callable[[], bool]],
     progress: Callable[[int, int], None],
 ) -> AvailabilityReport:
-    """Play the years of a configuration, and those of its variants; each gets its part of the time.
+    """Estimate a configuration and its variants, dividing the time equally. KeyboardInterrupt stops all of them.
 
-    `limit` makes a question "is there time left?" of seconds. A KeyboardInterrupt ends all of it.
+    `limit` turns seconds into a predicate that is true until they have elapsed.
     """
-    part = chosen.seconds / (1 + len(chosen.values))
+    budget = options.seconds / (1 + len(options.values))
     stopped = False
 
-    def estimate(given: ImportedConfig) -> AvailabilityEstimate:
+    def estimate(variant: ImportedConfig) -> AvailabilityEstimate:
         nonlocal stopped
-        session = given.create_session(chosen.lang)
-        found = estimate_availability(session, chosen.years, chosen.rates, chosen.seed, limit(part), progress)
-        stopped = found.interrupted
-        return found
+        session = variant.create_session(options.lang)
+        result = estimate_availability(session, options.years, options.rates, options.seed, limit(budget), progress)
+        stopped = result.interrupted
+        return result
 
-    now = estimate(taken)
-    others: list[tuple[str, AvailabilityEstimate]] = []
-    if not stopped and chosen.setting:
-        for each in vary_setting(taken, chosen.setting, chosen.values, estimate):
-            others.append(each)
+    current = estimate(config)
+    variants: list[tuple[str, AvailabilityEstimate]] = []
+    if not stopped and options.setting:
+        for labelled in vary_setting(config, options.setting, options.values, estimate):
+            variants.append(labelled)
             if stopped:
                 break
-    return AvailabilityReport(chosen, now, tuple(others), tuple(taken.list_warnings(chosen.lang)))
+    return AvailabilityReport(options, current, tuple(variants), tuple(config.list_warnings(options.lang)))
 
 
-# -- for people --------------------------------------------------------------------------------------------------------
+# -- text --------------------------------------------------------------------------------------------------------------
 
 
-def format_text(found: AvailabilityReport) -> str:
-    """The whole answer for a terminal of 80 columns."""
-    return "\n".join(_iter_lines(found, found.options.lang)) + "\n"
+def format_text(report: AvailabilityReport) -> str:
+    """Format the report as terminal text."""
+    return "\n".join(_iter_lines(report, report.options.lang)) + "\n"
 
 
-def _iter_lines(found: AvailabilityReport, lang: str) -> Iterator[str]:
-    now, chosen = found.current, found.options
-    if not now.services:
+def _iter_lines(report: AvailabilityReport, lang: str) -> Iterator[str]:
+    current, options = report.current, report.options
+    if not current.services:
         yield from wrap_text(translate("years.none", lang))
         return
-    yield from wrap_text(translate("years.head", lang, count=now.years, seed=chosen.seed))
-    if now.years < chosen.years:
-        yield from wrap_text(translate("years.stopped", lang, years=now.years, count=chosen.years))
+    yield from wrap_text(translate("years.head", lang, count=current.years, seed=options.seed))
+    if current.years < options.years:
+        yield from wrap_text(translate("years.stopped", lang, years=current.years, count=options.years))
     yield from ["", translate("years.title.down", lang)]
     rows = []
-    for one in now.services:
-        more = translate("years.more", lang, percent=format_percent(one.availability), count=f"{one.outages:.2g}")
-        rows.append((one.name, format_downtime(one.hours_down, lang), more))
+    for service in current.services:
+        details = translate(
+            "years.more", lang, percent=format_percent(service.availability), count=f"{service.outages:.2g}"
+        )
+        rows.append((service.name, format_downtime(service.hours_down, lang), details))
     yield from format_table(rows)
     yield from wrap_text(translate("years.sure", lang))
-    for one in now.services:
-        if one.concurrent_writes:
-            yield from wrap_text(translate("years.torn", lang, service=one.name, count=f"{one.concurrent_writes:.2g}"))
+    for service in current.services:
+        if service.concurrent_writes:
+            yield from wrap_text(
+                translate("years.torn", lang, service=service.name, count=f"{service.concurrent_writes:.2g}")
+            )
     yield from ["", translate("years.title.causes", lang)]
-    yield from format_table([(one.name, _format_causes(one.causes, one.hours_down.mean, lang)) for one in now.services])
-    if found.variants:
-        yield from ["", translate("years.title.setting", lang, setting=chosen.setting)]
+    yield from format_table(
+        [(service.name, _format_causes(service.causes, service.hours_down.mean, lang)) for service in current.services]
+    )
+    if report.variants:
+        yield from ["", translate("years.title.setting", lang, setting=options.setting)]
         yield from format_table(
             [
-                (label, one.name, format_downtime(one.hours_down, lang))
-                for label, of in found.list_estimates()
-                for one in of.services
+                (label, service.name, format_downtime(service.hours_down, lang))
+                for label, estimate in report.list_estimates()
+                for service in estimate.services
             ]
         )
     yield from ["", translate("years.title.rates", lang)]
-    yield from _format_rates(chosen.rates, lang)
+    yield from _format_rates(options.rates, lang)
     yield from ["", translate("years.title.left", lang), *wrap_text(translate("years.left", lang))]
 
 
-def _format_causes(causes: Mapping[str, float], whole: float, lang: str) -> str:
-    told = [
+def _format_causes(causes: Mapping[str, float], total: float, lang: str) -> str:
+    shares = [
         translate(
-            "years.cause", lang, share=f"{100 * hours / whole:.0f}", cause=translate(f"years.cause.{cause}", lang)
+            "years.cause", lang, share=f"{100 * hours / total:.0f}", cause=translate(f"years.cause.{cause}", lang)
         )
-        for cause, hours in sorted(causes.items(), key=lambda each: -each[1])
-        if hours >= MIN_CAUSE_SHARE * whole
+        for cause, hours in sorted(causes.items(), key=lambda item: -item[1])
+        if hours >= MIN_CAUSE_SHARE * total
     ]
-    return translate("list.separator", lang).join(told) or "-"
+    return translate("list.separator", lang).join(shares) or "-"
 
 
 def _format_rates(rates: FailureRates, lang: str) -> Iterator[str]:
     never = []
-    for each in fields(FailureRates):
-        rate = getattr(rates, each.name)
-        if not rate.mttf and each.name != "call":
-            never.append(each.name)
+    for field in fields(FailureRates):
+        model = getattr(rates, field.name)
+        if not model.mttf and field.name != "call":
+            never.append(field.name)
             continue
-        words = {"every": format_duration(rate.mttf, lang), "lasts": format_duration(rate.mttr, lang)}
-        yield from wrap_text(translate(f"years.rate.{each.name}", lang, **words))
+        values = {"every": format_duration(model.mttf, lang), "lasts": format_duration(model.mttr, lang)}
+        yield from wrap_text(translate(f"years.rate.{field.name}", lang, **values))
     if never:
         yield from wrap_text(translate("years.rate.never", lang, names=format_list(never, lang)))
     yield from wrap_text(translate("years.means", lang))
 
 
-def format_downtime(given: ConfidenceInterval, lang: str) -> str:
-    """An interval of hours in the units that fit."""
-    mean, low, high = (format_duration(hours * HOUR, lang) for hours in (given.mean, given.low, given.high))
+def format_downtime(interval: ConfidenceInterval, lang: str) -> str:
+    """Format a confidence interval of hours in suitable units."""
+    mean, low, high = (format_duration(hours * HOUR, lang) for hours in (interval.mean, interval.low, interval.high))
     return translate("years.down", lang, mean=mean, low=low, high=high)
 
 
 def format_duration(seconds: float, lang: str) -> str:
-    """A time in its largest unit, with two digits."""
+    """Format a duration in the largest suitable unit, with at least two significant digits."""
     if seconds == float("inf"):
         return "∞"
-    unit, size, _ = next((each for each in reversed(_UNITS) if seconds >= each[2]), _UNITS[0])
+    unit, size, _ = next((entry for entry in reversed(_UNITS) if seconds >= entry[2]), _UNITS[0])
     count = seconds / size
     return translate(
         f"years.unit.{unit}", lang, count=f"{count:.0f}" if count >= TEN else f"{count:.1f}".removesuffix(".0")
     )
 
 
-def format_percent(part: float) -> str:
-    """A part of the time with as many nines as there are, and one digit more."""
+def format_percent(fraction: float) -> str:
+    """Format a fraction as a percentage with all leading nines and one more digit."""
     for digits in range(1, 9):
-        told = f"{100 * part:.{digits}f}"
-        if told.rstrip("0").rstrip(".") != "100" and told[-1] != "9":
-            return told
+        text = f"{100 * fraction:.{digits}f}"
+        if text.rstrip("0").rstrip(".") != "100" and text[-1] != "9":
+            return text
     return "100"
 
 
-# -- for programs ------------------------------------------------------------------------------------------------------
+# -- JSON --------------------------------------------------------------------------------------------------------------
 
 
-def format_json(found: AvailabilityReport) -> str:
-    """Everything, in hours a year."""
-    chosen = found.options
-    data: dict[str, Any] = {"years": found.current.years, "seed": chosen.seed, "rates": serialize_rates(chosen.rates)}
-    data["services"] = _serialize_estimate(found.current)
-    if found.variants:
-        data["setting"] = chosen.setting
+def format_json(report: AvailabilityReport) -> str:
+    """Format the report as JSON, in hours per year."""
+    options = report.options
+    data: dict[str, Any] = {
+        "years": report.current.years,
+        "seed": options.seed,
+        "rates": serialize_rates(options.rates),
+    }
+    data["services"] = _serialize_estimate(report.current)
+    if report.variants:
+        data["setting"] = options.setting
         data["values"] = {
-            value: {"years": one.years, "services": _serialize_estimate(one)} for value, one in found.variants
+            value: {"years": estimate.years, "services": _serialize_estimate(estimate)}
+            for value, estimate in report.variants
         }
-    data["remarks"] = found.warnings
-    data["left_out"] = translate("years.left", chosen.lang)
+    data["remarks"] = report.warnings
+    data["left_out"] = translate("years.left", options.lang)
     return json.dumps(data, ensure_ascii=False, indent=1) + "\n"
 
 
 def _serialize_estimate(estimate: AvailabilityEstimate) -> dict[str, Any]:
     return {
-        one.name: {
-            "available": one.availability,
-            "hours_down": one.hours_down.mean,
-            "interval": [one.hours_down.low, one.hours_down.high if isfinite(one.hours_down.high) else None],
-            "outages": one.outages,
-            "data_torn": one.concurrent_writes,
-            "causes": one.causes,
+        service.name: {
+            "available": service.availability,
+            "hours_down": service.hours_down.mean,
+            "interval": [
+                service.hours_down.low,
+                service.hours_down.high if isfinite(service.hours_down.high) else None,
+            ],
+            "outages": service.outages,
+            "data_torn": service.concurrent_writes,
+            "causes": service.causes,
         }
-        for one in estimate.services
+        for service in estimate.services
     }

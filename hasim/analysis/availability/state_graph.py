@@ -1,8 +1,7 @@
-"""The states in which a cluster rests between two failures, and what leads from one to the next.
+"""A lazily built graph of a cluster's steady states, with failures and repairs as edges.
 
-A cluster is at rest nearly all of the time, and meets the same few states again and again. So what a failure does in a
-state is played once on the simulated machines, at several moments between two monitors, and looked up ever after: that
-makes thousands of years a matter of seconds.
+A cluster revisits the same few steady states. Each edge is simulated once per monitor phase and then cached, so
+thousands of years take seconds.
 """
 
 from __future__ import annotations
@@ -28,14 +27,14 @@ from hasim.session.sandbox import Sandbox
 
 PHASE_COUNT: Final = 5
 GOLDEN_RATIO: Final = 0.618034
-"""Moments that are multiples of the golden section apart spread evenly over every interval."""
+"""Multiples of this fraction cover any interval evenly."""
 MAX_INTERVAL: Final = 300
 START_COMMAND: Final = "systemctl start corosync pacemaker"
 
 
 @dataclass(eq=False, slots=True)
 class SteadyState:
-    """A cluster at rest; `served` says for each service whether its users get what they ask for."""
+    """A settled cluster. `served` tells for each service whether it is up."""
 
     world: World = field(repr=False)
     served: tuple[bool, ...]
@@ -44,8 +43,7 @@ class SteadyState:
 
 @dataclass(frozen=True, slots=True)
 class StateChange:
-    """What leads from one state to the next: how long it takes (s), how long each service was not served on the way,
-    and which of them had their data written by two machines."""
+    """An edge: its duration and each service's downtime in seconds, and the indices of services with two writers."""
 
     target: SteadyState
     seconds: float
@@ -54,96 +52,98 @@ class StateChange:
 
 
 class SteadyStateGraph:
-    """All states that were met, from the cluster `start` on, in which `services` are served."""
+    """The steady states reached so far from the world `start`."""
 
     def __init__(self, start: World, services: Sequence[Service]) -> None:
         self.services = tuple(services)
         self._states: dict[Hashable, SteadyState] = {}
-        known = get_current_cib(start)
-        operations = [one for one in known.resources.walk() if one.tag == "op"] if known is not None else []
-        longest = max((parse_duration(one.get("interval")) for one in operations), default=0) / 1000
+        cib = get_current_cib(start)
+        operations = [element for element in cib.resources.walk() if element.tag == "op"] if cib is not None else []
+        longest = max((parse_duration(element.get("interval")) for element in operations), default=0) / 1000
         self._interval = min(longest, MAX_INTERVAL)
-        leaves = unpack_cached(known, int(start.now), start.timezone).leaves() if known is not None else []
+        leaves = unpack_cached(cib, int(start.now), start.timezone).leaves() if cib is not None else []
         timeout = max((leaf.failure_timeout for leaf in leaves), default=0)
         self.failure_expiry = timeout + 60 if timeout else 0
         """Seconds after which the cluster has forgotten every failure by itself; 0 where it never does."""
         self.initial = self._intern_state(start, ())
 
     def inject(self, state: SteadyState, event: Disturbance, phase: int) -> StateChange | None:
-        """What a failure does in a state, at one of :data:`PHASE_COUNT` moments; None where it cannot happen."""
+        """Return the effect of a failure at one of `PHASE_COUNT` phases, or None if it does not apply."""
         key = event, phase
         if key not in state.changes:
             sandbox = Sandbox(state.world)
             if phase and self._interval:
                 sandbox.apply({"wait": round(self._interval * (phase * GOLDEN_RATIO % 1), 1)})
-            given = build_inputs(sandbox.world, event)
-            state.changes[key] = self._simulate(sandbox.world, given) if given else None
+            inputs = build_inputs(sandbox.world, event)
+            state.changes[key] = self._simulate(sandbox.world, inputs) if inputs else None
         return state.changes[key]
 
     def repair(self, state: SteadyState, events: Sequence[Disturbance]) -> StateChange:
-        """Somebody mends what is broken (`events`), starts the cluster where it is not running, and cleans up."""
+        """Apply the repair `events`, start the cluster wherever it is stopped, and clean up failures."""
         key = "repaired", tuple(events)
-        found = state.changes.get(key)
-        if found is None:
-            found = state.changes[key] = self._simulate_repair(state, events)
-        return found
+        change = state.changes.get(key)
+        if change is None:
+            change = state.changes[key] = self._simulate_repair(state, events)
+        return change
 
     def _simulate_repair(self, state: SteadyState, events: Sequence[Disturbance]) -> StateChange:
-        passed = StateChange(state, 0, (0.0,) * len(self.services))
-        given = [data for event in events for data in build_inputs(state.world, event)]
-        if given:
-            passed = self._simulate(state.world, given)
-        world = passed.target.world
+        change = StateChange(state, 0, (0.0,) * len(self.services))
+        inputs = [data for event in events for data in build_inputs(state.world, event)]
+        if inputs:
+            change = self._simulate(state.world, inputs)
+        world = change.target.world
         stopped = [name for name in world.nodes if world.machines[name].on and read_status(world, name) is None]
         lines: list[Mapping[str, Any]] = [{"at": name, "run": START_COMMAND} for name in stopped]
         if lines:
-            passed = _concatenate(passed, self._simulate(world, lines))
-            world = passed.target.world
-        seen = read_statuses(world)
-        if any(one.failcounts for one in seen.values()):
-            line = {"at": next(iter(seen)), "run": "crm_resource --cleanup"}
-            passed = _concatenate(passed, self._simulate(world, [line]))
-        return passed
+            change = _concatenate(change, self._simulate(world, lines))
+            world = change.target.world
+        statuses = read_statuses(world)
+        if any(status.failcounts for status in statuses.values()):
+            line = {"at": next(iter(statuses)), "run": "crm_resource --cleanup"}
+            change = _concatenate(change, self._simulate(world, [line]))
+        return change
 
     def expire_failures(self, state: SteadyState) -> StateChange:
-        """So much time passes that all failures are forgotten."""
-        found = state.changes.get("rested")
-        if found is None:
-            found = state.changes["rested"] = self._simulate(state.world, [{"wait": self.failure_expiry}])
-        return found
+        """Wait until all failures have expired."""
+        change = state.changes.get("rested")
+        if change is None:
+            change = state.changes["rested"] = self._simulate(state.world, [{"wait": self.failure_expiry}])
+        return change
 
-    def _simulate(self, world: World, given: Sequence[Mapping[str, Any]]) -> StateChange:
-        """Play inputs, each until the cluster is at rest."""
-        clock, begun = DowntimeMeter(ServiceMonitor(self.services), world), world.time
-        sandbox, settled = Sandbox(world, clock.observe), True
-        for data in given:
+    def _simulate(self, world: World, inputs: Sequence[Mapping[str, Any]]) -> StateChange:
+        """Apply inputs, settling after each."""
+        meter, start_ms = DowntimeMeter(ServiceMonitor(self.services), world), world.time
+        sandbox, settled = Sandbox(world, meter.observe), True
+        for data in inputs:
             sandbox.apply(data)
             settled = sandbox.settle()
         world = sandbox.world
-        restless = not settled and any(
-            one.kind in ACTIVITY_KINDS and one.time > world.time - IDLE_THRESHOLD_MS for one in world.records
+        flapping = not settled and any(
+            record.kind in ACTIVITY_KINDS and record.time > world.time - IDLE_THRESHOLD_MS for record in world.records
         )
-        # Where a fencing loop goes on, whom it interrupted last it will interrupt again.
+        # A service that a fence loop interrupted recently will be interrupted again.
         lost = tuple(
-            index for index, last in enumerate(clock.last_down_ms) if restless and last > world.time - IDLE_THRESHOLD_MS
+            index for index, last in enumerate(meter.last_down_ms) if flapping and last > world.time - IDLE_THRESHOLD_MS
         )
-        waited = tuple(each / 1000 for each in clock.downtime_ms)
-        torn = frozenset(index for index in clock.concurrent_writes if clock.initial[index].twice is not PartKind.DATA)
-        return StateChange(self._intern_state(world, lost), (world.time - begun) / 1000, waited, torn)
+        downtime = tuple(milliseconds / 1000 for milliseconds in meter.downtime_ms)
+        concurrent_writes = frozenset(
+            index for index in meter.concurrent_writes if meter.initial[index].twice is not PartKind.DATA
+        )
+        return StateChange(self._intern_state(world, lost), (world.time - start_ms) / 1000, downtime, concurrent_writes)
 
     def _intern_state(self, world: World, lost: tuple[int, ...]) -> SteadyState:
         key = _compute_key(world), lost
         if key not in self._states:
             served = ServiceMonitor(self.services).assess(world.machines, world.network)
-            well = tuple(one.is_available and index not in lost for index, one in enumerate(served))
-            self._states[key] = SteadyState(world, well)
+            up = tuple(state.is_available and index not in lost for index, state in enumerate(served))
+            self._states[key] = SteadyState(world, up)
         return self._states[key]
 
 
 def _compute_key(world: World) -> Hashable:
-    """All that decides how a cluster at rest goes on: what is broken, who is a member, and what the members know.
+    """Return what determines the future of a settled cluster: faults, membership and each member's view.
 
-    How it came to that (the operations in its history) makes no difference here, as nobody changes the configuration.
+    The operation history is irrelevant, because the configuration never changes.
     """
     network = world.network
     broken = network.unplugged, network.cuts, network.unreachable, network.down, frozenset(world.brought.failures)
@@ -152,24 +152,24 @@ def _compute_key(world: World) -> Hashable:
         corosync = world.stacks[name].corosync
         ring = corosync and (corosync.members, corosync.quorate, corosync.waiting, corosync.expected)
         nodes.append((world.machines[name].power, ring))
-    seen = tuple((name, _freeze(_summarize_view(one))) for name, one in read_statuses(world).items())
-    return broken, tuple(nodes), seen, tuple((name, tuple(on)) for name, on in find_running(world).items())
+    statuses = tuple((name, _freeze(_summarize_view(status))) for name, status in read_statuses(world).items())
+    return broken, tuple(nodes), statuses, tuple((name, tuple(on)) for name, on in find_running(world).items())
 
 
-def _summarize_view(seen: ClusterStatus) -> tuple[object, ...]:
-    """What a member knows."""
-    return seen.dc, seen.quorate, seen.nodes, seen.resources, seen.failcounts, seen.attributes
+def _summarize_view(status: ClusterStatus) -> tuple[object, ...]:
+    """Return the relevant fields of a member's view."""
+    return status.dc, status.quorate, status.nodes, status.resources, status.failcounts, status.attributes
 
 
 def _freeze(value: object) -> Hashable:
-    """Nested dicts and tuples as something that can be looked up."""
+    """Convert nested mappings and tuples to a hashable value."""
     if isinstance(value, Mapping):
-        return frozenset((name, _freeze(each)) for name, each in value.items() if each != {})
+        return frozenset((name, _freeze(item)) for name, item in value.items() if item != {})
     return tuple(map(_freeze, value)) if isinstance(value, tuple) else value
 
 
-def _concatenate(one: StateChange, other: StateChange) -> StateChange:
-    waited = tuple(map(sum, zip(one.downtime, other.downtime, strict=True)))
+def _concatenate(first: StateChange, second: StateChange) -> StateChange:
+    downtime = tuple(map(sum, zip(first.downtime, second.downtime, strict=True)))
     return StateChange(
-        other.target, one.seconds + other.seconds, waited, one.concurrent_writes | other.concurrent_writes
+        second.target, first.seconds + second.seconds, downtime, first.concurrent_writes | second.concurrent_writes
     )

@@ -1,7 +1,7 @@
-"""What a change of the configuration makes better and worse: two failover tables, fault by fault.
+"""Match the faults of two configurations and classify the differences in their outcomes.
 
-Faults are matched by the names of machines, resources and hosts. Where a service has moved its home, what happens to
-the new one is compared with what happened to the old one: that it is somewhere else is no harm.
+Faults are matched by the names of nodes, resources and hosts. If a service starts on a different node, faults of its
+new node are compared with those of its old one, so that a relocation alone is not a regression.
 """
 
 from __future__ import annotations
@@ -25,15 +25,19 @@ from hasim.analysis.faults import Disturbance
 from hasim.importers import ImportedConfig, ImportMode
 
 MIN_INTERRUPTION: Final = 0.2
-"""Seconds without the service after which connections are lost."""
+"""Seconds of downtime after which clients lose their connections."""
 MIN_DIFFERENCE: Final = 5
-"""Seconds by which a wait has to change before anybody speaks of it,"""
+"""Seconds by which two downtimes must differ to be reported."""
 MIN_RATIO: Final = 1.5
-"""and how many times as long the longer one has to be."""
+"""Factor by which two downtimes must differ to be reported."""
 
 
 class ChangeKind(StrEnum):
-    """What a change does to a service. `ADDED` and `GONE`: harm by a fault that the other configuration cannot have."""
+    """How the outcome of a fault differs in the new configuration.
+
+    `WORSE` and `BETTER` compare outages, `SLOWER` and `FASTER` the downtime of a recovery. `ADDED` and `GONE` are
+    outages from a fault that is possible in only one of the configurations.
+    """
 
     WORSE = "worse"
     BETTER = "better"
@@ -45,9 +49,18 @@ class ChangeKind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class OutcomeChange:
-    """What becomes of services after a fault, in the old and in the new configuration.
+    """A difference in how services respond to a fault.
 
-    `events` are faults of one place with the same end. What was played is None where the fault cannot happen.
+    Attributes
+    ----------
+    kind : ChangeKind
+        The classification.
+    services : tuple of str
+        The affected services.
+    events : tuple of Disturbance
+        Faults in one location that have the same outcome.
+    old, new : WorstOutcome or None
+        The result in each configuration; None where the fault is not possible.
     """
 
     kind: ChangeKind
@@ -58,24 +71,28 @@ class OutcomeChange:
 
     @property
     def harm(self) -> int:
-        """How bad the worse of the two outcomes is."""
-        return max(each.harm for each in (self.old, self.new) if each is not None)
+        """The severity of the worse outcome, from 0 (recovered) to 5 (concurrent writes)."""
+        return max(worst.harm for worst in (self.old, self.new) if worst is not None)
 
 
 @dataclass(frozen=True, slots=True)
 class ServiceRelocation:
-    """A service that another machine serves to begin with."""
+    """A service that initially runs on a different node in the new configuration."""
 
     service: str
     old: str
     new: str
 
-    def map_event(self, event: Disturbance, known: Iterable[Disturbance]) -> Disturbance:
-        """What the event was in the old configuration, of those `known`: the service's home keeps its part."""
+    def map_event(self, event: Disturbance, old_events: Iterable[Disturbance]) -> Disturbance:
+        """Return the event that plays the same role for this service in the old configuration."""
         if event.site_nodes:
             hit = self.new in event.site_nodes
-            alike = (one for one in (event, *known) if one.kind == event.kind and (self.old in one.site_nodes) is hit)
-            return next(alike, event)
+            matches = (
+                candidate
+                for candidate in (event, *old_events)
+                if candidate.kind == event.kind and (self.old in candidate.site_nodes) is hit
+            )
+            return next(matches, event)
         names = {self.old: self.new, self.new: self.old}
         node, other = names.get(event.node, event.node), names.get(event.other, event.other)
         return replace(event, node=node, other=other)
@@ -83,7 +100,21 @@ class ServiceRelocation:
 
 @dataclass(frozen=True, slots=True)
 class ConfigComparison:
-    """All that differs, the worst first."""
+    """The result of `compare_configs`.
+
+    Attributes
+    ----------
+    old, new : ConfigEvaluator
+        The compared configurations.
+    changes : tuple of OutcomeChange
+        The differences, regressions first.
+    relocations : tuple of ServiceRelocation
+        Services that start on a different node.
+    faults : tuple of Disturbance
+        The faults that were evaluated.
+    skipped_count : int
+        The number of faults skipped after a KeyboardInterrupt.
+    """
 
     old: ConfigEvaluator
     new: ConfigEvaluator
@@ -95,32 +126,45 @@ class ConfigComparison:
     """How many were not, because it was interrupted."""
 
     def select(self, kind: ChangeKind) -> tuple[OutcomeChange, ...]:
-        """The changes of a kind."""
-        return tuple(each for each in self.changes if each.kind is kind)
+        """Return the changes of the given `ChangeKind`."""
+        return tuple(change for change in self.changes if change.kind is kind)
 
     @property
     def only_old(self) -> tuple[str, ...]:
-        """The machines and services that only the old configuration has."""
+        """The nodes and services that exist only in the old configuration."""
         return _list_missing(self.old, self.new)
 
     @property
     def only_new(self) -> tuple[str, ...]:
-        """Those that only the new one has."""
+        """The nodes and services that exist only in the new configuration."""
         return _list_missing(self.new, self.old)
 
     @property
     def inactive(self) -> tuple[str, ...]:
-        """What both configure and neither starts."""
+        """The services that both configurations define and neither starts."""
         return tuple(name for name in self.new.inactive if name in self.old.inactive)
 
 
-def _list_missing(one: ConfigEvaluator, other: ConfigEvaluator) -> tuple[str, ...]:
-    there = {*other.nodes, *other.services, *other.inactive}
-    return tuple(name for name in (*one.nodes, *one.services, *one.inactive) if name not in there)
+def _list_missing(evaluator: ConfigEvaluator, other: ConfigEvaluator) -> tuple[str, ...]:
+    present = {*other.nodes, *other.services, *other.inactive}
+    return tuple(name for name in (*evaluator.nodes, *evaluator.services, *evaluator.inactive) if name not in present)
 
 
 def create_evaluators(old: ImportedConfig, new: ImportedConfig, lang: str) -> tuple[ConfigEvaluator, ConfigEvaluator]:
-    """Both configurations, asked in the same way: where one of them cannot run here, the scheduler answers for both."""
+    """Prepare two configurations for `compare_configs`.
+
+    Parameters
+    ----------
+    old, new : hasim.importers.ImportedConfig
+        The configurations.
+    lang : str
+        Language of explanations.
+
+    Returns
+    -------
+    tuple of ConfigEvaluator
+        Both are simulated if possible. Otherwise both use only the scheduler, which cannot measure downtime.
+    """
     if old.mode is new.mode is ImportMode.LIVE:
         return SimulatedEvaluator(old, lang), SimulatedEvaluator(new, lang)
     return SchedulerEvaluator(old), SchedulerEvaluator(new)
@@ -129,60 +173,94 @@ def create_evaluators(old: ImportedConfig, new: ImportedConfig, lang: str) -> tu
 def compare_configs(
     old: ConfigEvaluator, new: ConfigEvaluator, progress: Callable[[int, int], None]
 ) -> ConfigComparison:
-    """Play every fault of either configuration on both of them. `progress` is called with (faults played, all).
+    r"""Inject every single fault of either configuration into both, and compare the outcomes.
 
-    KeyboardInterrupt ends it; what was found until then is told.
+    KeyboardInterrupt stops the comparison and returns the partial result.
+
+    Parameters
+    ----------
+    old, new : ConfigEvaluator
+        The result of `create_evaluators`.
+    progress : callable
+        Called after each fault with the number of faults done and their total.
+
+    Returns
+    -------
+    ConfigComparison
+        Downtimes count as different if they differ by at least 5 seconds and 50 %, or if only one is zero.
+
+    Examples
+    --------
+    >>> from hasim.importers import parse_config
+    >>> text = "node a\nnode b\nprimitive app Dummy\nproperty stonith-enabled=false no-quorum-policy=ignore\n"
+    >>> old, new = parse_config(text), parse_config(text + "location ban app -inf: b")
+    >>> comparison = compare_configs(*create_evaluators(old, new, "en"), lambda done, total: None)
+    >>> comparison.select(ChangeKind.WORSE)[0].events[0].key
+    'power-off:a'
     """
-    homes = {
+    relocations = {
         name: ServiceRelocation(name, old.homes[name], new.homes[name])
         for name in new.services
         if _has_moved(name, old, new)
     }
     faults = list(dict.fromkeys([*new.events, *old.events]))
-    found = list(_compare_startup(old, new))
+    changes = list(_compare_startup(old, new))
     done = 0
     try:
         for event in faults:
             for name in new.services:
-                before = homes[name].map_event(event, old.events) if name in homes else event
-                player = _bind_evaluation(old, before, name) if name in old.services else _evaluate_absent
-                change = _compare_outcomes(name, event, player, _bind_evaluation(new, event, name))
-                # Whether the new home leads the cluster is no part of the configuration, and shows when a daemon dies.
-                if change is not None and (name not in homes or event.kind != "killed" or change.harm):
-                    found.append(change)
+                before = relocations[name].map_event(event, old.events) if name in relocations else event
+                evaluate_old = _bind_evaluation(old, before, name) if name in old.services else _evaluate_absent
+                change = _compare_outcomes(name, event, evaluate_old, _bind_evaluation(new, event, name))
+                # Killing a daemon has a different effect on the DC, and the configuration does not choose the DC.
+                if change is not None and (name not in relocations or event.kind != "killed" or change.harm):
+                    changes.append(change)
             done += 1
             progress(done, len(faults))
     except KeyboardInterrupt:
         pass
     order = list(ChangeKind)
-    told = sorted(
-        _merge_similar(_reclassify_one_sided(found, frozenset(old.services))), key=lambda one: order.index(one.kind)
+    merged = sorted(
+        _merge_similar(_reclassify_one_sided(changes, frozenset(old.services))), key=lambda item: order.index(item.kind)
     )
-    return ConfigComparison(old, new, tuple(told), tuple(homes.values()), tuple(faults[:done]), len(faults) - done)
+    return ConfigComparison(
+        old, new, tuple(merged), tuple(relocations.values()), tuple(faults[:done]), len(faults) - done
+    )
 
 
 def _has_moved(name: str, old: ConfigEvaluator, new: ConfigEvaluator) -> bool:
-    one, other = old.homes.get(name), new.homes.get(name)
-    return one is not None and other is not None and one != other and one in new.nodes and other in old.nodes
+    old_home, new_home = old.homes.get(name), new.homes.get(name)
+    return (
+        old_home is not None
+        and new_home is not None
+        and old_home != new_home
+        and old_home in new.nodes
+        and new_home in old.nodes
+    )
 
 
 def _compare_startup(old: ConfigEvaluator, new: ConfigEvaluator) -> Iterator[OutcomeChange]:
-    """Services that one configuration starts and the other one does not, although both have them."""
-    for kind, serves, fails in ((ChangeKind.WORSE, old, new), (ChangeKind.BETTER, new, old)):
-        for name in serves.services:
-            if name in fails.inactive:
-                served, nobody = WorstOutcome(ServiceOutcome(name, ServiceVerdict.STAYS)), fails.evaluate_inactive(name)
-                pair = (served, nobody) if kind is ChangeKind.WORSE else (nobody, served)
+    """Yield changes for services that both configurations define but only one starts."""
+    for kind, working, broken in ((ChangeKind.WORSE, old, new), (ChangeKind.BETTER, new, old)):
+        for name in working.services:
+            if name in broken.inactive:
+                served, inactive = (
+                    WorstOutcome(ServiceOutcome(name, ServiceVerdict.STAYS)),
+                    broken.evaluate_inactive(name),
+                )
+                pair = (served, inactive) if kind is ChangeKind.WORSE else (inactive, served)
                 yield OutcomeChange(kind, (name,), (STARTUP,), *pair)
 
 
-def _bind_evaluation(side: ConfigEvaluator, event: Disturbance, service: str) -> Callable[[bool], WorstOutcome | None]:
-    """Plays an event on a configuration: once, or at whatever moment it may happen."""
-    return lambda often: side.evaluate(event, often=often).get(service)
+def _bind_evaluation(
+    evaluator: ConfigEvaluator, event: Disturbance, service: str
+) -> Callable[[bool], WorstOutcome | None]:
+    """Return a function that evaluates an event for one service, at one phase or at all of them."""
+    return lambda often: evaluator.evaluate(event, often=often).get(service)
 
 
 def _evaluate_absent(_: bool) -> None:
-    """The player for a service that is not there."""
+    """Stand in for the evaluation of a service that does not exist."""
 
 
 def _compare_outcomes(
@@ -191,7 +269,7 @@ def _compare_outcomes(
     old: Callable[[bool], WorstOutcome | None],
     new: Callable[[bool], WorstOutcome | None],
 ) -> OutcomeChange | None:
-    """What is different for a service after a fault. A difference counts only if it is not one of the moment."""
+    """Compare one service after one fault. A difference counts only if it persists across monitor phases."""
     often = event.kind in MONITORED_KINDS
     pair = old(often), new(often)
     if not often and _classify(*pair) is not None:
@@ -201,7 +279,7 @@ def _compare_outcomes(
 
 
 def _classify(old: WorstOutcome | None, new: WorstOutcome | None) -> ChangeKind | None:
-    """What kind of change it is from one outcome to the other; None for none that anybody notices."""
+    """Classify the difference between two outcomes; None if it is insignificant."""
     if old is None or new is None:
         if new is not None and new.harm:
             return ChangeKind.ADDED
@@ -215,29 +293,28 @@ def _classify(old: WorstOutcome | None, new: WorstOutcome | None) -> ChangeKind 
 
 
 def _is_noticeable(shorter: float, longer: float) -> bool:
-    """Whether anybody notices the difference between two waits (s); that there is one at all, everybody does."""
+    """Return whether two downtimes (seconds) differ significantly."""
     if not shorter:
         return longer >= MIN_INTERRUPTION
     return longer - shorter >= MIN_DIFFERENCE and longer >= MIN_RATIO * shorter
 
 
-def _reclassify_one_sided(found: list[OutcomeChange], known: frozenset[str]) -> Iterator[OutcomeChange]:
-    """Harm that only one configuration can have counts, unless the other one has as bad a fault of the same kind.
+def _reclassify_one_sided(changes: list[OutcomeChange], old_services: frozenset[str]) -> Iterator[OutcomeChange]:
+    """Count an added or removed outage as worse or better, unless the other side has an equally bad one of its kind.
 
-    So a resource that was added may make things worse; one that has another name now, or a machine, does not. `known`
-    are the services that both have.
+    Thus a new resource can be a regression, but renaming a resource or node cannot.
     """
     worst: dict[Hashable, int] = {}
-    for each in found:
-        key = each.kind, each.services, each.events[0].kind
-        worst[key] = max(worst.get(key, 0), each.harm)
-    for each in found:
-        counts, other = _ONE_SIDED.get(each.kind, (each.kind, each.kind))
-        alone = counts is not each.kind and known.issuperset(each.services)
-        if alone and each.harm > worst.get((other, each.services, each.events[0].kind), 0):
-            yield replace(each, kind=counts)
+    for change in changes:
+        key = change.kind, change.services, change.events[0].kind
+        worst[key] = max(worst.get(key, 0), change.harm)
+    for change in changes:
+        promoted, opposite = _ONE_SIDED.get(change.kind, (change.kind, change.kind))
+        one_sided = promoted is not change.kind and old_services.issuperset(change.services)
+        if one_sided and change.harm > worst.get((opposite, change.services, change.events[0].kind), 0):
+            yield replace(change, kind=promoted)
         else:
-            yield each
+            yield change
 
 
 _ONE_SIDED: Final = {
@@ -246,31 +323,37 @@ _ONE_SIDED: Final = {
 }
 
 
-def _merge_similar(found: Iterable[OutcomeChange]) -> Iterator[OutcomeChange]:
-    """Changes that are alike as one: several faults of one place, and then several services."""
-    by_place = _merge_by(found, lambda one: (one.services, location_key(one.events[0])))
-    yield from _merge_by(by_place, lambda one: one.events)
+def _merge_similar(changes: Iterable[OutcomeChange]) -> Iterator[OutcomeChange]:
+    """Merge equal changes, first across faults in one location and then across services."""
+    by_location = _merge_by(changes, lambda change: (change.services, location_key(change.events[0])))
+    yield from _merge_by(by_location, lambda change: change.events)
 
 
-def _merge_by(found: Iterable[OutcomeChange], same: Callable[[OutcomeChange], Hashable]) -> list[OutcomeChange]:
+def _merge_by(changes: Iterable[OutcomeChange], key: Callable[[OutcomeChange], Hashable]) -> list[OutcomeChange]:
     groups: dict[Hashable, list[OutcomeChange]] = {}
-    for each in found:
-        groups.setdefault((each.kind, same(each), _outcome_key(each.old), _outcome_key(each.new)), []).append(each)
+    for change in changes:
+        groups.setdefault((change.kind, key(change), _outcome_key(change.old), _outcome_key(change.new)), []).append(
+            change
+        )
     return [
         OutcomeChange(
-            one[0].kind,
-            tuple(dict.fromkeys(name for each in one for name in each.services)),
-            tuple(dict.fromkeys(event for each in one for event in each.events)),
-            _pick_worst([each.old for each in one]),
-            _pick_worst([each.new for each in one]),
+            group[0].kind,
+            tuple(dict.fromkeys(name for change in group for name in change.services)),
+            tuple(dict.fromkeys(event for change in group for event in change.events)),
+            _pick_worst([change.old for change in group]),
+            _pick_worst([change.new for change in group]),
         )
-        for one in groups.values()
+        for group in groups.values()
     ]
 
 
-def _outcome_key(played: WorstOutcome | None) -> Hashable:
-    return played and (played.outcome.verdict, played.outcome.nodes, played.outcome.conflict)
+def _outcome_key(worst: WorstOutcome | None) -> Hashable:
+    return worst and (worst.outcome.verdict, worst.outcome.nodes, worst.outcome.conflict)
 
 
-def _pick_worst(played: Iterable[WorstOutcome | None]) -> WorstOutcome | None:
-    return max((each for each in played if each is not None), key=lambda each: each.severity, default=None)
+def _pick_worst(candidates: Iterable[WorstOutcome | None]) -> WorstOutcome | None:
+    return max(
+        (candidate for candidate in candidates if candidate is not None),
+        key=lambda candidate: candidate.severity,
+        default=None,
+    )

@@ -1,7 +1,7 @@
-"""One of two configurations that are compared, and what each fault does to it.
+"""Evaluate the effect of each fault on one configuration.
 
-How long users wait depends on the moment: a failure right after a monitor is found an interval later. So faults that a
-monitor has to find are played at several moments, and the worst of them counts.
+A failure just after a monitor is detected a whole interval later. Such faults are therefore injected at several phases
+of the monitor interval, and the worst outcome counts.
 """
 
 from __future__ import annotations
@@ -27,22 +27,19 @@ from hasim.session.inputs import SessionInput, WaitAction
 from hasim.session.steps import Step, run_step
 
 PHASES: Final = (0.0, 0.618, 0.236, 0.854, 0.472)
-"""Parts of the longest monitor interval; multiples of the golden section also spread over every shorter interval."""
+"""Fractions of the longest monitor interval. Multiples of the golden ratio also cover shorter intervals evenly."""
 MAX_INTERVAL_MS: Final = 300_000
-"""No failure is waited for longer than that (ms)."""
+"""Upper limit on the monitor interval that is sampled."""
 MONITORED_KINDS: Final = frozenset({"fails", "killed", "host-down", "unreachable"})
 STARTUP: Final = Disturbance("begins")
-"""Nothing has happened yet."""
+"""A placeholder event for the initial state."""
 HARM: Final = {ServiceVerdict.DOWN: 2, ServiceVerdict.FLAPPING: 3}
 CONFLICT_HARM: Final = {PartKind.PROGRAM: 1, PartKind.ADDRESS: 4, PartKind.DATA: 5}
 
 
 @dataclass(frozen=True, slots=True)
 class WorstOutcome:
-    """The worst that a fault does to a service, with the way that leads there; without one where nothing was played.
-
-    `worlds` are those before and after the fault.
-    """
+    """The worst outcome of a fault for a service and, if it was simulated, its trace and the worlds along it."""
 
     outcome: ServiceOutcome
     trace: FaultTrace | None = field(default=None, repr=False)
@@ -50,49 +47,46 @@ class WorstOutcome:
 
     @property
     def harm(self) -> int:
-        """How bad it is; 0 where the cluster has mended it."""
+        """The severity, from 0 (recovered) to 5 (concurrent writes)."""
         if self.outcome.verdict is ServiceVerdict.MULTIPLE_ACTIVE and self.outcome.conflict is not None:
             return CONFLICT_HARM[self.outcome.conflict]
         return HARM.get(self.outcome.verdict, 0)
 
     @property
     def severity(self) -> tuple[int, float]:
-        """Orders outcomes that are alike by how long users wait."""
+        """A sort key: harm, then downtime."""
         return self.harm, self.outcome.downtime or 0
 
 
 class ConfigEvaluator(Protocol):
-    """What is asked of a configuration."""
+    """One side of a comparison."""
 
     nodes: tuple[str, ...]
     services: tuple[str, ...]
     inactive: tuple[str, ...]
     homes: Mapping[str, str]
-    """The machine that serves a service to begin with, if it is a single one."""
+    """The initial node of each service that runs on exactly one."""
     events: tuple[Disturbance, ...]
 
     def evaluate(self, event: Disturbance, *, often: bool) -> Mapping[str, WorstOutcome]:
-        """The worst that a fault does to each service; `often`: at whatever moment it happens.
-
-        Nothing for a fault that cannot happen here.
-        """
+        """Return the worst outcome for each service; empty if the fault does not apply."""
 
     def evaluate_inactive(self, service: str) -> WorstOutcome:
-        """What becomes of a service that runs nowhere to begin with."""
+        """Return the outcome for a service that never starts."""
 
 
 class SimulatedEvaluator:
-    """A configuration that runs on simulated machines."""
+    """Evaluate a configuration on simulated machines."""
 
-    def __init__(self, taken: ImportedConfig, lang: str) -> None:
-        self.search = OutageSearch(taken.create_session(lang))
+    def __init__(self, config: ImportedConfig, lang: str) -> None:
+        self.search = OutageSearch(config.create_session(lang))
         start = self._start = self.search.initial_world
         self.nodes = tuple(self.search.nodes)
-        self.services = tuple(each.name for each in self.search.services)
+        self.services = tuple(service.name for service in self.search.services)
         self.inactive = self.search.inactive
         served = ServiceMonitor(self.search.services).assess(start.machines, start.network)
         self.homes: Mapping[str, str] = {
-            name: one.by[0] for name, one in zip(self.services, served, strict=True) if len(one.by) == 1
+            name: state.by[0] for name, state in zip(self.services, served, strict=True) if len(state.by) == 1
         }
         self.events = (
             *iter_major_faults(start),
@@ -102,9 +96,9 @@ class SimulatedEvaluator:
         self._cache: dict[tuple[Disturbance, bool], Mapping[str, WorstOutcome]] = {}
 
     def evaluate(self, event: Disturbance, *, often: bool) -> Mapping[str, WorstOutcome]:
-        there = event.node in ("", *self.nodes) and (event.kind != "cut" or event.other in self.nodes)
-        there &= set(event.site_nodes) <= set(self.nodes)
-        if there and (event, often) not in self._cache:
+        applies = event.node in ("", *self.nodes) and (event.kind != "cut" or event.other in self.nodes)
+        applies &= set(event.site_nodes) <= set(self.nodes)
+        if applies and (event, often) not in self._cache:
             self._cache[event, often] = self._evaluate(event, often)
         return self._cache.get((event, often), {})
 
@@ -115,58 +109,58 @@ class SimulatedEvaluator:
     def _evaluate(self, event: Disturbance, often: bool) -> Mapping[str, WorstOutcome]:
         if event.kind == "returns":
             return self._evaluate_rejoin(event.node)
-        found: dict[str, WorstOutcome] = {}
+        worst: dict[str, WorstOutcome] = {}
         for waited in self._phases if often else self._phases[:1]:
-            trial = inject_disturbance(waited.world, event, self.search.services)
-            for outcome in trial.outcomes if trial is not None else ():
-                known = found.get(outcome.service)
-                if trial is None:
+            result = inject_disturbance(waited.world, event, self.search.services)
+            for outcome in result.outcomes if result is not None else ():
+                previous = worst.get(outcome.service)
+                if result is None:
                     continue
-                way = FaultTrace((event,), (outcome,), ((waited.input, *trial.inputs),))
-                played = WorstOutcome(outcome, way, (waited.world, trial.world))
-                if known is None or played.severity > known.severity:
-                    found[outcome.service] = played
-        return found
+                trace = FaultTrace((event,), (outcome,), ((waited.input, *result.inputs),))
+                candidate = WorstOutcome(outcome, trace, (waited.world, result.world))
+                if previous is None or candidate.severity > previous.severity:
+                    worst[outcome.service] = candidate
+        return worst
 
     def _evaluate_rejoin(self, node: str) -> Mapping[str, WorstOutcome]:
-        """What becomes of the services when a machine is there again: those that moved away may move once more."""
-        trials = cycle_standby(self._start, node, self.search.services)
-        if trials is None:
+        """Evaluate the return of a node, which may move services a second time."""
+        cycle = cycle_standby(self._start, node, self.search.services)
+        if cycle is None:
             return {}
-        off, back = trials
-        lost = {one.service for one in off.outages}  # that is told of its loss
-        found = {}
-        for one in back.outcomes:
-            if one.service not in lost:
-                way = FaultTrace((off.event, back.event), (one,), (off.inputs, back.inputs))
-                found[one.service] = WorstOutcome(one, way, (self._start, off.world, back.world))
-        return found
+        left, rejoined = cycle
+        lost = {outcome.service for outcome in left.outages}  # Already reported for the loss of the node.
+        worst = {}
+        for outcome in rejoined.outcomes:
+            if outcome.service not in lost:
+                trace = FaultTrace((left.event, rejoined.event), (outcome,), (left.inputs, rejoined.inputs))
+                worst[outcome.service] = WorstOutcome(outcome, trace, (self._start, left.world, rejoined.world))
+        return worst
 
     @cached_property
     def _phases(self) -> tuple[Step, ...]:
-        """The cluster at rest, at several moments."""
-        known = get_current_cib(self._start)
-        operations = [one for one in known.resources.walk() if one.tag == "op"] if known is not None else []
-        intervals = (parse_duration(one.get("interval")) for one in operations)
+        """The idle cluster at each phase of the monitor interval."""
+        cib = get_current_cib(self._start)
+        operations = [element for element in cib.resources.walk() if element.tag == "op"] if cib is not None else []
+        intervals = (parse_duration(element.get("interval")) for element in operations)
         longest = min(max(intervals, default=0), MAX_INTERVAL_MS) / 1000
-        return tuple(run_step(self._start, SessionInput(WaitAction(round(longest * part, 1)))) for part in PHASES)
+        return tuple(run_step(self._start, SessionInput(WaitAction(round(longest * phase, 1)))) for phase in PHASES)
 
 
 class SchedulerEvaluator:
-    """A configuration that only the scheduler can answer: the loss of machines, without times."""
+    """Evaluate only the loss of nodes, with the scheduler and without downtimes."""
 
-    def __init__(self, taken: ImportedConfig) -> None:
-        cib = taken.cib if has_status(taken.cib) else simulate_startup(taken.cib)
-        rows = build_static_table(replace(taken, cib=cib))
+    def __init__(self, config: ImportedConfig) -> None:
+        cib = config.cib if has_status(config.cib) else simulate_startup(config.cib)
+        rows = build_static_table(replace(config, cib=cib))
         self._rows = {row.event: row.outcomes for row in rows}
-        self.nodes = taken.nodes
-        self.services = tuple(dict.fromkeys(each.service for row in rows for each in row.outcomes))
+        self.nodes = config.nodes
+        self.services = tuple(dict.fromkeys(outcome.service for row in rows for outcome in row.outcomes))
         self.inactive: tuple[str, ...] = ()
         self.homes: Mapping[str, str] = {}
         self.events = tuple(self._rows)
 
     def evaluate(self, event: Disturbance, *, often: bool) -> Mapping[str, WorstOutcome]:
-        return {each.service: WorstOutcome(each) for each in self._rows.get(event, ())}
+        return {outcome.service: WorstOutcome(outcome) for outcome in self._rows.get(event, ())}
 
     def evaluate_inactive(self, service: str) -> WorstOutcome:
         return WorstOutcome(ServiceOutcome(service, ServiceVerdict.DOWN))

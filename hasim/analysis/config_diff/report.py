@@ -1,4 +1,4 @@
-"""What `hasim check OLD NEW` answers, without files."""
+"""The logic and output formats of ``hasim check OLD NEW``, without file access."""
 
 from __future__ import annotations
 
@@ -26,12 +26,12 @@ from hasim.i18n import format_list, translate
 from hasim.importers import ImportedConfig
 
 HARMFUL: Final = (ChangeKind.WORSE, ChangeKind.ADDED)
-"""The kinds of changes of which the cause is told."""
+"""The kinds of changes that are diagnosed."""
 
 
 @dataclass(frozen=True, slots=True)
 class ExplainedChange:
-    """A change with the cause of the new outcome and what would have prevented it. `session` plays it."""
+    """A change with its cause and prevention, and the text of a session file that reproduces it."""
 
     change: OutcomeChange
     cause: str = ""
@@ -41,84 +41,96 @@ class ExplainedChange:
 
 
 def run_comparison(
-    old: ImportedConfig, new: ImportedConfig, chosen: CheckOptions, progress: Callable[[int, int], None]
+    old: ImportedConfig, new: ImportedConfig, options: CheckOptions, progress: Callable[[int, int], None]
 ) -> CheckOutput:
-    """Compare two configurations; the answer is refused for each thing that becomes worse.
-
-    KeyboardInterrupt ends it, and what was found is told.
-    """
-    found = compare_configs(*create_evaluators(old, new, chosen.lang), progress)
+    """Compare two configurations and format the result. Every regression fails the check."""
+    comparison = compare_configs(*create_evaluators(old, new, options.lang), progress)
     files: dict[str, str] = {}
-    told = []
-    for each in found.changes:
-        file, session = "", _dump_session(each, found)
-        if chosen.save and session and each.kind in HARMFUL:
-            file = f"{chosen.save}/{len(files) + 1:02}-{slugify_key(each.events[0].key)}.jsonl"
+    changes = []
+    for change in comparison.changes:
+        file, session = "", _dump_session(change, comparison)
+        if options.save and session and change.kind in HARMFUL:
+            file = f"{options.save}/{len(files) + 1:02}-{slugify_key(change.events[0].key)}.jsonl"
             files[file] = session
-        told.append(ExplainedChange(each, *_diagnose(each, found, chosen.lang), session, file))
-    lang, both = chosen.lang, (("OLD", old), ("NEW", new))
-    remarks = [f"{name}: {line}" for name, taken in both for line in taken.list_warnings(lang)]
-    made = {
-        "text": lambda: _format_text(found, told, lang),
-        "json": lambda: _format_json(found, told, lang, remarks),
-        "junit": lambda: _format_junit(found, told, lang, remarks),
+        changes.append(ExplainedChange(change, *_diagnose(change, comparison, options.lang), session, file))
+    lang, both = options.lang, (("OLD", old), ("NEW", new))
+    warnings = [f"{name}: {line}" for name, config in both for line in config.list_warnings(lang)]
+    formatters = {
+        "text": lambda: _format_text(comparison, changes, lang),
+        "json": lambda: _format_json(comparison, changes, lang, warnings),
+        "junit": lambda: _format_junit(comparison, changes, lang, warnings),
     }
-    worse = tuple(each.events[0].key for each in found.select(ChangeKind.WORSE))
-    return CheckOutput(made[chosen.format](), files, worse)
+    worse = tuple(change.events[0].key for change in comparison.select(ChangeKind.WORSE))
+    return CheckOutput(formatters[options.format](), files, worse)
 
 
-def _diagnose(change: OutcomeChange, found: ConfigComparison, lang: str) -> tuple[str, str]:
-    """Why it is so in the new configuration, and what would have prevented it; for what is harmful there only."""
+def _diagnose(change: OutcomeChange, comparison: ConfigComparison, lang: str) -> tuple[str, str]:
+    """Return the cause and prevention of a harmful change."""
     new = change.new
-    if new is None or new.trace is None or change.kind not in HARMFUL or not isinstance(found.new, SimulatedEvaluator):
+    if (
+        new is None
+        or new.trace is None
+        or change.kind not in HARMFUL
+        or not isinstance(comparison.new, SimulatedEvaluator)
+    ):
         return "", ""
-    cause = TraceDiagnoser(new.trace, new.worlds, found.new.search.services, lang)
-    return cause.cause, cause.prevention if new.trace.events != (STARTUP,) else ""
+    diagnoser = TraceDiagnoser(new.trace, new.worlds, comparison.new.search.services, lang)
+    return diagnoser.cause, diagnoser.prevention if new.trace.events != (STARTUP,) else ""
 
 
-def _dump_session(change: OutcomeChange, found: ConfigComparison) -> str:
-    way = change.new.trace if change.new is not None else None
-    return found.new.search.dump_trace(way) if way is not None and isinstance(found.new, SimulatedEvaluator) else ""
-
-
-# -- for people --------------------------------------------------------------------------------------------------------
-
-
-def _format_text(found: ConfigComparison, told: list[ExplainedChange], lang: str) -> str:
-    return "\n".join(_iter_lines(found, told, lang)) + "\n"
-
-
-def _iter_lines(found: ConfigComparison, told: list[ExplainedChange], lang: str) -> Iterator[str]:
-    yield from wrap_text(_format_summary(found, lang))
-    yield from wrap_text(translate("change.faults", lang, count=len(found.faults)))
-    for one in found.relocations:
-        yield from wrap_text(translate("change.moved", lang, service=one.service, old=one.old, new=one.new))
-    number = 0
-    for kind in ChangeKind:
-        group = [each for each in told if each.change.kind is kind]
-        if group:
-            yield from ["", translate(f"change.title.{kind}", lang)]
-        for each in group:
-            number += 1
-            yield from _format_change(each, number, lang)
-    yield ""
-    yield from _format_limits(found, lang)
-
-
-def _format_limits(found: ConfigComparison, lang: str) -> Iterator[str]:
-    """What is in one of them only, and what was not compared."""
-    for key, names in (("only.old", found.only_old), ("only.new", found.only_new), ("silent", found.inactive)):
-        if names:
-            yield from wrap_text(translate(f"change.{key}", lang, names=format_names(list(names), lang)))
-    if found.skipped_count:
-        yield from wrap_text(translate("change.interrupted", lang, count=found.skipped_count))
-    yield from wrap_text(
-        translate("change.left.static" if isinstance(found.new, SchedulerEvaluator) else "change.left", lang)
+def _dump_session(change: OutcomeChange, comparison: ConfigComparison) -> str:
+    trace = change.new.trace if change.new is not None else None
+    return (
+        comparison.new.search.dump_trace(trace)
+        if trace is not None and isinstance(comparison.new, SimulatedEvaluator)
+        else ""
     )
 
 
-def _format_summary(found: ConfigComparison, lang: str) -> str:
-    worse, better = (len(found.select(kind)) for kind in (ChangeKind.WORSE, ChangeKind.BETTER))
+# -- text --------------------------------------------------------------------------------------------------------------
+
+
+def _format_text(comparison: ConfigComparison, changes: list[ExplainedChange], lang: str) -> str:
+    return "\n".join(_iter_lines(comparison, changes, lang)) + "\n"
+
+
+def _iter_lines(comparison: ConfigComparison, changes: list[ExplainedChange], lang: str) -> Iterator[str]:
+    yield from wrap_text(_format_summary(comparison, lang))
+    yield from wrap_text(translate("change.faults", lang, count=len(comparison.faults)))
+    for relocation in comparison.relocations:
+        yield from wrap_text(
+            translate("change.moved", lang, service=relocation.service, old=relocation.old, new=relocation.new)
+        )
+    number = 0
+    for kind in ChangeKind:
+        group = [explained for explained in changes if explained.change.kind is kind]
+        if group:
+            yield from ["", translate(f"change.title.{kind}", lang)]
+        for explained in group:
+            number += 1
+            yield from _format_change(explained, number, lang)
+    yield ""
+    yield from _format_limits(comparison, lang)
+
+
+def _format_limits(comparison: ConfigComparison, lang: str) -> Iterator[str]:
+    """Describe what exists on only one side, and what was not compared."""
+    for key, names in (
+        ("only.old", comparison.only_old),
+        ("only.new", comparison.only_new),
+        ("silent", comparison.inactive),
+    ):
+        if names:
+            yield from wrap_text(translate(f"change.{key}", lang, names=format_names(list(names), lang)))
+    if comparison.skipped_count:
+        yield from wrap_text(translate("change.interrupted", lang, count=comparison.skipped_count))
+    yield from wrap_text(
+        translate("change.left.static" if isinstance(comparison.new, SchedulerEvaluator) else "change.left", lang)
+    )
+
+
+def _format_summary(comparison: ConfigComparison, lang: str) -> str:
+    worse, better = (len(comparison.select(kind)) for kind in (ChangeKind.WORSE, ChangeKind.BETTER))
     things = [translate("change.things", lang, count=count) for count in (worse, better)]
     if worse and better:
         second = translate("change.things.again", lang, count=better)
@@ -129,22 +141,23 @@ def _format_summary(found: ConfigComparison, lang: str) -> str:
         return translate("change.head.better", lang, better=things[1])
     return translate(
         "change.head.waits"
-        if found.select(ChangeKind.SLOWER) or found.select(ChangeKind.FASTER)
+        if comparison.select(ChangeKind.SLOWER) or comparison.select(ChangeKind.FASTER)
         else "change.head.same",
         lang,
     )
 
 
-def _format_change(told: ExplainedChange, number: int, lang: str) -> Iterator[str]:
+def _format_change(explained: ExplainedChange, number: int, lang: str) -> Iterator[str]:
     yield from format_item(
-        number, [describe_change(told.change, lang), *format_diagnosis(told.cause, told.prevention, lang)]
+        number,
+        [describe_change(explained.change, lang), *format_diagnosis(explained.cause, explained.prevention, lang)],
     )
-    if told.file:
-        yield "    " + translate("check.file", lang, file=told.file)
+    if explained.file:
+        yield "    " + translate("check.file", lang, file=explained.file)
 
 
 def describe_change(change: OutcomeChange, lang: str) -> str:
-    """A change in a line: the fault, the service, and both outcomes."""
+    """Describe the fault, the services and both outcomes in one sentence."""
     services = format_names(list(change.services), lang)
     faults = describe_faults(FailoverRowGroup(tuple(FailoverRow(event, ()) for event in change.events)), lang)
     old, new = _describe_outcome("was", change.old, lang), _describe_outcome("is", change.new, lang)
@@ -155,70 +168,76 @@ def describe_change(change: OutcomeChange, lang: str) -> str:
     return translate("change.line", lang, faults=faults, services=services, old=old, new=new)
 
 
-def _describe_outcome(tense: Literal["was", "is"], played: WorstOutcome | None, lang: str) -> str:
-    if played is None:
+def _describe_outcome(tense: Literal["was", "is"], worst: WorstOutcome | None, lang: str) -> str:
+    if worst is None:
         return translate(f"change.{tense}.never", lang)
-    given = played.outcome
-    key = f"change.{tense}.{given.verdict}"
-    if given.verdict is ServiceVerdict.MULTIPLE_ACTIVE:
-        key += f".{given.conflict}"
-    elif given.verdict is ServiceVerdict.MOVES and given.downtime is None:
+    outcome = worst.outcome
+    key = f"change.{tense}.{outcome.verdict}"
+    if outcome.verdict is ServiceVerdict.MULTIPLE_ACTIVE:
+        key += f".{outcome.conflict}"
+    elif outcome.verdict is ServiceVerdict.MOVES and outcome.downtime is None:
         key += ".untimed"
-    return translate(key, lang, nodes=format_list(list(given.nodes), lang), seconds=max(1, round(given.downtime or 0)))
+    return translate(
+        key, lang, nodes=format_list(list(outcome.nodes), lang), seconds=max(1, round(outcome.downtime or 0))
+    )
 
 
-# -- for programs ------------------------------------------------------------------------------------------------------
+# -- JSON and JUnit ----------------------------------------------------------------------------------------------------
 
 
-def _format_json(found: ConfigComparison, told: list[ExplainedChange], lang: str, remarks: list[str]) -> str:
-    data: dict[str, Any] = {"summary": _format_summary(found, lang)}
+def _format_json(comparison: ConfigComparison, changes: list[ExplainedChange], lang: str, warnings: list[str]) -> str:
+    data: dict[str, Any] = {"summary": _format_summary(comparison, lang)}
     for kind in ChangeKind:
-        data[kind] = [_serialize_change(each, lang) for each in told if each.change.kind is kind]
-    data["moved"] = [{"service": each.service, "old": each.old, "new": each.new} for each in found.relocations]
-    data |= {"only_old": found.only_old, "only_new": found.only_new, "silent": found.inactive}
-    data |= {"faults": len(found.faults), "remarks": remarks, "left_out": list(_format_limits(found, lang))}
+        data[kind] = [_serialize_change(item, lang) for item in changes if item.change.kind is kind]
+    data["moved"] = [{"service": item.service, "old": item.old, "new": item.new} for item in comparison.relocations]
+    data |= {"only_old": comparison.only_old, "only_new": comparison.only_new, "silent": comparison.inactive}
+    data |= {"faults": len(comparison.faults), "remarks": warnings, "left_out": list(_format_limits(comparison, lang))}
     return json.dumps(data, ensure_ascii=False, indent=1) + "\n"
 
 
-def _serialize_change(told: ExplainedChange, lang: str) -> dict[str, Any]:
-    change = told.change
+def _serialize_change(explained: ExplainedChange, lang: str) -> dict[str, Any]:
+    change = explained.change
     return {
         "services": change.services,
-        "faults": [each.key for each in change.events],
+        "faults": [event.key for event in change.events],
         "text": describe_change(change, lang),
         "old": _serialize_outcome(change.old),
         "new": _serialize_outcome(change.new),
-        "why": told.cause,
-        "prevention": told.prevention,
-        "session": told.session,
+        "why": explained.cause,
+        "prevention": explained.prevention,
+        "session": explained.session,
     }
 
 
-def _serialize_outcome(played: WorstOutcome | None) -> dict[str, Any] | None:
-    if played is None:
+def _serialize_outcome(worst: WorstOutcome | None) -> dict[str, Any] | None:
+    if worst is None:
         return None
-    given = played.outcome
-    return {"outcome": given.verdict, "nodes": given.nodes, "seconds": given.downtime, "twice": given.conflict}
+    outcome = worst.outcome
+    return {"outcome": outcome.verdict, "nodes": outcome.nodes, "seconds": outcome.downtime, "twice": outcome.conflict}
 
 
-def _format_junit(found: ConfigComparison, told: list[ExplainedChange], lang: str, remarks: list[str]) -> str:
-    """A test for each fault and each service of the new configuration; what becomes worse has failed."""
+def _format_junit(comparison: ConfigComparison, changes: list[ExplainedChange], lang: str, warnings: list[str]) -> str:
+    """Format one test case per fault and service of the new configuration; regressions fail."""
     worse = {
-        (name, event): each
-        for each in told
-        if each.change.kind is ChangeKind.WORSE
-        for name in each.change.services
-        for event in each.change.events
+        (name, event): explained
+        for explained in changes
+        if explained.change.kind is ChangeKind.WORSE
+        for name in explained.change.services
+        for event in explained.change.events
     }
     cases = []
-    begun = [event for _, event in worse if event not in found.faults]
-    for event in dict.fromkeys([*begun, *found.faults]):
-        for name in found.new.services if event in found.faults else [one for one, other in worse if other == event]:
+    at_startup = [event for _, event in worse if event not in comparison.faults]
+    for event in dict.fromkeys([*at_startup, *comparison.faults]):
+        for name in (
+            comparison.new.services
+            if event in comparison.faults
+            else [service for service, fault in worse if fault == event]
+        ):
             failed = worse.get((name, event))
-            words = describe_change(failed.change, lang) if failed is not None else ""
+            message = describe_change(failed.change, lang) if failed is not None else ""
             cases.append(
                 build_testcase(
-                    f"change.{name}", event.describe(lang), words, failed.cause if failed is not None else ""
+                    f"change.{name}", event.describe(lang), message, failed.cause if failed is not None else ""
                 )
             )
-    return format_testsuite(cases, "hasim check OLD NEW", remarks)
+    return format_testsuite(cases, "hasim check OLD NEW", warnings)

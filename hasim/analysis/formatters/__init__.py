@@ -1,1 +1,1 @@
-"""The formatters package."""
+"""Text, JSON and JUnit output of the analyses."""

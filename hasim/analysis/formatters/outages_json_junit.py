@@ -1,4 +1,4 @@
-"""A check for other programs: JSON, and the list of tests that a CI shows (JUnit's XML)."""
+"""Format an outage report as JSON or JUnit XML, and parse a baseline."""
 
 from __future__ import annotations
 
@@ -15,109 +15,120 @@ from hasim.cib.xml import write_xml
 from hasim.i18n import translate
 
 
-def format_json(result: OutageReport, lang: str) -> str:
-    """Everything, with the keys that a baseline accepts under ``parse_baseline``."""
+def format_json(report: OutageReport, lang: str) -> str:
+    """Format the complete report. The output can serve as a baseline, through its ``accepted`` list."""
     findings = [
         {
-            "key": each.finding.key,
-            "services": [one.service for one in each.finding.trace.outcomes],
-            "events": [one.describe(lang) for one in each.finding.trace.events],
-            "outcome": [describe_outcome(one, lang) for one in each.finding.trace.outcomes],
-            "why": each.cause,
-            "prevention": each.prevention,
-            "alike": each.grouped_under,
-            "like": [[one.describe(lang) for one in way.events] for way in each.finding.similar],
-            "session": each.session,
+            "key": entry.finding.key,
+            "services": [item.service for item in entry.finding.trace.outcomes],
+            "events": [item.describe(lang) for item in entry.finding.trace.events],
+            "outcome": [describe_outcome(item, lang) for item in entry.finding.trace.outcomes],
+            "why": entry.cause,
+            "prevention": entry.prevention,
+            "alike": entry.grouped_under,
+            "like": [[item.describe(lang) for item in trace.events] for trace in entry.finding.similar],
+            "session": entry.session,
         }
-        for each in result.findings
+        for entry in report.findings
     ]
     data = {
-        "nodes": result.nodes,
-        "services": result.services,
-        "silent": result.inactive,
-        "silent_why": result.inactive_diagnosis.cause,
-        "silent_helps": result.inactive_diagnosis.prevention,
-        "remarks": result.warnings,
-        "table": [_serialize_row(row, lang) for row in result.table],
+        "nodes": report.nodes,
+        "services": report.services,
+        "silent": report.inactive,
+        "silent_why": report.inactive_diagnosis.cause,
+        "silent_helps": report.inactive_diagnosis.prevention,
+        "remarks": report.warnings,
+        "table": [_serialize_row(row, lang) for row in report.table],
         "findings": findings,
         "costs": [
-            {"key": each.key, "text": each.describe(lang), "instead": each.command} for each in result.advisories
+            {"key": entry.key, "text": entry.describe(lang), "instead": entry.command} for entry in report.advisories
         ],
-        "accepted": result.list_keys(),
-        "tried": result.injection_count,
-        "left_out": result.describe_limits(lang),
+        "accepted": report.list_keys(),
+        "tried": report.injection_count,
+        "left_out": report.describe_limits(lang),
     }
     return json.dumps(data, ensure_ascii=False, indent=1) + "\n"
 
 
 def _serialize_row(row: FailoverRow, lang: str) -> dict[str, Any]:
     services = {
-        each.service: {"outcome": each.verdict, "nodes": each.nodes, "seconds": each.downtime, "twice": each.conflict}
-        for each in row.outcomes
+        outcome.service: {
+            "outcome": outcome.verdict,
+            "nodes": outcome.nodes,
+            "seconds": outcome.downtime,
+            "twice": outcome.conflict,
+        }
+        for outcome in row.outcomes
     }
     return {"key": row.event.key, "event": row.event.describe(lang), "services": services}
 
 
 def parse_baseline(text: str) -> frozenset[str]:
-    """What a baseline accepts: the output of an earlier check as JSON. ValueError for anything else."""
+    """Return the accepted keys in the JSON output of an earlier check. Raise ValueError for other text."""
     data = json.loads(text)
     keys = data.get("accepted") if isinstance(data, dict) else None
-    if not isinstance(keys, list) or not all(isinstance(each, str) for each in keys):
+    if not isinstance(keys, list) or not all(isinstance(key, str) for key in keys):
         raise ValueError('no output of hasim check --format json: it has no list "accepted"')
     return frozenset(keys)
 
 
-def format_junit(result: OutageReport, lang: str, known: Collection[str] | None) -> str:
-    """A test for each single fault and each service, and one for each longer finding."""
-    refused = result.list_failures(known)
+def format_junit(report: OutageReport, lang: str, baseline: Collection[str] | None) -> str:
+    """Format one test case per single fault and service, and one per sequence."""
+    failures = report.list_failures(baseline)
     cases = []
-    for name in result.inactive:
+    for name in report.inactive:
         failure = (
             describe_outcome(ServiceOutcome(name, ServiceVerdict.DOWN), lang)
-            if f"begins {name}={ServiceVerdict.DOWN}" in refused
+            if f"begins {name}={ServiceVerdict.DOWN}" in failures
             else ""
         )
-        cases.append(build_testcase("to begin with", name, failure, result.inactive_diagnosis.cause))
-    for row in result.table:
-        for each in row.outcomes:
-            bad = each.verdict.is_outage and any(key.startswith(f"{row.event.key} ") for key in refused)
-            failure = describe_outcome(each, lang) if bad else ""
+        cases.append(build_testcase("to begin with", name, failure, report.inactive_diagnosis.cause))
+    for row in report.table:
+        for outcome in row.outcomes:
+            failed = outcome.verdict.is_outage and any(key.startswith(f"{row.event.key} ") for key in failures)
+            failure = describe_outcome(outcome, lang) if failed else ""
             cases.append(
                 build_testcase(
-                    f"single fault.{each.service}",
+                    f"single fault.{outcome.service}",
                     row.event.describe(lang),
                     failure,
-                    _describe_cause(result, row.event.key, lang),
+                    _describe_cause(report, row.event.key, lang),
                 )
             )
-    for told in result.findings:
-        if not told.finding.is_single_fault or told.finding.trace.events[0] not in {row.event for row in result.table}:
-            ends = "; ".join(f"{one.service}: {describe_outcome(one, lang)}" for one in told.finding.trace.outcomes)
-            failure = ends if told.finding.key in refused else ""
-            cases.append(build_testcase("series", describe_events(told.finding, lang), failure, told.cause))
-    return format_testsuite(cases, "hasim check", result.warnings)
+    for explained in report.findings:
+        if not explained.finding.is_single_fault or explained.finding.trace.events[0] not in {
+            row.event for row in report.table
+        }:
+            summary = "; ".join(
+                f"{lost.service}: {describe_outcome(lost, lang)}" for lost in explained.finding.trace.outcomes
+            )
+            failure = summary if explained.finding.key in failures else ""
+            cases.append(build_testcase("series", describe_events(explained.finding, lang), failure, explained.cause))
+    return format_testsuite(cases, "hasim check", report.warnings)
 
 
-def _describe_cause(result: OutageReport, key: str, lang: str) -> str:
-    """The cause for a single fault, or for the one that it was told with."""
-    told = next((each for each in result.findings if each.finding.key.startswith(f"{key} ")), None)
-    if told is None or not told.grouped_under:
-        return told.cause if told is not None else ""
-    other = next(each for each in result.findings if each.finding.key == told.grouped_under)
+def _describe_cause(report: OutageReport, key: str, lang: str) -> str:
+    """Return the cause of a single fault, or of the finding that it is grouped under."""
+    explained = next((candidate for candidate in report.findings if candidate.finding.key.startswith(f"{key} ")), None)
+    if explained is None or not explained.grouped_under:
+        return explained.cause if explained is not None else ""
+    leader = next(candidate for candidate in report.findings if candidate.finding.key == explained.grouped_under)
     return (
-        translate("check.as", lang, events=describe_events(other.finding, lang), why=other.cause) if other.cause else ""
+        translate("check.as", lang, events=describe_events(leader.finding, lang), why=leader.cause)
+        if leader.cause
+        else ""
     )
 
 
-def build_testcase(group: str, name: str, failure: str, why: str) -> Element:
-    """A test of a list; one with a `failure` has failed."""
-    children = (Element("failure", {"message": failure}, (), why),) if failure else ()
+def build_testcase(group: str, name: str, failure: str, cause: str) -> Element:
+    """Build a JUnit test case, which has failed if `failure` is not empty."""
+    children = (Element("failure", {"message": failure}, (), cause),) if failure else ()
     return Element("testcase", {"classname": group, "name": name}, children)
 
 
-def format_testsuite(cases: Sequence[Element], name: str, remarks: Sequence[str] = ()) -> str:
-    """A list of tests as XML, with remarks about all of them."""
-    said = (Element("system-err", {}, (), "\n".join(remarks)),) if remarks else ()
-    failures = str(sum(bool(each.children) for each in cases))
-    found = Element("testsuite", {"name": name, "tests": str(len(cases)), "failures": failures}, (*cases, *said))
-    return write_xml(Element("testsuites", {}, (found,)))
+def format_testsuite(cases: Sequence[Element], name: str, warnings: Sequence[str] = ()) -> str:
+    """Serialize test cases as JUnit XML, with `warnings` as the suite's standard error."""
+    stderr = (Element("system-err", {}, (), "\n".join(warnings)),) if warnings else ()
+    failures = str(sum(bool(case.children) for case in cases))
+    suite = Element("testsuite", {"name": name, "tests": str(len(cases)), "failures": failures}, (*cases, *stderr))
+    return write_xml(Element("testsuites", {}, (suite,)))
