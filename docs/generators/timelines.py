@@ -14,6 +14,17 @@ from textwrap import wrap
 from typing import Any
 
 from hasim.linux.world import EventRecord
+from hasim.pacemaker.records import (
+    AttributeRecord,
+    DcElectionRecord,
+    FailCountRecord,
+    JoinRecord,
+    MembershipRecord,
+    MonitorFailureRecord,
+    OperationRecord,
+    OperationStartRecord,
+    PanicRecord,
+)
 from hasim.session import Session
 
 Data = dict[str, Any]
@@ -251,29 +262,29 @@ COURSES = (
 
 def words(record: EventRecord) -> list[str]:
     """How the table calls what a record tells."""
-    details, node = record.details, record.node
-    match record.kind:
-        case "monitor-failed":
-            return [f"monitor of {details['resource']} on {node} fails"]
-        case "fail-count":
-            value = details["value"]
-            return [f"fail count of {details['resource']} on {node}: {'INFINITY' if value >= 1_000_000 else value}"]
-        case "operation-begin":
-            return [f"{details['operation']} of {details['resource']} on {node} begins"]
-        case "operation" if details["interval"] == 0:
-            end = " fails" if details["failed"] else ": ok"
-            did = f"{details['operation']} of {details['resource']}"
+    node = record.node
+    match record:
+        case MonitorFailureRecord():
+            return [f"monitor of {record.resource} on {node} fails"]
+        case FailCountRecord():
+            value = record.value
+            return [f"fail count of {record.resource} on {node}: {'INFINITY' if value >= 1_000_000 else value}"]
+        case OperationStartRecord():
+            return [f"{record.operation} of {record.resource} on {node} begins"]
+        case OperationRecord() if record.interval == 0:
+            end = " fails" if record.failed else ": ok"
+            did = f"{record.operation} of {record.resource}"
             return [f"{did} on {node}{end}", f"{did}{end}"]
-        case "attribute":
-            return [f"{details['name']} of {node}: {details['value']}"]
-        case "membership":
-            gone = [f"{node} sees {each} lost" for each in details["left"]]
-            return gone + [f"{node} sees {each} join" for each in details["joined"]]
-        case "dc":
-            return [f"{details['dc']} is elected DC"]
-        case "join":
+        case AttributeRecord():
+            return [f"{record.name} of {node}: {record.value}"]
+        case MembershipRecord():
+            gone = [f"{node} sees {each} lost" for each in record.left]
+            return gone + [f"{node} sees {each} join" for each in record.joined]
+        case DcElectionRecord():
+            return [f"{record.dc} is elected DC"]
+        case JoinRecord():
             return [f"{node} joins"]
-        case "panic":
+        case PanicRecord():
             return [f"{node} resets itself"]
     return []
 

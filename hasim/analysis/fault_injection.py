@@ -11,7 +11,9 @@ from typing import Final
 from hasim.analysis.faults import Disturbance, build_inputs
 from hasim.analysis.livelock import LivelockDetector
 from hasim.linux.fast_replace import replace
+from hasim.pacemaker import events
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
+from hasim.pacemaker.records import FenceRequestRecord, FenceSuccessRecord, MembershipRecord, TransitionRecord
 from hasim.pacemaker.services import PartKind, Service, ServiceMonitor, ServiceState
 from hasim.pacemaker.world import MutableCluster, World
 from hasim.session.inputs import SessionInput
@@ -23,7 +25,7 @@ MAX_SELF_RECOVERY_MS: Final = 3_600_000
 """How long to wait for the cluster to end an outage without an administrator."""
 MAX_RECHECKS: Final = 3
 """Maximum number of recheck timers to wait for during that time."""
-ACTIVITY_KINDS: Final = frozenset({"transition", "fenced", "fencing", "membership"})
+ACTIVITY_KINDS: Final = (TransitionRecord, FenceSuccessRecord, FenceRequestRecord, MembershipRecord)
 
 
 class ServiceVerdict(StrEnum):
@@ -125,7 +127,7 @@ def inject_disturbance(world: World, event: Disturbance, services: Sequence[Serv
     """
     result = _inject_once(world, event, services)
     is_partition = event.kind in ("cut", "site-cut")
-    if result is None or not is_partition or not _has_activity(result.world, frozenset({"fenced"}), world.time):
+    if result is None or not is_partition or not _has_activity(result.world, (FenceSuccessRecord,), world.time):
         return result
     dc = next((stack.controller.dc for stack in world.stacks.values() if stack.controller is not None), "")
     election = _inject_once(world, Disturbance("killed", dc, daemon_name(world.dialect, "controld")), services)
@@ -172,7 +174,9 @@ def _await_self_recovery(
     """Wait for recheck timers, such as a failure timeout, and return the result with the fewest outages."""
     best = result
     for _ in range(MAX_RECHECKS):
-        due = min((timer.time for timer in sandbox.world.agenda if timer.kind == "recheck"), default=None)
+        due = min(
+            (timer.time for timer in sandbox.world.agenda if isinstance(timer.data, events.RecheckDue)), default=None
+        )
         if due is None or due > result.world.time + MAX_SELF_RECOVERY_MS:
             break
         sandbox.apply({"wait": (due - sandbox.world.time) / 1000})
@@ -190,9 +194,9 @@ def _observe(meter: DowntimeMeter, livelock: LivelockDetector, stage: MutableClu
     return meter.observe(stage) or livelock.detect(stage)
 
 
-def _has_activity(world: World, kinds: frozenset[str], since: int) -> bool:
+def _has_activity(world: World, kinds: tuple[type, ...], since: int) -> bool:
     """Return whether the last input recorded an event of these kinds after `since` (ms)."""
-    return any(record.kind in kinds and record.time > since for record in world.records)
+    return any(isinstance(record, kinds) and record.time > since for record in world.records)
 
 
 def _assess_outcomes(
@@ -200,7 +204,7 @@ def _assess_outcomes(
 ) -> list[ServiceOutcome]:
     """Classify each service; `flapping_since` is the start (ms) of a livelock, if any."""
     outcomes = []
-    fence_loop = flapping_since is not None and _has_activity(world, frozenset({"fenced"}), flapping_since)
+    fence_loop = flapping_since is not None and _has_activity(world, (FenceSuccessRecord,), flapping_since)
     for index, service in enumerate(services):
         before, now = meter.initial[index], meter.current[index]
         downtime = meter.downtime_ms[index] / 1000

@@ -10,6 +10,7 @@ from collections.abc import Hashable, Iterator
 from typing import Final
 
 from hasim.analysis.state_key import compute_state_key
+from hasim.pacemaker.records import TransitionRecord
 from hasim.pacemaker.world import MutableCluster
 
 WARMUP_TRANSITIONS: Final = 5
@@ -30,7 +31,7 @@ class LivelockDetector:
         """Return whether the cluster has returned to an earlier state."""
         new = stage.records[self._record_count :]
         self._record_count = len(stage.records)
-        transitions = sum(record.kind == "transition" for record in new)
+        transitions = sum(isinstance(record, TransitionRecord) for record in new)
         self._transition_count += transitions
         if transitions and self._transition_count > WARMUP_TRANSITIONS:
             awaited, key = stage.get_pending_ids(), (compute_state_key(stage), tuple(_iter_retry_counters(stage)))

@@ -11,8 +11,10 @@ from hasim.cib import INFINITY, Cib, Element
 from hasim.course.exercise import NoClusterError
 from hasim.explain import history
 from hasim.linux.time_formats import get_timezone
+from hasim.linux.world import EventRecord
 from hasim.pacemaker.cluster_status import ClusterStatus, find_running
 from hasim.pacemaker.http_client import OK, request_page
+from hasim.pacemaker.records import ClientRecord
 from hasim.pacemaker.world import MutableCluster
 from hasim.session import Session
 from hasim.session.sandbox import simulate
@@ -169,8 +171,8 @@ def measure_downtime(session: Session) -> float:
     A page at another address does not count, because users do not know it. The site must be up at the start.
     """
     missed, lost = 0.0, None
-    for record in (record for step in session.history for record in step.records if record.kind == "client"):
-        served = (record.details["seen"], record.details["address"]) == (OK, VIRTUAL_ADDRESS)
+    for record in (record for step in session.history for record in step.records if isinstance(record, ClientRecord)):
+        served = (record.seen, record.address) == (OK, VIRTUAL_ADDRESS)
         if served and lost is not None:
             missed, lost = missed + record.time / 1000 - lost, None
         elif not served and lost is None:
@@ -183,11 +185,11 @@ def was_multiple_active(session: Session, resource: str) -> bool:
     return any(len(find_running(step.world).get(resource, ())) > 1 for step in session.history)
 
 
-def has_event(session: Session, kind: str, *, since: int = 0, **details: object) -> bool:
+def has_event(session: Session, kind: type[EventRecord], *, since: int = 0, **details: object) -> bool:
     """Whether an event of that kind with those details was seen during the inputs from number `since` on."""
     records = [record for step in session.history[since:] for record in step.records]
     return any(
-        record.kind == kind and all(record.details.get(name) == value for name, value in details.items())
+        isinstance(record, kind) and all(getattr(record, name) == value for name, value in details.items())
         for record in records
     )
 

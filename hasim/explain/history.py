@@ -8,6 +8,7 @@ from datetime import tzinfo
 
 from hasim.cib import Cib
 from hasim.linux.world import EventRecord
+from hasim.pacemaker.records import FenceSuccessRecord, OperationRecord, TransitionRecord
 from hasim.pacemaker.scheduler import schedule
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.unpack.colocation import this_with
@@ -30,15 +31,12 @@ def find_last_placement(records: Sequence[EventRecord], resource: str) -> PastTr
     found: EventRecord | None = None
     for record in reversed(records):
         if found is None:
-            about = str(record.details.get("resource", "")).partition(":")[0]
-            if (
-                record.kind == "operation"
-                and about == resource
-                and record.details.get("operation") in PLACEMENT_OPERATIONS
-            ):
+            if not isinstance(record, OperationRecord):
+                continue
+            if record.resource.partition(":")[0] == resource and record.operation in PLACEMENT_OPERATIONS:
                 found = record
-        elif record.kind == "transition":
-            return PastTransition(found.node, found.time, record.time, record.details["cib"])
+        elif isinstance(record, TransitionRecord):
+            return PastTransition(found.node, found.time, record.time, record.cib)
     return None
 
 
@@ -51,10 +49,10 @@ def find_fencing_transitions(records: Sequence[EventRecord], node: str) -> Itera
     found: EventRecord | None = None
     for record in reversed(records):
         if found is None:
-            found = record if record.kind == "fenced" and record.node == node else None
-        elif record.kind == "transition" and left:
+            found = record if isinstance(record, FenceSuccessRecord) and record.node == node else None
+        elif isinstance(record, TransitionRecord) and left:
             left -= 1
-            yield PastTransition(node, found.time, record.time, record.details["cib"])
+            yield PastTransition(node, found.time, record.time, record.cib)
 
 
 def find_tied_nodes(records: Sequence[EventRecord], resource: str, start: float, zone: tzinfo) -> frozenset[str]:
@@ -65,11 +63,11 @@ def find_tied_nodes(records: Sequence[EventRecord], resource: str, start: float,
     """
     node = ""
     for record in reversed(records):
-        if record.kind == "operation" and not node:
-            if record.details.get("resource") == resource and record.details.get("operation") in PLACEMENT_OPERATIONS:
+        if isinstance(record, OperationRecord) and not node:
+            if record.resource == resource and record.operation in PLACEMENT_OPERATIONS:
                 node = record.node
-        elif record.kind == "transition" and node:
-            cib, now = record.details["cib"], int(start + record.time / 1000)
+        elif isinstance(record, TransitionRecord) and node:
+            cib, now = record.cib, int(start + record.time / 1000)
             leaf = schedule(cib, now, explain=True, zone=zone).cluster.resource(resource)
             if not isinstance(leaf, Primitive) or leaf.assigned is None or leaf.assigned.name != node:
                 continue

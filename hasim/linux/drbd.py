@@ -10,14 +10,25 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
+from hasim.linux.events import DrbdGenerationChanged
 from hasim.linux.fast_replace import replace
 from hasim.linux.log import syslog
 from hasim.linux.machine import Machine
 from hasim.linux.mutable_world import MutableWorld
+from hasim.linux.world import EventRecord
 
 FOLDER = "/var/lib/drbd"
 CONFIGURATION = "/etc/drbd.d"
 PRIMARY, SECONDARY, DOWN = "Primary", "Secondary", "Unconfigured"
+
+
+@dataclass(frozen=True, slots=True)
+class SplitBrainRecord(EventRecord):
+    """Two replicas of a DRBD resource met after both had been written to."""
+
+    kind = "split-brain"
+    resource: str
+    nodes: list[str]
 
 
 @dataclass(frozen=True, slots=True)
@@ -180,7 +191,7 @@ def _part(stage: MutableWorld, node: str, name: str, resource: str) -> None:
         synchronize(stage, yielding, resource)
         return
     text = f"Split-Brain detected on {resource} between {node} and {name}, dropping connection"
-    stage.record("split-brain", node, text, resource=resource, nodes=[node, name])
+    stage.record(SplitBrainRecord(stage.time, node, text, resource=resource, nodes=[node, name]))
     for each in (node, name):
         _store(stage, each, resource, replace(load(stage.machines[each], resource), alone=True))
         peer = name if each == node else node
@@ -210,4 +221,4 @@ def diverge(stage: MutableWorld, node: str, resource: str) -> None:
         return
     newest = max(max(load(m, resource).generations) for m in stage.machines.values()) + 1
     _store(stage, node, resource, replace(copy, generations=(*copy.generations, newest), shared=False))
-    stage.emit("drbd-generation", node, resource=resource, old=copy.generations[-1], new=newest)
+    stage.emit(DrbdGenerationChanged(resource=resource, old=copy.generations[-1], new=newest), node)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
+from hasim.linux.events import NetworkChanged, UnitChanged
 from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileSystem
 from hasim.linux.mutable_world import on
@@ -39,10 +40,10 @@ def format_zone_file(opened: frozenset[str]) -> str:
     return "\n".join([*lines, "</zone>", ""])
 
 
-@on("unit-changed")
-def _started_or_stopped(stage: MutableWorld, event: ScheduledEvent) -> None:
+@on(UnitChanged)
+def _started_or_stopped(stage: MutableWorld, event: ScheduledEvent[UnitChanged]) -> None:
     """When firewalld starts or stops, open what the zone's file says and announce that the network has changed."""
-    if event.data["unit"] == "firewalld.service":
+    if event.data.unit == "firewalld.service":
         machine = stage.machines[event.node]
         stage.machines[event.node] = replace(machine, opened=read_permanent_rules(machine.files))
-        stage.emit("network-changed", event.node)
+        stage.emit(NetworkChanged(), event.node)

@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from types import MappingProxyType
 from typing import TYPE_CHECKING
 
+from hasim.linux.events import DomainShutdownDue
 from hasim.linux.machine import Machine
 from hasim.linux.mutable_world import on
 from hasim.linux.process import KILL, Process, kill, spawn
@@ -79,12 +80,12 @@ def destroy(stage: MutableWorld, node: str, name: str) -> None:
         kill(stage, node, process.pid, KILL)
 
 
-@on("domain-shutdown")
-def _shut_down(stage: MutableWorld, event: ScheduledEvent) -> None:
+@on(DomainShutdownDue)
+def _shut_down(stage: MutableWorld, event: ScheduledEvent[DomainShutdownDue]) -> None:
     """End a domain that was asked to shut down; one that is paused does not hear it."""
-    process = find_process(stage.machines[event.node], event.data["name"])
+    process = find_process(stage.machines[event.node], event.data.name)
     if process is not None and not process.stopped:
-        destroy(stage, event.node, event.data["name"])
+        destroy(stage, event.node, event.data.name)
 
 
 def migrate(stage: MutableWorld, node: str, name: str, host: str) -> None:

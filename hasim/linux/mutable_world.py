@@ -1,7 +1,7 @@
 """A world under change: an input is played on a `MutableWorld`, which is then frozen into the next world.
 
 Simulated time passes only here. Whatever is due later is an event on the agenda. Functions are registered as handlers
-of a kind of event with :func:`on`, so that each part of the simulation adds its own without this module knowing them.
+of a type of event with :func:`on`, so that each part of the simulation adds its own without this module knowing them.
 The parts of a world are frozen values that are replaced, never changed in place: worlds share them, and whether one has
 changed is a comparison of identity.
 """
@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import heapq
 from collections.abc import Callable, Collection
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from hasim.linux.execution_budget import BudgetExceeded, BudgetPause, spend
 from hasim.linux.fast_replace import replace
@@ -26,17 +26,18 @@ _EVENT = 100
 _LAST = 100 * 365 * 86_400_000
 """The greatest simulated time in ms. An input that waits for longer is interrupted."""
 
-Handler = Callable[[Any, ScheduledEvent], None]
+Data = TypeVar("Data")
+Handler = Callable[[Any, ScheduledEvent[Data]], None]
 """A function ``(stage, event)``; those of the cluster take a :class:`hasim.pacemaker.world.MutableCluster`."""
 
-_handlers: dict[str, list[Handler]] = {}
+_handlers: dict[type, list[Handler[Any]]] = {}
 
 
-def on(kind: str) -> Callable[[Handler], Handler]:
-    """Register a function ``(stage, event)`` as a handler of events of this kind; a kind may have several handlers."""
+def on(data_type: type[Data]) -> Callable[[Handler[Data]], Handler[Data]]:
+    """Register a handler for the events whose data has exactly this type; a type may have several handlers."""
 
-    def register(handler: Handler) -> Handler:
-        _handlers.setdefault(kind, []).append(handler)
+    def register(handler: Handler[Data]) -> Handler[Data]:
+        _handlers.setdefault(data_type, []).append(handler)
         return handler
 
     return register
@@ -63,7 +64,7 @@ class MutableWorld:
         self.machines: dict[str, Machine] = dict(world.machines)
         self.records: list[EventRecord] = []
         self._number = world.number
-        self._agenda = list(world.agenda)
+        self._agenda: list[ScheduledEvent[Any]] = list(world.agenda)
         self._cancelled: set[int] = set()
         self._dormant = dict(world.dormant)
         self._seen = dict(world.machines)
@@ -93,10 +94,10 @@ class MutableWorld:
 
     # -- the agenda -------------------------------------------------------------------------------------------------
 
-    def schedule(self, milliseconds: int, kind: str, node: str = "", **data: Any) -> int:
+    def schedule(self, milliseconds: int, data: object, node: str = "") -> int:
         """Put an event on the agenda, due in so many ms; returns its number for :meth:`cancel`."""
         self._number += 1
-        heapq.heappush(self._agenda, ScheduledEvent(self.time + max(0, milliseconds), self._number, kind, node, data))
+        heapq.heappush(self._agenda, ScheduledEvent(self.time + max(0, milliseconds), self._number, node, data))
         return self._number
 
     def cancel(self, number: int) -> None:
@@ -104,26 +105,24 @@ class MutableWorld:
         if self._dormant.pop(number, None) is None:
             self._cancelled.add(number)
 
-    def list_pending(self, *kinds: str) -> list[ScheduledEvent]:
-        """The events of these kinds that are still on the agenda, the soonest first."""
-        return sorted(e for e in self._agenda if e.kind in kinds and e.number not in self._cancelled)
+    def list_pending(self, *types: type[Data]) -> list[ScheduledEvent[Data]]:
+        """The events of these types that are still on the agenda, the soonest first."""
+        return sorted(e for e in self._agenda if type(e.data) in types and e.number not in self._cancelled)
 
-    def has_pending(self, background: Collection[str]) -> bool:
-        """Whether the agenda has an event of a kind that is not in ``background``."""
-        return any(e.kind not in background and e.number not in self._cancelled for e in self._agenda)
+    def has_pending(self, background: Collection[type]) -> bool:
+        """Whether the agenda has an event of a type that is not in ``background``."""
+        return any(type(e.data) not in background and e.number not in self._cancelled for e in self._agenda)
 
     def get_pending_ids(self) -> frozenset[int]:
         """The numbers of all events that are on the agenda."""
         return frozenset(event.number for event in self._agenda) - self._cancelled
 
-    def emit(self, kind: str, node: str = "", **data: Any) -> None:
-        """Call the handlers of ``kind`` at once, without the agenda."""
+    def emit(self, data: object, node: str = "") -> None:
+        """Call the handlers for the type of ``data`` at once, without the agenda."""
         self._number += 1
-        self._dispatch(ScheduledEvent(self.time, self._number, kind, node, data))
+        self._dispatch(ScheduledEvent(self.time, self._number, node, data))
 
-    def schedule_dormant(
-        self, period: int, kind: str, node: str, *, first: int, wide: bool = False, **data: Any
-    ) -> int:
+    def schedule_dormant(self, period: int, data: object, node: str, *, first: int, wide: bool = False) -> int:
         """Schedule a dormant event, which repeats every ``period`` ms with the same result, like a healthy monitor.
 
         It is first due in ``first`` ms. It costs nothing while the machine of its node, the network and the disks
@@ -132,7 +131,7 @@ class MutableWorld:
         method. Returns its number for :meth:`cancel`.
         """
         self._number += 1
-        event = ScheduledEvent(self.time + first, self._number, kind, node, data, period, wide)
+        event = ScheduledEvent(self.time + first, self._number, node, data, period, wide)
         self._dormant[self._number] = event
         return self._number
 
@@ -142,13 +141,13 @@ class MutableWorld:
             if not node or event.node == node:
                 self._wake(number, event)
 
-    def _next_turn(self, event: ScheduledEvent) -> ScheduledEvent:
+    def _next_turn(self, event: ScheduledEvent[object]) -> ScheduledEvent[object]:
         late = self.time - event.time
         if late <= 0:
             return event
         return event._replace(time=event.time + -(-late // event.period) * event.period)
 
-    def _wake(self, number: int, event: ScheduledEvent) -> None:
+    def _wake(self, number: int, event: ScheduledEvent[object]) -> None:
         del self._dormant[number]
         heapq.heappush(self._agenda, self._next_turn(event))
 
@@ -206,13 +205,13 @@ class MutableWorld:
         """Let so many ms of simulated time pass."""
         self.run_until(self.time + milliseconds)
 
-    def _dispatch(self, event: ScheduledEvent) -> None:
+    def _dispatch(self, event: ScheduledEvent[object]) -> None:
         with BudgetPause():
-            for handler in _handlers.get(event.kind, ()):
+            for handler in _handlers.get(type(event.data), ()):
                 handler(self, event)
 
     # -- history ----------------------------------------------------------------------------------------------------
 
-    def record(self, kind: str, node: str, text: str, **details: Any) -> None:
+    def record(self, record: EventRecord) -> None:
         """Add a record of something visible to the history."""
-        self.records.append(EventRecord(self.time, kind, node, text, details))
+        self.records.append(record)

@@ -11,6 +11,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
+from hasim.linux.events import ProcessEnded, ProcessStarted
 from hasim.linux.machine import Machine
 from hasim.linux.mutable_world import on
 from hasim.linux.process import Process, finish
@@ -112,16 +113,16 @@ def promote(stage: MutableWorld, node: str, data: str) -> None:
     set_control(stage, node, data, IN_PRODUCTION, history)
 
 
-@on("process-started")
-def _started(stage: MutableWorld, event: ScheduledEvent) -> None:
+@on(ProcessStarted)
+def _started(stage: MutableWorld, event: ScheduledEvent[ProcessStarted]) -> None:
     """Go on from the state of the data directory; the server ends if there is no database in it."""
-    process = stage.machines[event.node].find_process(event.data["pid"]) if event.data["name"] in PROGRAMS else None
+    process = stage.machines[event.node].find_process(event.data.pid) if event.data.name in PROGRAMS else None
     data = get_data_directory(process) if process is not None else ""
     if not data or "pgdata" in (process.data if process is not None else {}):
         return
     state, history = read_control(stage.machines[event.node], data)
     if not state:
-        finish(stage, event.node, event.data["pid"], 2)
+        finish(stage, event.node, event.data.pid, 2)
         return
     standby = stage.machines[event.node].find_file(f"{data}/{SIGNAL}") is not None
     if state == IN_PRODUCTION and stage.machines[event.node].find_file(f"{data}/{LABEL}") is None:
@@ -130,10 +131,10 @@ def _started(stage: MutableWorld, event: ScheduledEvent) -> None:
     set_control(stage, event.node, data, IN_RECOVERY if standby else IN_PRODUCTION, history)
 
 
-@on("process-ended")
-def _ended(stage: MutableWorld, event: ScheduledEvent) -> None:
+@on(ProcessEnded)
+def _ended(stage: MutableWorld, event: ScheduledEvent[ProcessEnded]) -> None:
     """Note an orderly end; after a crash the directory still says that the server runs."""
-    data = get_data_directory(event.data["process"]) if event.data["name"] in PROGRAMS else ""
+    data = get_data_directory(event.data.process) if event.data.name in PROGRAMS else ""
     state, history = read_control(stage.machines[event.node], data) if data else ("", ())
-    if state and event.data["outcome"].clean:
+    if state and event.data.outcome.clean:
         set_control(stage, event.node, data, SHUT_DOWN if state == IN_PRODUCTION else SHUT_DOWN_STANDBY, history)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from hasim.linux.events import BootDue, MachineBooted, MachineOff, NetworkChanged, ShutdownDue
 from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileEntry, FileSystem, FileType
 from hasim.linux.kernel_modules import list_boot_modules, with_modules
@@ -24,18 +25,18 @@ FIRST_PID = 1
 
 
 def power_off(stage: MutableWorld, node: str) -> None:
-    """Cut the power: processes, added addresses and everything in memory are gone. Announces "machine-off"."""
+    """Cut the power: processes, added addresses and everything in memory are gone. Emits `MachineOff`."""
     machine = stage.machines[node]
     if machine.power is PowerState.OFF:
         return
     for state in machine.units.values():
         if state.timer:
             stage.cancel(state.timer)
-    for event in stage.list_pending("boot"):
+    for event in stage.list_pending(BootDue):
         if event.node == node:
             stage.cancel(event.number)
     stage.machines[node] = without_power(machine)
-    stage.emit("machine-off", node)
+    stage.emit(MachineOff(), node)
 
 
 def without_power(machine: Machine) -> Machine:
@@ -70,7 +71,7 @@ def power_on(stage: MutableWorld, node: str, boot: int = BOOT_MS) -> None:
     machine = stage.machines[node]
     if machine.power is PowerState.OFF and not machine.broken:
         stage.machines[node] = replace(machine, power=PowerState.BOOTING)
-        stage.schedule(boot, "boot", node)
+        stage.schedule(boot, BootDue(), node)
 
 
 def power_reset(stage: MutableWorld, node: str) -> None:
@@ -85,15 +86,15 @@ def with_kernel(machine: Machine) -> Machine:
     return systemd.reload_unit_files(replace(machine, power=PowerState.ON, processes=ProcessTable({1: first})))
 
 
-@on("boot")
-def _boot(stage: MutableWorld, event: ScheduledEvent) -> None:
+@on(BootDue)
+def _boot(stage: MutableWorld, event: ScheduledEvent[BootDue]) -> None:
     machine = with_kernel(stage.machines[event.node])
     machine = with_modules(machine, list_boot_modules(machine.files), stage.now)
     selinux = _configured_selinux(machine)
     stage.machines[event.node] = replace(machine, booted=stage.time, selinux=selinux)
     syslog(stage, event.node, "systemd", "Startup finished.", 1)
-    stage.emit("machine-booted", event.node)
-    stage.emit("network-changed", event.node)
+    stage.emit(MachineBooted(), event.node)
+    stage.emit(NetworkChanged(), event.node)
     systemd.start_all(stage, event.node, list_boot_units(stage.machines[event.node].files))
 
 
@@ -111,15 +112,15 @@ def shut_down(stage: MutableWorld, node: str, *, again: bool) -> None:
     """Shut down as ``poweroff`` or, with ``again``, as ``reboot``: stop all units in order, then cut the power."""
     active = [name for name, state in stage.machines[node].units.items() if state.active == "active"]
     systemd.stop_all(stage, node, active)
-    stage.schedule(0, "shutdown", node, again=again)
+    stage.schedule(0, ShutdownDue(again), node)
 
 
-@on("shutdown")
-def _shutdown(stage: MutableWorld, event: ScheduledEvent) -> None:
+@on(ShutdownDue)
+def _shutdown(stage: MutableWorld, event: ScheduledEvent[ShutdownDue]) -> None:
     """Cut the power when no stop job is left; until then, check again every 100 ms."""
     if systemd.is_busy(stage, event.node):
-        stage.schedule(100, "shutdown", event.node, **event.data)
+        stage.schedule(100, event.data, event.node)
     elif stage.machines[event.node].on:
         power_off(stage, event.node)
-        if event.data["again"]:
+        if event.data.again:
             power_on(stage, event.node)

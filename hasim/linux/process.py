@@ -1,7 +1,7 @@
 """Processes: the process table of a machine, and what happens when a process starts, gets a signal or ends.
 
-What a program does is simulated by the functions that listen on the stage for "process-started", "process-signalled"
-and "process-ended" and look for its name. Signals that a program does not handle have Linux's default effect.
+A program is simulated by handlers of `ProcessStarted`, `ProcessSignalled` and `ProcessEnded` that check for its name.
+Signals that a program does not handle have Linux's default effect.
 """
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any
 
+from hasim.linux.events import ProcessEnded, ProcessSignalled, ProcessStarted
 from hasim.linux.fast_replace import replace
 
 if TYPE_CHECKING:
@@ -91,7 +92,7 @@ class ProcessTable:
 
 
 GRACEFUL = frozenset({"corosync", "pacemakerd", "httpd", "pacemaker-remoted", "pacemaker_remoted"})
-"""Programs that handle signals by themselves: "process-signalled" is announced, and they end when they are ready."""
+"""Programs that handle signals by themselves: `ProcessSignalled` is emitted, and they end when they are ready."""
 
 
 def spawn(
@@ -105,7 +106,7 @@ def spawn(
     unit: str = "",
     data: Mapping[str, Any] = _NOTHING,
 ) -> int:
-    """Start a process on a machine, announce "process-started", and return the process id.
+    """Start a process on a machine, emit `ProcessStarted`, and return the process id.
 
     Without ``unit`` the process belongs to its parent's service. It may have ended by the time this returns, if a
     listener ended it.
@@ -116,7 +117,7 @@ def spawn(
     unit = unit or (above.unit if above else "")
     process = Process(pid, parent, name, command or name, user, stage.time, unit, data=data)
     stage.machines[node] = replace(machine, processes=machine.processes.add(process))
-    stage.emit("process-started", node, pid=pid, name=name)
+    stage.emit(ProcessStarted(pid=pid, name=name), node)
     return pid
 
 
@@ -131,20 +132,20 @@ def finish(stage: MutableWorld, node: str, pid: int, status: int = 0) -> None:
 
 
 def reap(stage: MutableWorld, node: str, pid: int, outcome: ExitStatus) -> None:
-    """Remove a process from the table and announce "process-ended" with the process and how it ended."""
+    """Remove a process from the table and emit `ProcessEnded`."""
     machine = stage.machines[node]
     process = machine.processes.by_pid.get(pid)
     if process is None:
         return
     stage.machines[node] = replace(machine, processes=machine.processes.remove(pid))
-    told = {"signal": outcome.signal or None, "status": None if outcome.signal else outcome.status}
-    stage.emit("process-ended", node, pid=pid, name=process.name, process=process, outcome=outcome, **told)
+    status = None if outcome.signal else outcome.status
+    stage.emit(ProcessEnded(pid, process.name, process, outcome, outcome.signal or None, status), node)
 
 
 def kill(stage: MutableWorld, node: str, pid: int, signal: int = TERM) -> None:
     """Send a signal to a process; raises ProcessLookupError for an unknown process id.
 
-    KILL ends any process at once. Other signals are announced as "process-signalled" to programs in :data:`GRACEFUL`. A
+    KILL ends any process at once. Other signals are emitted as `ProcessSignalled` to programs in :data:`GRACEFUL`. A
     stopped process gets its signals when it continues.
     """
     machine = stage.machines[node]
@@ -163,7 +164,7 @@ def kill(stage: MutableWorld, node: str, pid: int, signal: int = TERM) -> None:
     elif signal and process.stopped:
         _change(stage, node, replace(process, pending=(*process.pending, signal)))
     elif signal and process.name in GRACEFUL:
-        stage.emit("process-signalled", node, pid=pid, name=process.name, signal=signal)
+        stage.emit(ProcessSignalled(pid=pid, name=process.name, signal=signal), node)
     elif signal not in _HARMLESS:
         reap(stage, node, pid, ExitStatus(signal=signal))
 

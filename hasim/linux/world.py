@@ -7,8 +7,8 @@ which shares all parts that the input did not change.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, NamedTuple
+from dataclasses import MISSING, dataclass, field, fields
+from typing import TYPE_CHECKING, Any, ClassVar, Generic, NamedTuple, TypeVar
 
 from hasim.cib import Dialect
 from hasim.linux.network import Network
@@ -17,9 +17,11 @@ from hasim.linux.storage.disks import DiskStorage
 if TYPE_CHECKING:
     from hasim.linux.machine import Machine
 
+Data_co = TypeVar("Data_co", covariant=True)
 
-class ScheduledEvent(NamedTuple):
-    """An event on the agenda: at ``time`` (ms since the start) the handlers of ``kind`` are called.
+
+class ScheduledEvent(NamedTuple, Generic[Data_co]):
+    """An event on the agenda: at ``time`` (ms since the start) the handlers for the type of ``data`` are called.
 
     ``number`` identifies the event, for example to cancel it, and orders events of the same millisecond by age. A
     ``period`` (ms) above 0 marks an event that can be dormant: see :meth:`hasim.linux.mutable_world.MutableWorld.schedule_dormant`.
@@ -27,34 +29,38 @@ class ScheduledEvent(NamedTuple):
 
     time: int
     number: int
-    kind: str
     node: str
-    data: Mapping[str, Any]
+    data: Data_co
     period: int = 0
     wide: bool = False
 
 
 @dataclass(frozen=True, slots=True)
 class EventRecord:
-    """Something visible that happened in the cluster, for the history.
+    """Base class of the entries in a cluster's history; see :mod:`hasim.pacemaker.records` for the subclasses.
 
-    ``time`` is in ms since the start, ``node`` is where it happened ("" for the whole cluster), ``text`` is one English
-    sentence, and ``details`` has the same as names and values. The kinds:
-
-    * ``fault``, ``killed``, ``panic``, ``watchdog``: faults that were injected, and machines that reset themselves
-    * ``fatal``: Pacemaker ends and stays down, because its node does not fit the configuration
-    * ``membership``, ``quorum``, ``dc``, ``join``, ``node-lost``: the cluster's members, its quorum and its DC
-    * ``monitor-failed``, ``fail-count``, ``ban``, ``cleanup``, ``attribute``: failures, and what the cluster remembers
-    * ``fencing``, ``fence-failed``, ``fenced``, ``fencing-failed``, ``fenced-alive``: the fencing of a node
-    * ``transition``, ``operation-begin``, ``operation``, ``transition-end``: transitions and their operations
-    * ``client``, ``double-mount``, ``split-brain``: effects on users, and damaged data
+    Attributes
+    ----------
+    kind : str
+        The name of the record type, as in the ``kind`` column of ``Session.events()``.
+    time : int
+        Simulated time in ms since the start.
+    node : str
+        Where it happened; "" for the whole cluster.
+    text : str
+        A description in English.
     """
 
+    kind: ClassVar[str]
     time: int
-    kind: str
     node: str
     text: str
-    details: Mapping[str, Any] = field(default_factory=dict)
+
+    @property
+    def details(self) -> dict[str, Any]:
+        """The fields that the subclass adds, by name, except optional ones that are not set."""
+        values = ((field, getattr(self, field.name)) for field in fields(self)[3:])
+        return {field.name: value for field, value in values if field.default is MISSING or value != field.default}
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,8 +79,8 @@ class World:
     machines: Mapping[str, Machine]
     time: int = 0
     number: int = 0
-    agenda: tuple[ScheduledEvent, ...] = ()
-    dormant: Mapping[int, ScheduledEvent] = field(default_factory=dict)
+    agenda: tuple[ScheduledEvent[object], ...] = ()
+    dormant: Mapping[int, ScheduledEvent[object]] = field(default_factory=dict)
     records: tuple[EventRecord, ...] = ()
     storage: DiskStorage = field(default_factory=DiskStorage)
 

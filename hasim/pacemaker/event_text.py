@@ -1,143 +1,78 @@
-"""Describes the records of a world in the learner's language, from their kinds and details."""
+"""Localised descriptions of the records in a cluster's history."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-from typing import Any
-
 from hasim.cib.score import format_score
 from hasim.i18n import translate
+from hasim.linux.drbd import SplitBrainRecord
 from hasim.linux.world import EventRecord
-
-_Told = tuple[str, Mapping[str, Any]]
-"""The key of a message, and values for it in addition to the node and details of the record."""
+from hasim.pacemaker import records
 
 
 def describe_record(record: EventRecord, lang: str = "en") -> str:
-    """A record as one sentence: in English its own text, else a text made from its details.
-
-    A kind without a translated message gets the English text.
-    """
-    find = _KINDS.get(record.kind)
-    if lang == "en" or find is None:
-        return record.text
-    return translate_record(record, lang)
+    """Describe a record in one sentence."""
+    return record.text if lang == "en" else translate_record(record, lang)
 
 
 def translate_record(record: EventRecord, lang: str) -> str:
-    """A sentence made from the details of a record, in any language. Raises KeyError for a kind without messages."""
-    key, values = _KINDS[record.kind](record, lang)
+    """Build the description of a record from its fields and the message catalogue, even in English."""
+    key, values = _select_message(record, lang)
     return translate(f"event.{key}", lang, **{"node": record.node, **record.details, **values})
 
 
 def describe_kind(kind: str, lang: str = "en") -> str:
-    """The name of a kind of record; a kind without messages is returned as it is."""
-    return translate(f"kind.{kind}", lang) if kind in _KINDS else kind
+    """Return the localised name of a record kind, or `kind` itself if it is unknown."""
+    return translate(f"kind.{kind}", lang) if kind in list_kinds() else kind
 
 
-def kinds() -> frozenset[str]:
-    """The kinds of records that have messages."""
-    return frozenset(_KINDS)
+def list_kinds(base: type[EventRecord] = EventRecord) -> set[str]:
+    """Return the kinds of all record types that derive from `base`."""
+    own = {base.kind} if hasattr(base, "kind") else set()
+    return own.union(*map(list_kinds, base.__subclasses__()))
 
 
-def _fault(record: EventRecord, lang: str) -> _Told:
-    return f"fault.{record.details['fault']}", {}
-
-
-def _killed(record: EventRecord, lang: str) -> _Told:
-    return ("died" if record.details.get("died") else "killed"), {}
-
-
-def _panic(record: EventRecord, lang: str) -> _Told:
-    if "message" in record.details:
-        return "panic.message", {}
-    return ("panic.fail-fast" if "process" in record.details else "panic.fenced"), {}
-
-
-def _watchdog(record: EventRecord, lang: str) -> _Told:
-    why = record.details.get("why")
-    return (f"watchdog.{why}" if why else "watchdog"), {}
-
-
-def _membership(record: EventRecord, lang: str) -> _Told:
-    joined, left = record.details["joined"], record.details["left"]
-    values = {"members": ", ".join(record.details["members"]), "names": ", ".join(left or joined)}
-    return ("membership.left" if left else "membership.joined"), values
-
-
-def _quorum(record: EventRecord, lang: str) -> _Told:
-    return ("quorum.gained" if record.details["quorate"] else "quorum.lost"), {}
-
-
-def _lost(record: EventRecord, lang: str) -> _Told:
-    return ("node-lost.orderly" if record.details["orderly"] else "node-lost.gone"), {}
-
-
-def _operation(record: EventRecord, lang: str) -> _Told:
-    task = record.details["operation"]
-    return "operation", {"task": "probe" if task == "monitor" and not record.details["interval"] else task}
-
-
-def _fail_count(record: EventRecord, lang: str) -> _Told:
-    return ("fail-count.lost" if record.details.get("forgotten") else "fail-count"), {
-        "count": format_score(record.details["value"])
-    }
-
-
-def _attribute(record: EventRecord, lang: str) -> _Told:
-    return ("attribute.deleted" if record.details["value"] is None else "attribute.set"), {}
-
-
-def _fenced(record: EventRecord, lang: str) -> _Told:
-    by = record.details["delegate"]
-    return ("fenced" if by else "fenced.unknown"), {"by": by}
-
-
-def _transition(record: EventRecord, lang: str) -> _Told:
-    actions = "; ".join(" ".join(line.split()) for line in record.details["actions"])
-    return ("transition" if actions else "transition.quiet"), {"actions": actions}
-
-
-def _client(record: EventRecord, lang: str) -> _Told:
-    seen = ", ".join(translate(f"event.client.{word}", lang) for word in record.details["seen"].split(", "))
-    servers = translate("list.last_separator", lang).join(record.details["servers"])
-    return "client", {"seen": seen, "servers": servers or translate("event.client.nobody", lang)}
-
-
-def _pair(record: EventRecord, lang: str) -> _Told:
-    return record.kind, {"other": next(name for name in record.details["nodes"] if name != record.node)}
-
-
-def _plain(record: EventRecord, lang: str) -> _Told:
-    return record.kind, {}
-
-
-_KINDS: Mapping[str, Callable[[EventRecord, str], _Told]] = {
-    "fault": _fault,
-    "killed": _killed,
-    "panic": _panic,
-    "watchdog": _watchdog,
-    "fatal": _plain,
-    "membership": _membership,
-    "quorum": _quorum,
-    "dc": _plain,
-    "join": _plain,
-    "node-lost": _lost,
-    "monitor-failed": _operation,
-    "operation": _operation,
-    "operation-begin": lambda record, lang: ("operation-begin", {"task": record.details["operation"]}),
-    "fail-count": _fail_count,
-    "ban": _plain,
-    "cleanup": _plain,
-    "attribute": _attribute,
-    "fencing": _plain,
-    "fence-failed": _plain,
-    "fenced": _fenced,
-    "fencing-failed": _plain,
-    "fenced-alive": _plain,
-    "transition": _transition,
-    "transition-end": lambda record, lang: (f"transition-end.{record.details['end']}", {}),
-    "client": _client,
-    "double-mount": _pair,
-    "split-brain": _pair,
-}
+def _select_message(record: EventRecord, lang: str) -> tuple[str, dict[str, str]]:
+    """Return the message key, and the values that it needs in addition to the fields of the record."""
+    key, values = record.kind, {}
+    match record:
+        case records.FaultRecord():
+            key = f"fault.{record.fault}"
+        case records.KillRecord(died=True):
+            key = "died"
+        case records.PanicRecord(message=None):
+            key = "panic.fenced" if record.process is None else "panic.fail-fast"
+        case records.PanicRecord():
+            key = "panic.message"
+        case records.WatchdogRecord() if record.why:
+            key = f"watchdog.{record.why}"
+        case records.MembershipRecord():
+            key = "membership.left" if record.left else "membership.joined"
+            values = {"members": ", ".join(record.members), "names": ", ".join(record.left or record.joined)}
+        case records.QuorumRecord():
+            key = "quorum.gained" if record.quorate else "quorum.lost"
+        case records.NodeLossRecord():
+            key = "node-lost.orderly" if record.orderly else "node-lost.gone"
+        case records.OperationResultRecord(operation="monitor", interval=0):
+            key, values = "operation", {"task": "probe"}
+        case records.OperationResultRecord():
+            key, values = "operation", {"task": record.operation}
+        case records.OperationStartRecord():
+            values = {"task": record.operation}
+        case records.FailCountRecord():
+            key, values = "fail-count.lost" if record.forgotten else key, {"count": format_score(record.value)}
+        case records.AttributeRecord():
+            key = "attribute.deleted" if record.value is None else "attribute.set"
+        case records.FenceSuccessRecord():
+            key, values = key if record.delegate else "fenced.unknown", {"by": record.delegate}
+        case records.TransitionRecord():
+            actions = "; ".join(" ".join(line.split()) for line in record.actions)
+            key, values = key if actions else "transition.quiet", {"actions": actions}
+        case records.TransitionEndRecord():
+            key = f"transition-end.{record.end}"
+        case records.ClientRecord():
+            seen = ", ".join(translate(f"event.client.{word}", lang) for word in record.seen.split(", "))
+            servers = translate("list.last_separator", lang).join(record.servers)
+            values = {"seen": seen, "servers": servers or translate("event.client.nobody", lang)}
+        case records.DoubleMountRecord() | SplitBrainRecord():
+            values = {"other": next(name for name in record.nodes if name != record.node)}
+    return key, values

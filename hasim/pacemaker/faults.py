@@ -5,11 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+from hasim.linux.events import NetworkChanged
 from hasim.linux.fast_replace import replace
 from hasim.linux.network import Network
 from hasim.linux.power import power_off, power_on
 from hasim.linux.storage.disks import SHARED
 from hasim.linux.storage.mounting import save
+from hasim.pacemaker.records import FaultRecord
 from hasim.pacemaker.world import MutableCluster
 
 
@@ -36,7 +38,7 @@ def _host(where: Mapping[str, Any]) -> str:
 
 def _power_off(stage: MutableCluster, where: Mapping[str, Any]) -> None:
     node = _node(stage, where)
-    stage.record("fault", node, f"{node} loses power", fault="power-off")
+    stage.record(FaultRecord(stage.time, node, f"{node} loses power", fault="power-off"))
     power_off(stage, node)
     stage.wake_dormant()
 
@@ -44,7 +46,7 @@ def _power_off(stage: MutableCluster, where: Mapping[str, Any]) -> None:
 def _break_down(stage: MutableCluster, where: Mapping[str, Any]) -> None:
     """A machine fails for good, its management board with it. Until ``power-on`` repairs it, nobody can start it."""
     node = _node(stage, where)
-    stage.record("fault", node, f"{node} breaks down", fault="broken")
+    stage.record(FaultRecord(stage.time, node, f"{node} breaks down", fault="broken"))
     power_off(stage, node)
     stage.machines[node] = replace(stage.machines[node], broken=True)
     stage.wake_dormant()
@@ -52,7 +54,7 @@ def _break_down(stage: MutableCluster, where: Mapping[str, Any]) -> None:
 
 def _power_on(stage: MutableCluster, where: Mapping[str, Any]) -> None:
     node = _node(stage, where)
-    stage.record("fault", node, f"{node} is switched on", fault="power-on")
+    stage.record(FaultRecord(stage.time, node, f"{node} is switched on", fault="power-on"))
     if stage.machines[node].broken:
         stage.machines[node] = replace(stage.machines[node], broken=False)
     power_on(stage, node)
@@ -73,8 +75,8 @@ def _make_network_fault(
             stage.network = change(stage.network, stage, where)
         node = str(where.get("node", ""))
         details = ", ".join(f"link {value}" if key == "link" else str(value) for key, value in where.items())
-        stage.record("fault", node, f"{fault}: {details}", fault=fault, where=details)
-        stage.emit("network-changed", node)
+        stage.record(FaultRecord(stage.time, node, f"{fault}: {details}", fault=fault, where=details))
+        stage.emit(NetworkChanged(), node)
 
     return apply
 
@@ -93,13 +95,13 @@ def _lose_disk(stage: MutableCluster, where: Mapping[str, Any]) -> None:
         if name == node:
             save(stage, name, directory)
     stage.storage = stage.storage.disconnect_disk(node, disk)
-    stage.record("fault", node, f"{node} no longer reaches {disk}", fault="disk-lost", disk=disk)
+    stage.record(FaultRecord(stage.time, node, f"{node} no longer reaches {disk}", fault="disk-lost", disk=disk))
 
 
 def _restore_disk(stage: MutableCluster, where: Mapping[str, Any]) -> None:
     node, disk = _disk(stage, where)
     stage.storage = stage.storage.reconnect_disk(node, disk)
-    stage.record("fault", node, f"{node} reaches {disk} again", fault="disk-found", disk=disk)
+    stage.record(FaultRecord(stage.time, node, f"{node} reaches {disk} again", fault="disk-found", disk=disk))
 
 
 FAULTS: Mapping[str, Callable[..., None]] = {

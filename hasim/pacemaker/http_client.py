@@ -16,7 +16,9 @@ from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.services.http_responses import request
 from hasim.linux.world import EventRecord, ScheduledEvent
+from hasim.pacemaker import events
 from hasim.pacemaker.primitives import list_primitives
+from hasim.pacemaker.records import ClientRecord
 from hasim.pacemaker.world import MutableCluster
 
 if TYPE_CHECKING:
@@ -56,26 +58,29 @@ def start_client(world: World) -> World:
     address = find_floating_address(stage)
     first = request_page(stage, address) if address else None
     served = first if first is not None and first.seen == OK else None
-    stage.schedule_dormant(INTERVAL, "client", "", first=INTERVAL, wide=True, last=served)
+    stage.schedule_dormant(INTERVAL, events.ClientRequestDue(last=served), "", first=INTERVAL, wide=True)
     return stage.freeze()
 
 
 def stop_client(world: World) -> World:
     """Return the world without that client, for whoever sees for himself what is served, and has no time to lose."""
-    dormant = {number: event for number, event in world.dormant.items() if event.kind != "client"}
-    return replace(world, agenda=tuple(one for one in world.agenda if one.kind != "client"), dormant=dormant)
+    dormant = {
+        key: event for key, event in world.dormant.items() if not isinstance(event.data, events.ClientRequestDue)
+    }
+    agenda = tuple(event for event in world.agenda if not isinstance(event.data, events.ClientRequestDue))
+    return replace(world, agenda=agenda, dormant=dormant)
 
 
-@on("client")
-def poll(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.ClientRequestDue)
+def poll(stage: MutableCluster, event: ScheduledEvent[events.ClientRequestDue]) -> None:
     """Send one request; a record is written if the answer differs from the last one."""
-    last: ClientResponse | None = event.data["last"]
+    last = event.data.last
     answer = _get_response(stage, last)
     # An address that has never answered is not yet in service, so this is no outage.
     new = answer if answer is not None and (last is not None or answer.seen == OK) else last
     if new is not None and new != last:
         _record_response(stage, new)
-    stage.schedule_dormant(INTERVAL, "client", "", first=INTERVAL, wide=True, last=new)
+    stage.schedule_dormant(INTERVAL, events.ClientRequestDue(last=new), "", first=INTERVAL, wide=True)
 
 
 def _get_response(stage: MutableCluster, last: ClientResponse | None) -> ClientResponse | None:
@@ -90,8 +95,7 @@ def _get_response(stage: MutableCluster, last: ClientResponse | None) -> ClientR
 def _record_response(stage: MutableCluster, answer: ClientResponse) -> None:
     who = " and ".join(answer.servers) or "nobody"
     text = f"the client asks {answer.address} for the page: {answer.seen} ({who})"
-    details = {"address": answer.address, "seen": answer.seen, "servers": list(answer.servers)}
-    stage.record("client", "", text, **details)
+    stage.record(ClientRecord(stage.time, "", text, answer.address, answer.seen, list(answer.servers)))
 
 
 def find_floating_address(stage: MutableCluster) -> str:
@@ -135,9 +139,9 @@ def find_client_outages(records: Iterable[EventRecord]) -> list[ClientOutage]:
     """The outages in the records of a session; the different errors of one outage are joined by ", "."""
     found: list[ClientOutage] = []
     for record in records:
-        if record.kind != "client":
+        if not isinstance(record, ClientRecord):
             continue
-        now, seen, address = record.time / 1000, record.details["seen"], record.details["address"]
+        now, seen, address = record.time / 1000, record.seen, record.address
         lasting = found[-1] if found and found[-1].end is None else None
         if lasting is not None:
             words = lasting.seen.split(", ")

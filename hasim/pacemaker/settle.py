@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from hasim.linux.events import UnitRestartDue, UnitTimeout
 from hasim.linux.services.systemd import is_busy as busy
+from hasim.pacemaker import events
 from hasim.pacemaker.remote.router_node import find_router_node
 from hasim.pacemaker.world import MutableCluster
 
@@ -10,9 +12,16 @@ LIMIT = 600_000
 """The maximum duration in ms."""
 
 BACKGROUND = frozenset(
-    {"recheck", "monitor-due", "client", "unit-start", "unit-timeout", "unit-restart", "shutdown-escalation"}
+    {
+        events.RecheckDue,
+        events.MonitorDue,
+        events.ClientRequestDue,
+        events.ShutdownEscalationDue,
+        UnitTimeout,
+        UnitRestartDue,
+    }
 )
-"""Kinds of events that do not count as activity; all others do."""
+"""Types of events that do not count as activity; all others do."""
 
 
 def settle(stage: MutableCluster) -> bool:

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import NamedTuple, TypeVar
 
 from hasim.pacemaker import World
+from hasim.pacemaker.records import FailCountRecord, FenceSuccessRecord
 from hasim.session.inputs import FaultAction, RunAction
 from hasim.session.state_sampling import StateSample, StateSampler
 from hasim.session.steps import Step
@@ -212,9 +213,9 @@ def _keep_first_reasons(samples: Iterable[StateSample]) -> Iterator[tuple[float,
 
 def _diff_fail_counts(previous: StateSample, samples: Iterable[StateSample], step: Step) -> Iterator[FailCountChange]:
     causes = {
-        (record.time / 1000, record.details["resource"].partition(":")[0], record.node): record.details["cause"]
+        (record.time / 1000, record.resource.partition(":")[0], record.node): record.cause
         for record in step.records
-        if record.kind == "fail-count"
+        if isinstance(record, FailCountRecord)
     }
     for sample in samples:
         for name, node in sorted({*previous.fail_counts, *sample.fail_counts}):
@@ -235,4 +236,6 @@ def _find_actions(before: World, step: Step, has_intervened: bool, has_stopped: 
         program = re.match(r"\s*(?:\S*/)?([\w-]+)", action.line)
         default = "kill" if has_stopped else program[1] if program else "sh"
         yield ActionMarker(time, next((word for word in words if word in _COMMAND_VERBS), default), is_command=True)
-    yield from (ActionMarker(record.time / 1000, "fenced") for record in step.records if record.kind == "fenced")
+    yield from (
+        ActionMarker(record.time / 1000, "fenced") for record in step.records if isinstance(record, FenceSuccessRecord)
+    )

@@ -13,6 +13,7 @@ from hasim.cib import Unsupported
 from hasim.linux.kernel_modules import WATCHDOG, WATCHDOGS, has_watchdog
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
+from hasim.pacemaker import events
 from hasim.pacemaker.sbd.disk import (
     EXIT,
     SLOTS,
@@ -315,7 +316,7 @@ def _test_watchdog(context: NodeContext, given: SbdArgs) -> bool:
         _query_watchdog(context, given)
         return False
     booted = context.machine.booted
-    context.stage.schedule(1000 * seconds, "watchdog", context.node, booted=booted)
+    context.stage.schedule(1000 * seconds, events.WatchdogExpired(booted), context.node)
     for left in range(seconds, 0, -1):
         context.out(f"Reset countdown ... {left} seconds\n")
         context.wait(1)

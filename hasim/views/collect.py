@@ -9,7 +9,7 @@ from typing import Final, TypeAlias, TypeVar
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
 from hasim.linux.time_formats import to_local_time
-from hasim.pacemaker import MutableCluster, World
+from hasim.pacemaker import MutableCluster, World, events
 from hasim.pacemaker.cluster_status import (
     ClusterStatus,
     find_running,
@@ -175,8 +175,8 @@ def _find_pending(world: World) -> dict[str, dict[str, str]]:
 
 def _collect_client(world: World) -> ClientView | None:
     """Make a request now, because the result of the last periodic one may contradict the rest of the view."""
-    events = (event for event in (*world.agenda, *world.dormant.values()) if event.kind == "client")
-    if next((event.data["last"] for event in events), None) is None:
+    pending = (event.data for event in (*world.agenda, *world.dormant.values()))
+    if next((data.last for data in pending if isinstance(data, events.ClientRequestDue)), None) is None:
         return None
     stage = MutableCluster(world)
     if not (address := find_floating_address(stage)):

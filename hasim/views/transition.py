@@ -10,6 +10,13 @@ from hasim.cib import Cib
 from hasim.i18n import translate
 from hasim.linux.world import EventRecord
 from hasim.pacemaker import World
+from hasim.pacemaker.records import (
+    FenceResultRecord,
+    FenceSuccessRecord,
+    OperationResultRecord,
+    TransitionEndRecord,
+    TransitionRecord,
+)
 from hasim.pacemaker.scheduler import Decision, Transition
 from hasim.pacemaker.scheduler.transition import GraphAction
 from hasim.session import Session
@@ -66,17 +73,17 @@ def build_transition_graph(source: SchedulerSource, number: int | None = None) -
     records: Sequence[EventRecord] = world.records if world else ()
     if isinstance(source, Session):
         records = [*source.scenario_world.setup_transitions, *source.records()]
-    starts = [index for index, record in enumerate(records) if record.kind == "transition"]
-    matches = [index for index in starts if number in (None, records[index].details["number"])]
+    starts = {index: record for index, record in enumerate(records) if isinstance(record, TransitionRecord)}
+    matches = [index for index, start in starts.items() if number in (None, start.number)]
 
     graph = _read_running(world, current.node, number) if world and current else None
     is_planned = number is None and current is not None and bool(current.decision.graph.synapses)
     if graph is None and world and not is_planned:
-        past = (_read_past(world, records[index:]) for index in reversed(matches))
+        past = (_read_past(world, starts[index], records[index + 1 :]) for index in reversed(matches))
         graph = next((candidate for candidate in past if candidate or number is not None), None)
     if graph is None and number is not None:
         lang = get_language(source)
-        known = list(dict.fromkeys(str(records[index].details["number"]) for index in reversed(starts)))
+        known = list(dict.fromkeys(str(start.number) for start in reversed(starts.values())))
         key = "transition.unknown" if known else "transition.no_history"
         raise ValueError(translate(key, lang, number=repr(number), known=abbreviate_list(known, 10, lang)))
     if graph is None:
@@ -129,25 +136,24 @@ def _read_running(world: World, dc: str, number: int | None) -> nx.DiGraph[int] 
     return graph
 
 
-def _read_past(world: World, records: Sequence[EventRecord]) -> nx.DiGraph[int]:
-    """Recompute the transition of the first record from its saved input, and read its results from the others."""
+def _read_past(world: World, start: TransitionRecord, records: Sequence[EventRecord]) -> nx.DiGraph[int]:
+    """Recompute a transition from its saved input, and read its results from the later records."""
     import networkx as nx
 
-    start = records[0]
     time = start.time / 1000
-    transition = SchedulerInput(
-        start.details["cib"], int(world.start + time), start.node, world.timezone
-    ).decision.graph
-    graph = _convert(transition, "unconfirmed", status="past", number=start.details["number"], dc=start.node, time=time)
+    transition = SchedulerInput(start.cib, int(world.start + time), start.node, world.timezone).decision.graph
+    graph = _convert(transition, "unconfirmed", status="past", number=start.number, dc=start.node, time=time)
     # Another partition may run its own transitions at the same time.
-    end = next((r for r in records[1:] if r.node == start.node and r.kind in ("transition", "transition-end")), None)
-    if end and end.kind == "transition-end" and end.details["number"] == start.details["number"]:
+    end = next(
+        (r for r in records if r.node == start.node and isinstance(r, TransitionRecord | TransitionEndRecord)), None
+    )
+    if isinstance(end, TransitionEndRecord) and end.number == start.number:
         _set_state(graph, graph, "skipped")
-        _set_state(graph, end.details["confirmed"] & set(graph), "completed")
-        _set_state(graph, end.details["failed_actions"] & set(graph), "failed")
+        _set_state(graph, end.confirmed & set(graph), "completed")
+        _set_state(graph, end.failed_actions & set(graph), "failed")
         return graph
     # No end is recorded if the DC was lost or every initiated action failed.
-    results = _read_results(records[1:])
+    results = _read_results(records)
     for action in transition.actions.values():
         key = (action.primitive.id if action.primitive else "", action.operation, action.node, action.interval_ms)
         if key in results:
@@ -162,14 +168,13 @@ def _read_results(records: Sequence[EventRecord]) -> dict[tuple[str, str, str, i
     """Return the results up to the next transition, by resource, operation, node and interval."""
     results: dict[tuple[str, str, str, int], str] = {}
     for record in records:
-        details = record.details
-        if record.kind == "transition":
+        if isinstance(record, TransitionRecord):
             break
-        if record.kind in ("operation", "monitor-failed"):
-            key = (details["resource"], details["operation"], record.node, details["interval"])
-            results.setdefault(key, "failed" if details["failed"] else "completed")
-        elif record.kind in ("fenced", "fencing-failed"):
-            results["", "stonith", record.node, 0] = "completed" if record.kind == "fenced" else "failed"
+        if isinstance(record, OperationResultRecord):
+            key = (record.resource, record.operation, record.node, record.interval)
+            results.setdefault(key, "failed" if record.failed else "completed")
+        elif isinstance(record, FenceResultRecord):
+            results["", "stonith", record.node, 0] = "completed" if isinstance(record, FenceSuccessRecord) else "failed"
     return results
 
 

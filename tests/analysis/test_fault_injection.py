@@ -15,7 +15,10 @@ from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict, injec
 from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_faults, iter_minor_faults, list_daemons
 from hasim.analysis.livelock import WARMUP_TRANSITIONS, LivelockDetector
 from hasim.analysis.state_key import compute_state_key
+from hasim.cib import Cib
 from hasim.importers import parse_config
+from hasim.pacemaker import events
+from hasim.pacemaker.records import TransitionRecord
 from hasim.pacemaker.services import PartKind, ServiceMonitor, find_services
 from hasim.pacemaker.settle import LIMIT
 from hasim.pacemaker.world import MutableCluster, World
@@ -129,13 +132,13 @@ def test_livelock_detection_matches_time_limit(monkeypatch: pytest.MonkeyPatch) 
 def test_pending_timer_is_not_a_livelock(world: World) -> None:
     """For example, a resource is retried until its failure expires."""
     stage, detector = MutableCluster(world), LivelockDetector()
-    stage.schedule(60_000, "recheck", "node1")
+    stage.schedule(60_000, events.RecheckDue(), "node1")
     for _ in range(2 * WARMUP_TRANSITIONS):
         stage.wait(1000)
-        stage.record("transition", "node1", "")
+        stage.record(TransitionRecord(stage.time, "node1", "", 0, [], Cib.empty()))
         assert not detector.detect(stage)
     stage.wait(60_000)
-    stage.record("transition", "node1", "")
+    stage.record(TransitionRecord(stage.time, "node1", "", 0, [], Cib.empty()))
     assert detector.detect(stage)
 
 
@@ -172,9 +175,9 @@ def test_faults_have_repair_actions(world: World) -> None:
 def test_independent_events_commute(world: World) -> None:
     ends = set()
     pair = Disturbance("standby", "node2"), Disturbance("unreachable", "node2", "192.168.0.1")
-    for events in (pair, pair[::-1]):
+    for order in (pair, pair[::-1]):
         now = world
-        for event in events:
+        for event in order:
             result = inject_disturbance(now, event, find_services(world))
             assert result is not None
             now = result.world
@@ -186,7 +189,9 @@ def test_independent_events_commute(world: World) -> None:
 
 PRINT_STATE_KEYS = """
 from hasim import Session
+from hasim.cib import Cib
 from hasim.analysis.state_space import StateSpace
+from hasim.cib import Cib
 from hasim.analysis.faults import iter_major_faults, iter_minor_faults
 session = Session("tutorial")
 session.settle()

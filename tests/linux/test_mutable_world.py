@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from typing import NamedTuple
 
 from hasim.pacemaker import MutableCluster, ScheduledEvent, on
 from tests.support.clusters import fault, servers, tutorial
@@ -10,15 +11,23 @@ from tests.support.clusters import fault, servers, tutorial
 seen: list[tuple[int, str]] = []
 
 
-@on("test-note")
-def note(stage: MutableCluster, event: ScheduledEvent) -> None:
-    seen.append((stage.time, event.data["word"]))
+class Note(NamedTuple):
+    word: str
 
 
-@on("test-routine")
-def routine(stage: MutableCluster, event: ScheduledEvent) -> None:
+class Routine(NamedTuple):
+    pass
+
+
+@on(Note)
+def note(stage: MutableCluster, event: ScheduledEvent[Note]) -> None:
+    seen.append((stage.time, event.data.word))
+
+
+@on(Routine)
+def routine(stage: MutableCluster, event: ScheduledEvent[Routine]) -> None:
     seen.append((stage.time, "routine"))
-    stage.schedule_dormant(1000, "test-routine", event.node, first=1000)
+    stage.schedule_dormant(1000, Routine(), event.node, first=1000)
 
 
 def bare_stage() -> MutableCluster:
@@ -30,9 +39,9 @@ def bare_stage() -> MutableCluster:
 
 def test_events_come_in_order_of_time_then_of_age() -> None:
     stage = bare_stage()
-    stage.schedule(20, "test-note", word="c")
-    stage.schedule(10, "test-note", word="a")
-    stage.schedule(10, "test-note", word="b")
+    stage.schedule(20, Note(word="c"))
+    stage.schedule(10, Note(word="a"))
+    stage.schedule(10, Note(word="b"))
     stage.wait(30)
     assert seen == [(10, "a"), (10, "b"), (20, "c")]
     assert stage.time == 30
@@ -40,7 +49,7 @@ def test_events_come_in_order_of_time_then_of_age() -> None:
 
 def test_a_cancelled_event_does_not_come() -> None:
     stage = bare_stage()
-    number = stage.schedule(10, "test-note", word="a")
+    number = stage.schedule(10, Note(word="a"))
     stage.cancel(number)
     stage.wait(30)
     assert seen == []
@@ -48,7 +57,7 @@ def test_a_cancelled_event_does_not_come() -> None:
 
 def test_frozen_worlds_keep_their_agenda() -> None:
     stage = bare_stage()
-    stage.schedule(10, "test-note", word="a")
+    stage.schedule(10, Note(word="a"))
     world = stage.freeze()
     MutableCluster(world).wait(30)
     MutableCluster(world).wait(30)
@@ -57,7 +66,7 @@ def test_frozen_worlds_keep_their_agenda() -> None:
 
 def test_a_routine_sleeps_until_its_machine_changes_and_keeps_its_beat() -> None:
     stage = bare_stage()
-    stage.schedule_dormant(1000, "test-routine", "node1", first=1000)
+    stage.schedule_dormant(1000, Routine(), "node1", first=1000)
     stage.wait(3_600_000)
     assert seen == []
     stage.wait(300)
@@ -68,11 +77,11 @@ def test_a_routine_sleeps_until_its_machine_changes_and_keeps_its_beat() -> None
 
 def test_another_machines_change_wakes_only_wide_routines() -> None:
     stage = bare_stage()
-    stage.schedule_dormant(1000, "test-routine", "node1", first=1000)
+    stage.schedule_dormant(1000, Routine(), "node1", first=1000)
     stage.machines["node2"] = stage.machines["node2"].with_file("/tmp/x", "")
     stage.wait(5000)
     assert seen == []
-    stage.schedule_dormant(1000, "test-note", "node1", first=1000, wide=True, word="wide")
+    stage.schedule_dormant(1000, Note(word="wide"), "node1", first=1000, wide=True)
     stage.machines["node2"] = replace(stage.machines["node2"], gateway="10.0.0.1")
     stage.wait(1000)
     assert [word for _, word in seen] == ["wide"]

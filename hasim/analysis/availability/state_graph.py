@@ -119,7 +119,8 @@ class SteadyStateGraph:
             settled = sandbox.settle()
         world = sandbox.world
         flapping = not settled and any(
-            record.kind in ACTIVITY_KINDS and record.time > world.time - IDLE_THRESHOLD_MS for record in world.records
+            isinstance(record, ACTIVITY_KINDS) and record.time > world.time - IDLE_THRESHOLD_MS
+            for record in world.records
         )
         # A service that a fence loop interrupted recently will be interrupted again.
         lost = tuple(

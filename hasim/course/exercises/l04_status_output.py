@@ -6,6 +6,7 @@ from hasim.course.predicates import get_location, get_roles
 from hasim.course.question import NOWHERE, Distractor, QuizExercise
 from hasim.course.tutorial import kill_httpd
 from hasim.i18n import Message
+from hasim.pacemaker.records import MonitorFailureRecord
 from hasim.session import Session
 
 
@@ -57,7 +58,7 @@ LABELS: Final = {
 def classify_detection_delay(before: Session, after: Session) -> str:
     """How long after the crash a monitor failed, as one of the possible answers."""
     records = [record for step in after.history[len(before.history) :] for record in step.records]
-    seen = next((r.time / 1000 - before.time for r in records if r.kind == "monitor-failed"), float("inf"))
+    seen = next((r.time / 1000 - before.time for r in records if isinstance(r, MonitorFailureRecord)), float("inf"))
     return AT_ONCE if seen <= 1 else NEXT_MONITOR if seen <= 10 else THRESHOLD
 
 

@@ -16,6 +16,7 @@ from hasim.course.predicates import (
 from hasim.course.question import Distractor, QuizExercise, where
 from hasim.course.tutorial import get_peer, kill_httpd
 from hasim.i18n import Message
+from hasim.pacemaker.records import FailCountRecord
 from hasim.session import Session
 from hasim.session.sandbox import simulate
 
@@ -141,8 +142,8 @@ def moves_on_standby(session: Session) -> bool:
 
 def has_failed_again(session: Session) -> bool:
     """Whether the stop has failed again after a cleanup, and its fail count is still INFINITY."""
-    records = [record.details for record in session.records() if record.kind == "fail-count"]
-    failures = [one for one in records if one["resource"] == "batch" and one["value"] >= INFINITY]
+    records = [record for record in session.records() if isinstance(record, FailCountRecord)]
+    failures = [one for one in records if one.resource == "batch" and one.value >= INFINITY]
     return len(failures) > 1 and get_fail_count(session, "batch", "node1") >= INFINITY
 
 

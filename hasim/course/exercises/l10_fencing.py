@@ -7,6 +7,7 @@ from hasim.course.predicates import get_cib, get_cluster_option, get_location, g
 from hasim.course.question import Distractor, QuizExercise, where
 from hasim.course.tutorial import get_peer
 from hasim.i18n import Message
+from hasim.pacemaker.records import ClientRecord
 from hasim.session import Session
 from hasim.session.sandbox import simulate
 
@@ -24,7 +25,7 @@ def keeps_one_copy(session: Session) -> bool:
     """Whether a cut leaves one copy of the site, and never two."""
     branch, _ = simulate_cut(session)
     since = len(session.history)
-    return bool(get_site_node(branch)) and not has_event(branch, "client", since=since, seen="double address")
+    return bool(get_site_node(branch)) and not has_event(branch, ClientRecord, since=since, seen="double address")
 
 
 def settles_after_cut(session: Session) -> bool:

@@ -17,6 +17,7 @@ from hasim.course.predicates import (
 )
 from hasim.course.question import NOWHERE, Distractor, QuizExercise
 from hasim.i18n import Message
+from hasim.pacemaker.records import ClientRecord, FailCountRecord
 from hasim.session import Session
 
 MAX_DOWNTIME: Final = 2.5
@@ -25,7 +26,7 @@ MAX_DOWNTIME: Final = 2.5
 
 def had_duplicate_address(session: Session) -> bool:
     """Whether at any time two machines answered for the address."""
-    return has_event(session, "client", seen="double address")
+    return has_event(session, ClientRecord, seen="double address")
 
 
 def is_unmanaged(session: Session) -> bool:
@@ -162,13 +163,13 @@ UNSEEN: Final = TaskExercise(
         ),
         TaskGoal(
             Message("no failure was ever counted"),
-            lambda s: not has_event(s, "fail-count"),
+            lambda s: not has_event(s, FailCountRecord),
         ),
     ),
     misconceptions=(
         Misconception(
             "trusted-the-screen",
-            lambda s: has_event(s, "fail-count"),
+            lambda s: has_event(s, FailCountRecord),
             Message(
                 "The monitor found it dead at once. The screen had shown what was last known: what was true on the "
                 "machine? Start over and look there first."

@@ -6,6 +6,7 @@ from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExer
 from hasim.course.predicates import get_location, get_roles, get_view, list_constraints
 from hasim.course.question import Distractor, QuizExercise
 from hasim.i18n import Message
+from hasim.pacemaker.records import OperationRecord, OperationStartRecord
 from hasim.session import Session
 from hasim.session.sandbox import simulate
 
@@ -61,11 +62,9 @@ def starts_vip_after_promotion(session: Session) -> bool:
     records = [
         record for step in simulate_primary_crash(session).history[len(session.history) :] for record in step.records
     ]
-    done = [r.time for r in records if r.kind == "operation" and r.details.get("operation") == "promote"]
+    done = [r.time for r in records if isinstance(r, OperationRecord) and r.operation == "promote"]
     begun = [
-        r.time
-        for r in records
-        if r.kind == "operation-begin" and (r.details.get("operation"), r.details.get("resource")) == ("start", "vip")
+        r.time for r in records if isinstance(r, OperationStartRecord) and (r.operation, r.resource) == ("start", "vip")
     ]
     return bool(done) and bool(begun) and max(done) <= min(begun)
 

@@ -4,19 +4,46 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Final
 
 from hasim.i18n import format_list, translate
+from hasim.linux.drbd import SplitBrainRecord
 from hasim.pacemaker import World
 from hasim.pacemaker.cluster_status import find_running
 from hasim.pacemaker.event_text import describe_record
+from hasim.pacemaker.records import (
+    BanRecord,
+    CleanupRecord,
+    DoubleMountRecord,
+    FailCountRecord,
+    FatalErrorRecord,
+    FenceAttemptFailureRecord,
+    FencedAliveRecord,
+    FenceFailureRecord,
+    FenceRequestRecord,
+    FenceSuccessRecord,
+    MonitorFailureRecord,
+    NodeLossRecord,
+    PanicRecord,
+    QuorumRecord,
+    WatchdogRecord,
+)
 from hasim.session import Session, Step
 from hasim.session.inputs import SettleAction, WaitAction
 
-NOTABLE_KINDS: Final[Mapping[str, tuple[str, ...]]] = {
-    "failure": ("monitor-failed", "node-lost", "ban"),
-    "fail-count": ("fail-count", "cleanup"),
+NOTABLE_KINDS: Final[Mapping[str, tuple[type, ...]]] = {
+    "failure": (MonitorFailureRecord, NodeLossRecord, BanRecord),
+    "fail-count": (FailCountRecord, CleanupRecord),
     "move": (),
-    "fencing": ("fencing", "fenced", "fence-failed", "fencing-failed", "fenced-alive", "watchdog", "panic", "fatal"),
-    "quorum": ("quorum",),
-    "data": ("split-brain", "double-mount"),
+    "fencing": (
+        FenceRequestRecord,
+        FenceSuccessRecord,
+        FenceAttemptFailureRecord,
+        FenceFailureRecord,
+        FencedAliveRecord,
+        WatchdogRecord,
+        PanicRecord,
+        FatalErrorRecord,
+    ),
+    "quorum": (QuorumRecord,),
+    "data": (SplitBrainRecord, DoubleMountRecord),
 }
 """The kinds of notable events, and the kinds of records that show them; a move is found by comparing two worlds."""
 
@@ -37,8 +64,8 @@ class NotableEventIndex:
 
     def _find(self, before: World, step: Step) -> dict[str, list[str]]:
         found = {
-            kind: [describe_record(record, self._lang) for record in step.records if record.kind in records]
-            for kind, records in NOTABLE_KINDS.items()
+            kind: [describe_record(record, self._lang) for record in step.records if isinstance(record, types)]
+            for kind, types in NOTABLE_KINDS.items()
         }
         found["move"] = list(describe_moves(before, step.world, self._lang))
         return {kind: texts for kind, texts in found.items() if texts}

@@ -11,6 +11,7 @@ from hasim.i18n import translate
 from hasim.lab.libraries import call_when_loaded, get_plot_status
 from hasim.lab.widgets.base import PANEL_STYLE, SessionProvider, create_button, create_label, set_options, update_traits
 from hasim.pacemaker import World
+from hasim.pacemaker.records import TransitionRecord
 from hasim.plotting.accessor import PLOT_KINDS
 from hasim.plotting.rendering import RenderedPlot, render_plot
 from hasim.session import Session
@@ -111,7 +112,7 @@ def list_transitions(session: Session, lang: str) -> tuple[tuple[str, int | None
     found: list[tuple[str, int | None]] = [(translate("panel.pictures.latest", lang), None)]
     numbers = set()
     for record in reversed(session.records()):
-        number = record.details.get("number") if record.kind == "transition" else None
+        number = record.number if isinstance(record, TransitionRecord) else None
         if number is not None and number not in numbers:
             numbers.add(number)
             words = translate("transition.title.past", lang, number=number, time=round(record.time / 1000))

@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from hasim.linux.events import HttpdRespawnDue, HttpdStopDue, ProcessEnded, ProcessSignalled
 from hasim.linux.fast_replace import replace
 from hasim.linux.log import append_log, syslog
 from hasim.linux.machine import Machine
@@ -173,20 +174,20 @@ def _as_unit(stage: MutableWorld, node: str, request: LaunchRequest) -> LaunchRe
 # -- signals and endings -------------------------------------------------------------------------------------------
 
 
-@on("process-signalled")
-def _signalled(stage: MutableWorld, event: ScheduledEvent) -> None:
-    if event.data["name"] != "httpd":
+@on(ProcessSignalled)
+def _signalled(stage: MutableWorld, event: ScheduledEvent[ProcessSignalled]) -> None:
+    if event.data.name != "httpd":
         return
-    node, signal = event.node, event.data["signal"]
-    process = stage.machines[node].find_process(event.data["pid"])
+    node, signal = event.node, event.data.signal
+    process = stage.machines[node].find_process(event.data.pid)
     if process is None or "server" not in process.data:
-        finish(stage, node, event.data["pid"], 0)
+        finish(stage, node, event.data.pid, 0)
     elif is_worker(stage.machines[node], process):
         _worker_signalled(stage, node, process, signal)
     elif signal in (TERM, INT):
         _stop_server(stage, node, process.pid)
     elif signal == WINCH:
-        stage.schedule(_GRACEFUL_STOP_MS, "httpd-stop", node, pid=process.pid)
+        stage.schedule(_GRACEFUL_STOP_MS, HttpdStopDue(process.pid), node)
     elif signal in (HUP, _USR1):
         _reread(stage, node, process)
 
@@ -200,12 +201,12 @@ def _worker_signalled(stage: MutableWorld, node: str, process: Process, signal: 
     if signal not in (TERM, INT, HUP, _USR1, WINCH):
         return
     slow = "mpm_prefork" not in process.data["server"].modules
-    stage.schedule(_THREADED_WORKER_STOP_MS if slow else 0, "httpd-stop", node, pid=process.pid)
+    stage.schedule(_THREADED_WORKER_STOP_MS if slow else 0, HttpdStopDue(process.pid), node)
 
 
-@on("httpd-stop")
-def _stop_now(stage: MutableWorld, event: ScheduledEvent) -> None:
-    process = stage.machines[event.node].find_process(event.data["pid"])
+@on(HttpdStopDue)
+def _stop_now(stage: MutableWorld, event: ScheduledEvent[HttpdStopDue]) -> None:
+    process = stage.machines[event.node].find_process(event.data.pid)
     if process is None or process.name != "httpd":
         return
     if is_worker(stage.machines[event.node], process):
@@ -242,15 +243,15 @@ def _reread(stage: MutableWorld, node: str, process: Process) -> None:
         finish(stage, node, worker.pid, 0)
 
 
-@on("process-ended")
-def _ended(stage: MutableWorld, event: ScheduledEvent) -> None:
+@on(ProcessEnded)
+def _ended(stage: MutableWorld, event: ScheduledEvent[ProcessEnded]) -> None:
     """Plan the replacement of a worker that ended, about a second later, if its parent still runs."""
-    process: Process = event.data["process"]
+    process: Process = event.data.process
     above = stage.machines[event.node].find_process(process.parent)
     if process.name == "httpd" and above is not None and above.name == "httpd":
-        stage.schedule(_RESPAWN_MS, "httpd-respawn", event.node, pid=above.pid)
+        stage.schedule(_RESPAWN_MS, HttpdRespawnDue(above.pid), event.node)
 
 
-@on("httpd-respawn")
-def _respawn(stage: MutableWorld, event: ScheduledEvent) -> None:
-    _add_worker(stage, event.node, event.data["pid"])
+@on(HttpdRespawnDue)
+def _respawn(stage: MutableWorld, event: ScheduledEvent[HttpdRespawnDue]) -> None:
+    _add_worker(stage, event.node, event.data.pid)

@@ -11,6 +11,7 @@ import re
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
+from hasim.linux.events import UnitChanged, UnitEvent, UnitRestartDue, UnitTimeout
 from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileSystem
 from hasim.linux.log import syslog
@@ -52,7 +53,7 @@ def _set(stage: MutableWorld, node: str, name: str, **changes: Any) -> None:
         changes.setdefault("since", stage.time)
     stage.machines[node] = replace(machine, units={**machine.units, name: replace(old, **changes)})
     if changes.get("active", old.active) != old.active:
-        stage.emit("unit-changed", node, unit=name)
+        stage.emit(UnitChanged(unit=name), node)
 
 
 def _stop_timer(stage: MutableWorld, node: str, name: str) -> None:
@@ -61,10 +62,12 @@ def _stop_timer(stage: MutableWorld, node: str, name: str) -> None:
         _set(stage, node, name, timer=0)
 
 
-def _set_timer(stage: MutableWorld, node: str, name: str, kind: str, milliseconds: int | None) -> None:
+def _set_timer(
+    stage: MutableWorld, node: str, name: str, event_type: type[UnitEvent], milliseconds: int | None
+) -> None:
     _stop_timer(stage, node, name)
     if milliseconds is not None:
-        _set(stage, node, name, timer=stage.schedule(milliseconds, kind, node, unit=name))
+        _set(stage, node, name, timer=stage.schedule(milliseconds, event_type(name), node))
 
 
 # -- starting ------------------------------------------------------------------------------------------------------
@@ -117,7 +120,7 @@ def _await_readiness(stage: MutableWorld, node: str, unit: UnitFile, launched: L
     if launched.ready or unit.type not in ("notify", "forking"):
         _started(stage, node, unit)
     else:
-        _set_timer(stage, node, unit.name, "unit-timeout", unit.get_timeout("TimeoutStartSec", _TIMEOUT))
+        _set_timer(stage, node, unit.name, UnitTimeout, unit.get_timeout("TimeoutStartSec", _TIMEOUT))
 
 
 def _oneshot(stage: MutableWorld, node: str, unit: UnitFile, environment: Mapping[str, str]) -> None:
@@ -197,7 +200,7 @@ def begin_stop(stage: MutableWorld, node: str, unit: UnitFile) -> None:
     others = [process.pid for process in _members(stage, node, name) if process.pid != main]
     log_message(stage, node, f"Stopping {unit.description}...")
     _set(stage, node, name, active="deactivating", sub="stop-sigterm")
-    _set_timer(stage, node, name, "unit-timeout", unit.get_timeout("TimeoutStopSec", _TIMEOUT))
+    _set_timer(stage, node, name, UnitTimeout, unit.get_timeout("TimeoutStopSec", _TIMEOUT))
     _run_all(stage, node, unit, "ExecStop", _environment(stage.machines[node].files, unit))
     mode = _kill_mode(unit)
     if mode == "none" and _members(stage, node, name):
@@ -288,7 +291,7 @@ def _maybe_restart(stage: MutableWorld, node: str, unit: UnitFile, result: str) 
     if result not in _RESTARTS.get(unit.get("Service", "Restart", "no"), frozenset()):
         return
     _set(stage, node, unit.name, active="activating", sub="auto-restart")
-    _set_timer(stage, node, unit.name, "unit-restart", unit.get_time_span("RestartSec", _RESTART_DELAY))
+    _set_timer(stage, node, unit.name, UnitRestartDue, unit.get_time_span("RestartSec", _RESTART_DELAY))
 
 
 def cancel_restart(stage: MutableWorld, node: str, name: str) -> None:

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, Any
 
+from hasim.linux.events import ProcessEnded, ProcessReady, UnitRestartDue, UnitTimeout
 from hasim.linux.fast_replace import replace
 from hasim.linux.machine import Machine, SystemdJob, UnitState
 from hasim.linux.mutable_world import on
@@ -344,18 +345,18 @@ def _went_on(stage: MutableWorld, node: str, name: str) -> None:
     _dispatch(stage, node)
 
 
-@on("process-ready")
-def _process_ready(stage: MutableWorld, event: ScheduledEvent) -> None:
-    process = stage.machines[event.node].find_process(event.data["pid"])
+@on(ProcessReady)
+def _process_ready(stage: MutableWorld, event: ScheduledEvent[ProcessReady]) -> None:
+    process = stage.machines[event.node].find_process(event.data.pid)
     if process is not None and process.unit:
         lifecycle.mark_ready(stage, event.node, process)
         _went_on(stage, event.node, process.unit)
 
 
-@on("process-ended")
-def _process_ended(stage: MutableWorld, event: ScheduledEvent) -> None:
-    process: Process = event.data["process"]
-    outcome: ExitStatus = event.data["outcome"]
+@on(ProcessEnded)
+def _process_ended(stage: MutableWorld, event: ScheduledEvent[ProcessEnded]) -> None:
+    process: Process = event.data.process
+    outcome: ExitStatus = event.data.outcome
     if process.unit and lifecycle.handle_process_exit(stage, event.node, process, outcome):
         _stop_bound(stage, event.node, process.unit)
         _went_on(stage, event.node, process.unit)
@@ -370,16 +371,16 @@ def _stop_bound(stage: MutableWorld, node: str, name: str) -> None:
                 _queue_stop(stage, node, unit.name, set())
 
 
-@on("unit-timeout")
-def _unit_timeout(stage: MutableWorld, event: ScheduledEvent) -> None:
-    name = event.data["unit"]
+@on(UnitTimeout)
+def _unit_timeout(stage: MutableWorld, event: ScheduledEvent[UnitTimeout]) -> None:
+    name = event.data.unit
     lifecycle.handle_timeout(stage, event.node, stage.machines[event.node].loaded[name])
     _went_on(stage, event.node, name)
 
 
-@on("unit-restart")
-def _unit_restart(stage: MutableWorld, event: ScheduledEvent) -> None:
+@on(UnitRestartDue)
+def _unit_restart(stage: MutableWorld, event: ScheduledEvent[UnitRestartDue]) -> None:
     """Restart a unit whose RestartSec is over, together with the units that require it."""
-    name = event.data["unit"]
+    name = event.data.unit
     lifecycle.cancel_restart(stage, event.node, name)
     restart(stage, event.node, name)

@@ -10,6 +10,7 @@ import hashlib
 import re
 from typing import TYPE_CHECKING
 
+from hasim.linux.events import MachineBooted, MachineOff
 from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileEntry, FileType
 from hasim.linux.mount_table import list_mounts
@@ -173,8 +174,8 @@ def remove_device(stage: MutableWorld, node: str, group: str, volume: str) -> No
     stage.machines[node] = replace(stage.machines[node], files=files)
 
 
-@on("machine-off")
-def _power_lost(stage: MutableWorld, event: ScheduledEvent) -> None:
+@on(MachineOff)
+def _power_lost(stage: MutableWorld, event: ScheduledEvent[MachineOff]) -> None:
     """Deactivate the logical volumes on a machine that is off."""
     files = stage.machines[event.node].files
     if not files.is_dir(MAPPER.rstrip("/")):
@@ -185,8 +186,8 @@ def _power_lost(stage: MutableWorld, event: ScheduledEvent) -> None:
                 remove_device(stage, event.node, group.name, volume)
 
 
-@on("machine-booted")
-def _booted(stage: MutableWorld, event: ScheduledEvent) -> None:
+@on(MachineBooted)
+def _booted(stage: MutableWorld, event: ScheduledEvent[MachineBooted]) -> None:
     """Activate all groups that may be activated at boot and belong to no other machine."""
     machine = stage.machines[event.node]
     wanted = read_setting(machine, "auto_activation_volume_list", "any")

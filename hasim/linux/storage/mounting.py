@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from hasim.linux.drbd import is_writable
+from hasim.linux.events import DrbdGenerationChanged, MachineOff
 from hasim.linux.fast_replace import replace
 from hasim.linux.filesystem import FileEntry, FileSystem, FileType
 from hasim.linux.mount_table import (
@@ -195,19 +196,17 @@ def propagate_changes(stage: MutableWorld, node: str, before: FileSystem) -> Non
                 stage.machines[other] = replace(machine, files=files)
 
 
-@on("machine-off")
-def _power_lost(stage: MutableWorld, event: ScheduledEvent) -> None:
+@on(MachineOff)
+def _power_lost(stage: MutableWorld, event: ScheduledEvent[MachineOff]) -> None:
     """Unmount everything on a machine that is off; what was written there stays on the volumes."""
     for name, directory in reversed([key for key in stage.storage.attached if key[0] == event.node]):
         _detach(stage, name, directory)
 
 
-@on("drbd-generation")
-def _new_generation(stage: MutableWorld, event: ScheduledEvent) -> None:
+@on(DrbdGenerationChanged)
+def _new_generation(stage: MutableWorld, event: ScheduledEvent[DrbdGenerationChanged]) -> None:
     """From now on a Primary writes without its peer: what was written before is on both copies."""
-    old, new = (
-        get_drbd_volume_key(event.data["resource"], number) for number in (event.data["old"], event.data["new"])
-    )
+    old, new = (get_drbd_volume_key(event.data.resource, number) for number in (event.data.old, event.data.new))
     for (name, directory), one in list(stage.storage.attached.items()):
         if name == event.node and one.place == old:
             save(stage, name, directory)

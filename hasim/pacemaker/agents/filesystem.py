@@ -25,6 +25,7 @@ from hasim.pacemaker.agents.base import (
     ResourceAgent,
     register_agent,
 )
+from hasim.pacemaker.records import DoubleMountRecord
 
 START, MONITOR, STOP = 180, 60, 120
 GIVE_UP = 6000
@@ -137,7 +138,9 @@ class Filesystem(ResourceAgent):
         for name in others:
             if any(one.device == mount.device for one in list_mounts(call.stage.machines[name])):
                 text = f"{mount.device} is mounted on {name} and {call.node} at the same time: its data is destroyed"
-                call.stage.record("double-mount", call.node, text, device=mount.device, nodes=[name, call.node])
+                call.stage.record(
+                    DoubleMountRecord(call.stage.time, call.node, text, device=mount.device, nodes=[name, call.node])
+                )
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Unmount the directory and everything below it; kills the processes in it, unless force_unmount says no.

@@ -74,7 +74,6 @@ class IPaddr2(ResourceAgent):
         if interface is None:
             return ActionResult(NOT_CONFIGURED if call.parameters.get("nic") else ERROR, "[findif] failed", START)
         call.set_machine(call.machine.with_address(interface.name, self._address(interface, call.parameters)))
-        call.stage.emit("address-announced", call.node, ip=call.parameters["ip"])
         return ActionResult(OK, after=START)
 
     def _address(self, interface: NetworkInterface, parameters: Mapping[str, str]) -> InterfaceAddress:

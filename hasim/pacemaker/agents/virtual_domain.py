@@ -21,6 +21,7 @@ from hasim.pacemaker.agents.base import (
     ResourceAgent,
     register_agent,
 )
+from hasim.pacemaker.records import DoubleMountRecord
 from hasim.pacemaker.remote.guest import INSIDE, read_guest_spec
 
 QUICK, START, MIGRATION = 150, 2500, 3500
@@ -95,7 +96,9 @@ class VirtualDomain(ResourceAgent):
         for other in others:
             disk = next(iter(parse_disks(self._xml(call.machine, call.parameters))), name)
             text = f"{disk} is mounted on {other} and {call.node} at the same time: its data is destroyed"
-            call.stage.record("double-mount", call.node, text, device=disk, nodes=[other, call.node])
+            call.stage.record(
+                DoubleMountRecord(call.stage.time, call.node, text, device=disk, nodes=[other, call.node])
+            )
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Ask the guest to shut down; switch it off if that lasts nearly as long as the timeout, or with force_stop."""

@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+from hasim.linux.events import MachineOff, NetworkChanged, ProcessEnded, ProcessReady, ProcessSignalled, ProcessStarted
 from hasim.linux.fast_replace import replace
 from hasim.linux.log import syslog
 from hasim.linux.mutable_world import on
 from hasim.linux.process import finish
 from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker import events
 from hasim.pacemaker.corosync.conf import LOOPBACK, ConfError, CorosyncConf, is_loopback
 from hasim.pacemaker.corosync.startup import StartupError, read_files
 from hasim.pacemaker.corosync.totem import count_links, form_ring, is_link_up, update_membership
 from hasim.pacemaker.corosync.votequorum import can_lower_expected_votes, lower_expected_votes
 from hasim.pacemaker.daemon_log import log_corosync
 from hasim.pacemaker.daemon_state import CorosyncState, NodeStack, update_stack
+from hasim.pacemaker.records import KillRecord
 from hasim.pacemaker.world import MutableCluster
 
 STARTUP = 400
@@ -26,12 +29,12 @@ CONFIG_ERROR, SERVICE_ERROR = 8, 20
 """Corosync's exit statuses for an invalid configuration, and for a service that fails to load."""
 
 
-@on("process-started")
-def start(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(ProcessStarted)
+def start(stage: MutableCluster, event: ScheduledEvent[ProcessStarted]) -> None:
     """Read the configuration of a new corosync process, which then exits with an error or goes on starting."""
-    if event.data["name"] != "corosync":
+    if event.data.name != "corosync":
         return
-    node, pid = event.node, event.data["pid"]
+    node, pid = event.node, event.data.pid
     try:
         corosync = read_files(stage, node, pid)
     except (ConfError, StartupError) as error:
@@ -39,7 +42,7 @@ def start(stage: MutableCluster, event: ScheduledEvent) -> None:
         return
     update_stack(stage, node, corosync=corosync)
     _log_start(stage, node)
-    stage.schedule(STARTUP, "corosync-up", node, pid=pid)
+    stage.schedule(STARTUP, events.CorosyncReady(pid), node)
 
 
 def _exit_with_error(stage: MutableCluster, node: str, pid: int, reason: str, status: int) -> None:
@@ -68,16 +71,16 @@ def _conf(stack: NodeStack) -> CorosyncConf | None:
     return stack.corosync.conf if stack.corosync else None
 
 
-@on("corosync-up")
-def on_ready(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.CorosyncReady)
+def on_ready(stage: MutableCluster, event: ScheduledEvent[events.CorosyncReady]) -> None:
     """Form a ring of this node alone when Corosync has started; from then on it hears other nodes."""
     corosync = stage.stacks[event.node].corosync
-    if corosync is None or corosync.pid != event.data["pid"]:
+    if corosync is None or corosync.pid != event.data.pid:
         return
     if _rejects_itself(stage, corosync):
         return
     form_ring(stage, (event.node,))
-    stage.emit("process-ready", event.node, pid=corosync.pid)
+    stage.emit(ProcessReady(corosync.pid), event.node)
     update_membership(stage)
 
 
@@ -91,53 +94,55 @@ def _rejects_itself(stage: MutableCluster, corosync: CorosyncState) -> bool:
     return by_socket and is_loopback(corosync.bound) and corosync.bound != LOOPBACK
 
 
-@on("process-signalled")
-def on_signal(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(ProcessSignalled)
+def on_signal(stage: MutableCluster, event: ScheduledEvent[ProcessSignalled]) -> None:
     """Begin an orderly shutdown on SIGTERM, SIGINT, SIGHUP or SIGQUIT; the other nodes are told at once."""
     corosync = stage.stacks[event.node].corosync
-    if event.data["name"] != "corosync" or event.data["signal"] not in (1, 2, 3, 15) or corosync is None:
+    if event.data.name != "corosync" or event.data.signal not in (1, 2, 3, 15) or corosync is None:
         return
     log_corosync(stage, event.node, "MAIN", "Node was shut down by a signal")
     log_corosync(stage, event.node, "SERV", "Unloading all Corosync service engines.")
-    stage.schedule(STOPPING, "corosync-exit", event.node, pid=corosync.pid)
+    stage.schedule(STOPPING, events.CorosyncExitDue(corosync.pid), event.node)
 
 
-@on("corosync-exit")
-def leave(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.CorosyncExitDue)
+def leave(stage: MutableCluster, event: ScheduledEvent[events.CorosyncExitDue]) -> None:
     """End the process after an orderly shutdown."""
     corosync = stage.stacks[event.node].corosync
-    if corosync is None or corosync.pid != event.data["pid"]:
+    if corosync is None or corosync.pid != event.data.pid:
         return
     log_corosync(stage, event.node, "MAIN", "Corosync Cluster Engine exiting normally")
     finish(stage, event.node, corosync.pid, 0)
 
 
-@on("process-ended")
-def on_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(ProcessEnded)
+def on_exit(stage: MutableCluster, event: ScheduledEvent[ProcessEnded]) -> None:
     """Drop the state of a corosync process that has ended; a watchdog that was not closed will reset the machine."""
     corosync = stage.stacks[event.node].corosync
-    if event.data["name"] != "corosync" or corosync is None or corosync.pid != event.data["pid"]:
+    if event.data.name != "corosync" or corosync is None or corosync.pid != event.data.pid:
         return
-    orderly = event.data["signal"] is None and event.data["status"] == 0
+    orderly = event.data.signal is None and event.data.status == 0
     update_stack(stage, event.node, corosync=None)
     if not orderly:
-        stage.record("killed", event.node, f"corosync on {event.node} died", process="corosync", died=True)
+        stage.record(
+            KillRecord(stage.time, event.node, f"corosync on {event.node} died", process="corosync", died=True)
+        )
     if corosync.watchdog and not orderly:
-        stage.schedule(SOFTDOG, "watchdog", event.node, booted=stage.machines[event.node].booted)
+        stage.schedule(SOFTDOG, events.WatchdogExpired(stage.machines[event.node].booted), event.node)
     update_membership(stage, orderly=event.node if orderly else "")
-    stage.emit("corosync-gone", event.node, orderly=orderly)
+    stage.emit(events.CorosyncExited(orderly), event.node)
 
 
-@on("machine-off")
-def on_power_loss(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(MachineOff)
+def on_power_loss(stage: MutableCluster, event: ScheduledEvent[MachineOff]) -> None:
     """Drop everything that a machine's daemons had in memory when it loses power; files are kept."""
     stack = stage.stacks[event.node]
     stage.stacks[event.node] = NodeStack(disk=stack.disk, inputs=stack.inputs, ring_sequence=stack.ring_sequence)
     update_membership(stage)
 
 
-@on("network-changed")
-def on_network_change(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(NetworkChanged)
+def on_network_change(stage: MutableCluster, event: ScheduledEvent[NetworkChanged]) -> None:
     """Check again which nodes hear each other after a change of a cable, network split, firewall or interface."""
     for node in stage.nodes:
         _log_link_changes(stage, node)
@@ -166,8 +171,8 @@ def _log_link_changes(stage: MutableCluster, node: str) -> None:
     update_stack(stage, node, corosync=replace(corosync, dead=dead))
 
 
-@on("shrink-expected")
-def on_last_man_standing(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.LastManStandingDue)
+def on_last_man_standing(stage: MutableCluster, event: ScheduledEvent[events.LastManStandingDue]) -> None:
     """Reduce the expected votes when the last_man_standing window has passed."""
     corosync = stage.stacks[event.node].corosync
     if corosync and can_lower_expected_votes(corosync):

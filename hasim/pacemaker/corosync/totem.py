@@ -13,11 +13,13 @@ from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.reachability import lookup_hosts_file
 from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker import events
 from hasim.pacemaker.corosync.conf import NodeEntry, is_loopback
 from hasim.pacemaker.corosync.qdevice import gives_vote
 from hasim.pacemaker.corosync.votequorum import adopt_expected_votes, can_lower_expected_votes, recalculate_quorum
 from hasim.pacemaker.daemon_log import log_corosync
 from hasim.pacemaker.daemon_state import CorosyncState, KnownPeer, update_stack
+from hasim.pacemaker.records import MembershipRecord
 from hasim.pacemaker.world import MutableCluster
 
 LEAVE = 60
@@ -130,14 +132,14 @@ def update_membership(stage: MutableCluster, orderly: str = "") -> None:
         if lost and delay > LEAVE:
             for name in group:
                 _log_token_loss(stage, name)
-        stage.schedule(delay, "ring", group[0], group=group, announced=orderly)
+        stage.schedule(delay, events.RingDue(group=group, announced=orderly), group[0])
 
 
 def get_delivery_delay(stage: MutableCluster, node: str) -> int:
     """Ms until messages from a node are delivered again: a ring that has lost its token delivers nothing."""
     members = set(_members(stage, node))
-    rings = [event for event in stage.list_pending("ring") if node in event.data["group"]]
-    ends = [event.time for event in rings if members - set(event.data["group"])]
+    rings = [event for event in stage.list_pending(events.RingDue) if node in event.data.group]
+    ends = [event.time for event in rings if members - set(event.data.group)]
     return max(ends) - stage.time + 1 if ends else 0
 
 
@@ -172,19 +174,19 @@ def _log_token_loss(stage: MutableCluster, node: str) -> None:
         return
     conf = corosync.conf
     if waited := conf.token * conf.warning // 100:
-        stage.schedule(waited, "token-warning", node, pid=corosync.pid, waited=waited)
-    stage.schedule(conf.token, "token-lost", node, pid=corosync.pid)
+        stage.schedule(waited, events.TokenWarning(pid=corosync.pid, waited=waited), node)
+    stage.schedule(conf.token, events.TokenLost(corosync.pid), node)
 
 
-@on("token-warning")
-def on_token_warning(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.TokenWarning)
+def on_token_warning(stage: MutableCluster, event: ScheduledEvent[events.TokenWarning]) -> None:
     """Log that the token is late, by default after three quarters of its timeout."""
     if _is_token_still_lost(stage, event):
-        log_corosync(stage, event.node, "TOTEM", f"Token has not been received in {event.data['waited']} ms ")
+        log_corosync(stage, event.node, "TOTEM", f"Token has not been received in {event.data.waited} ms ")
 
 
-@on("token-lost")
-def on_token_loss(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.TokenLost)
+def on_token_loss(stage: MutableCluster, event: ScheduledEvent[events.TokenLost]) -> None:
     """Log that the token has timed out; the remaining nodes then agree on the new membership."""
     corosync = stage.stacks[event.node].corosync
     if corosync is not None and _is_token_still_lost(stage, event):
@@ -193,19 +195,19 @@ def on_token_loss(stage: MutableCluster, event: ScheduledEvent) -> None:
         log_corosync(stage, event.node, "TOTEM", f"A processor failed, forming new configuration: {text}")
 
 
-def _is_token_still_lost(stage: MutableCluster, event: ScheduledEvent) -> bool:
+def _is_token_still_lost(stage: MutableCluster, event: ScheduledEvent[events.TokenWarning | events.TokenLost]) -> bool:
     corosync = stage.stacks[event.node].corosync
-    if corosync is None or corosync.pid != event.data["pid"]:
+    if corosync is None or corosync.pid != event.data.pid:
         return False
     return not all(can_communicate(stage, event.node, member) for member in corosync.members)
 
 
-@on("ring")
-def on_ring_due(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.RingDue)
+def on_ring_due(stage: MutableCluster, event: ScheduledEvent[events.RingDue]) -> None:
     """Form the new ring that was scheduled, unless the partition has changed again."""
-    group = event.data["group"]
+    group = event.data.group
     if group in find_partitions(stage) and any(set(_members(stage, name)) != set(group) for name in group):
-        form_ring(stage, group, event.data["announced"])
+        form_ring(stage, group, event.data.announced)
 
 
 def form_ring(stage: MutableCluster, group: tuple[str, ...], announced: str = "") -> None:
@@ -234,7 +236,7 @@ def form_ring(stage: MutableCluster, group: tuple[str, ...], announced: str = ""
         changes.append((name, tuple(joined), tuple(left), old.quorate != new.quorate))
     for name, joined_now, left_now, turned in changes:
         _record_membership(stage, name, group, joined_now, left_now)
-        stage.emit("membership", name, joined=joined_now, left=left_now, quorum_changed=turned)
+        stage.emit(events.MembershipChanged(joined=joined_now, left=left_now, quorum_changed=turned), name)
 
 
 def _update_known_peers(old: CorosyncState, group: tuple[str, ...], ids: list[int]) -> dict[str, KnownPeer]:
@@ -251,7 +253,7 @@ def _update_known_peers(old: CorosyncState, group: tuple[str, ...], ids: list[in
 def _schedule_last_man_standing(stage: MutableCluster, node: str, corosync: CorosyncState) -> None:
     stage.cancel(corosync.shrink)
     if can_lower_expected_votes(corosync):
-        number = stage.schedule(corosync.conf.last_man_standing_window, "shrink-expected", node)
+        number = stage.schedule(corosync.conf.last_man_standing_window, events.LastManStandingDue(), node)
         update_stack(stage, node, corosync=replace(corosync, shrink=number))
 
 
@@ -262,7 +264,7 @@ def _record_membership(
         return
     verb = f"{', '.join(left)} left" if left else f"{', '.join(joined)} joined"
     text = f"{node} sees a new membership: {', '.join(group)} ({verb})"
-    stage.record("membership", node, text, members=list(group), joined=list(joined), left=list(left))
+    stage.record(MembershipRecord(stage.time, node, text, members=list(group), joined=list(joined), left=list(left)))
 
 
 def _log_ring(
@@ -302,4 +304,4 @@ def set_expected_votes(stage: MutableCluster, members: Sequence[str], votes: int
             ids = [old.seen[one].node_id for one in old.members]
             new = recalculate_quorum(replace(old, expected=votes), old.members, ids)
             update_stack(stage, name, corosync=new)
-            stage.emit("membership", name, joined=(), left=(), quorum_changed=new.quorate != old.quorate)
+            stage.emit(events.MembershipChanged(joined=(), left=(), quorum_changed=new.quorate != old.quorate), name)

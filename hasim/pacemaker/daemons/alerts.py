@@ -17,6 +17,7 @@ from hasim.linux.mutable_world import on
 from hasim.linux.services.launch import EXEC_FAILED, run_command
 from hasim.linux.time_formats import to_local_time
 from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker import events
 from hasim.pacemaker.daemon_log import log_pacemaker
 from hasim.pacemaker.daemon_state import update_stack
 from hasim.pacemaker.daemons.executor import CANCELLED, COMPLETE, MISSING, TIMED_OUT, OperationResult
@@ -102,7 +103,7 @@ def send(stage: MutableCluster, node: str, kind: str, values: Mapping[str, objec
         }
         variables = {f"CRM_alert_{name}": str(value) for name, value in told.items()}
         stage.schedule(
-            SENT, "alert", node, alert=alert.id, path=alert.path, variables={**alert.environment, **variables}
+            SENT, events.AlertDue(alert=alert.id, path=alert.path, variables={**alert.environment, **variables}), node
         )
 
 
@@ -113,15 +114,15 @@ def _format_time(stage: MutableCluster, form: str) -> str:
     return moment.strftime(form.replace("%06N", micro).replace("%03N", micro[:3]).replace("%N", f"{micro}000"))
 
 
-@on("alert")
-def run(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.AlertDue)
+def run(stage: MutableCluster, event: ScheduledEvent[events.AlertDue]) -> None:
     """Run an alert's program; a program that is missing or fails changes nothing but the log."""
     if not stage.machines[event.node].on or stage.stacks[event.node].executor is None:
         return
-    status = run_command(stage, event.node, (event.data["path"],), event.data["variables"])
+    status = run_command(stage, event.node, (event.data.path,), event.data.variables)
     executor = stage.stacks[event.node].executor
     if status == EXEC_FAILED and executor is not None:
-        text = f"Alert {event.data['alert']} could not run {event.data['path']}: No such file or directory"
+        text = f"Alert {event.data.alert} could not run {event.data.path}: No such file or directory"
         name = daemon_name(stage.dialect, "execd")
         log_pacemaker(stage, event.node, name, executor.pid, "alert_complete", text, "warning")
 
@@ -129,22 +130,22 @@ def run(stage: MutableCluster, event: ScheduledEvent) -> None:
 # -- events ------------------------------------------------------------------------------------------------------------
 
 
-@on("membership")
-def _alert_membership(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.MembershipChanged)
+def _alert_membership(stage: MutableCluster, event: ScheduledEvent[events.MembershipChanged]) -> None:
     """Tell of nodes that have joined or are lost, on each node that sees it."""
     corosync = stage.stacks[event.node].corosync
     if stage.stacks[event.node].controller is None or corosync is None:
         return
-    for names, state in ((event.data["left"], "lost"), (event.data["joined"], "member")):
+    for names, state in ((event.data.left, "lost"), (event.data.joined, "member")):
         for name in names:
             number = corosync.seen[name].node_id if name in corosync.seen else 0
             send(stage, event.node, "nodes", {"node": name, "nodeid": number, "desc": state})
 
 
-@on("operation-result")
-def _alert_operation(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.OperationCompleted)
+def _alert_operation(stage: MutableCluster, event: ScheduledEvent[events.OperationCompleted]) -> None:
     """Tell of the result of an operation, unless it is a probe with the result that was expected."""
-    result: OperationResult = event.data["result"]
+    result: OperationResult = event.data.result
     request = result.request
     if request.operation == "monitor" and not request.interval and result.rc == request.target:
         return
@@ -163,10 +164,10 @@ def _alert_operation(stage: MutableCluster, event: ScheduledEvent) -> None:
     send(stage, event.node, "resources", values)
 
 
-@on("fencing-ended")
-def _alert_fencing(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.FencingEnded)
+def _alert_fencing(stage: MutableCluster, event: ScheduledEvent[events.FencingEnded]) -> None:
     """Tell of the end of a fencing operation, on every node that hears of it."""
-    done: FenceOperation = event.data["operation"]
+    done: FenceOperation = event.data.operation
     corosync = stage.stacks[event.node].corosync
     said = "OK" if done.phase is FencePhase.DONE else done.reason
     by = f"{done.delegate or '<no-one>'} for {done.client}@{done.origin}"
@@ -177,12 +178,12 @@ def _alert_fencing(stage: MutableCluster, event: ScheduledEvent) -> None:
             send(stage, name, "fencing", values)
 
 
-@on("attribute-written")
-def _alert_attribute(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.AttributeWritten)
+def _alert_attribute(stage: MutableCluster, event: ScheduledEvent[events.AttributeWritten]) -> None:
     """Tell of attributes whose values were written to the CIB."""
     corosync = stage.stacks[event.node].corosync
-    name = event.data["name"]
-    for node, text in event.data["changes"].items():
+    name = event.data.name
+    for node, text in event.data.changes.items():
         number = corosync.seen[node].node_id if corosync and node in corosync.seen else 0
         values = {"node": node, "nodeid": number, "attribute_name": name, "attribute_value": text or ""}
         send(stage, event.node, "attributes", values, name)

@@ -15,12 +15,14 @@ from hasim.cib import INFINITY, Cib, Element
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker import events
 from hasim.pacemaker.corosync.totem import get_delivery_delay
 from hasim.pacemaker.daemon_log import log_pacemaker
 from hasim.pacemaker.daemon_state import AttrdState, TransientAttribute, list_peers, update_stack
 from hasim.pacemaker.daemons import status_edits
 from hasim.pacemaker.daemons.cibstore import update_status
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
+from hasim.pacemaker.records import AttributeRecord, FailCountRecord
 from hasim.pacemaker.remote.router_node import find_router_node, is_remote
 from hasim.pacemaker.world import MutableCluster
 
@@ -83,9 +85,8 @@ def update(
     if daemon is None:
         return
     if wait := get_delivery_delay(stage, node):
-        change_sent = {"delay": delay, "set_delay": set_delay, "cause": cause}
         stage.schedule(
-            wait, "attribute-sent", node, pid=daemon.pid, host=host, name=name, text=text, options=change_sent
+            wait, events.AttributeUpdateDelivered(daemon.pid, host, name, text, delay, set_delay, cause), node
         )
         return
     old = daemon.attributes.get(name)
@@ -105,12 +106,21 @@ def update(
     _set(stage, node, host, name, new_text, current, cause)
 
 
-@on("attribute-sent")
-def on_update_delivered(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.AttributeUpdateDelivered)
+def on_update_delivered(stage: MutableCluster, event: ScheduledEvent[events.AttributeUpdateDelivered]) -> None:
     """Deliver a change that waited for the ring, if the daemon that sent it is still running."""
     daemon, data = stage.stacks[event.node].attributes, event.data
-    if daemon is not None and daemon.pid == data["pid"]:
-        update(stage, event.node, data["host"], data["name"], data["text"], **data["options"])
+    if daemon is not None and daemon.pid == data.pid:
+        update(
+            stage,
+            event.node,
+            data.host,
+            data.name,
+            data.text,
+            delay=data.delay,
+            set_delay=data.set_delay,
+            cause=data.cause,
+        )
 
 
 def _set(
@@ -124,7 +134,7 @@ def _set(
         write(stage, node, name, cause)
         return
     stage.cancel(current.timer)
-    timer = stage.schedule(current.delay, "attribute-write", node, name=name)
+    timer = stage.schedule(current.delay, events.DampeningExpired(name), node)
     _store(stage, node, name, replace(current, values=values, timer=timer))
 
 
@@ -145,15 +155,15 @@ def _log(stage: MutableCluster, node: str, host: str, name: str, old: str | None
         log_pacemaker(stage, one, daemon_name(stage.dialect, "attrd"), pid, "update_attr_on_host", text)
 
 
-@on("attribute-write")
-def on_dampening_expired(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.DampeningExpired)
+def on_dampening_expired(stage: MutableCluster, event: ScheduledEvent[events.DampeningExpired]) -> None:
     """Write an attribute when its delay is over, through another node if the daemon that started the timer is gone."""
     if stage.stacks[event.node].attributes is not None:
-        write(stage, event.node, event.data["name"])
+        write(stage, event.node, event.data.name)
 
 
 def write(stage: MutableCluster, node: str, name: str, cause: str = "lost") -> None:
-    """Write all values of an attribute to the CIB; tells "attribute-written" if that changed anything.
+    """Write all values of an attribute to the CIB; emits `AttributeWritten` if that changed anything.
 
     The CIB's value for a node without a daemon is left as it is, unless the daemons hold a value for that node.
     """
@@ -178,7 +188,7 @@ def write(stage: MutableCluster, node: str, name: str, cause: str = "lost") -> N
     update_status(stage, node, edit)
     changes = {host: text for host, text in wanted.items() if before[host] != text}
     _record(stage, node, name, changes, cause)
-    stage.emit("attribute-written", node, name=name, changes=changes)
+    stage.emit(events.AttributeWritten(name=name, changes=changes), node)
 
 
 def _read_from_cib(states: list[Element], name: str) -> dict[str, str | None]:
@@ -198,7 +208,7 @@ def _record(stage: MutableCluster, node: str, name: str, changes: Mapping[str, s
     elif not name.startswith(LAST_FAILURE):
         for host, text in changes.items():
             said = f"{name} of {host} is now {text}" if text is not None else f"{name} of {host} is deleted"
-            stage.record("attribute", host, said, name=name, value=text)
+            stage.record(AttributeRecord(stage.time, host, said, name=name, value=text))
 
 
 def record_fail_count(stage: MutableCluster, node: str, host: str, name: str, cause: str) -> None:
@@ -207,7 +217,7 @@ def record_fail_count(stage: MutableCluster, node: str, host: str, name: str, ca
     cib = stage.stacks[node].cib
     total = sum_fail_counts(cib, host, resource) if cib else 0
     text = f"fail count of {resource} on {host} is now {'INFINITY' if total >= INFINITY else total}"
-    stage.record("fail-count", host, text, resource=resource, value=total, cause=cause)
+    stage.record(FailCountRecord(stage.time, host, text, resource=resource, value=total, cause=cause))
 
 
 def sum_fail_counts(cib: Cib, host: str, resource: str) -> int:
@@ -268,8 +278,8 @@ def _elect_writer(stage: MutableCluster, node: str) -> None:
     write_all(stage, winner)
 
 
-@on("attrd-started")
-def on_start(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.AttrdStarted)
+def on_start(stage: MutableCluster, event: ScheduledEvent[events.AttrdStarted]) -> None:
     """Initialise a new attribute daemon.
 
     It takes over the values that the other daemons hold, and removes all other attributes of its node from the CIB, as
@@ -306,8 +316,8 @@ def merge(stage: MutableCluster, node: str) -> None:
             update_stack(stage, one, attributes=replace(daemon, attributes=merged))
 
 
-@on("attrd-gone")
-def on_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.AttrdExited)
+def on_exit(stage: MutableCluster, event: ScheduledEvent[events.AttrdExited]) -> None:
     """Remove a dead daemon's node from the memory of the other daemons.
 
     In the CIB its attributes stay until a new daemon clears them, so a node that is shutting down is not asked to do so
@@ -319,14 +329,14 @@ def on_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
         break
 
 
-@on("membership")
-def on_membership_change(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.MembershipChanged)
+def on_membership_change(stage: MutableCluster, event: ScheduledEvent[events.MembershipChanged]) -> None:
     """Remove the attributes of nodes that have left from memory, and add those of nodes that have joined."""
     daemon: AttrdState | None = stage.stacks[event.node].attributes
     if daemon is None:
         return
-    for host in event.data["left"]:
+    for host in event.data.left:
         forget_host(stage, event.node, host)
-    if event.data["joined"]:
+    if event.data.joined:
         merge(stage, event.node)
     _elect_writer(stage, event.node)

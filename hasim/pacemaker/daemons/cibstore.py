@@ -10,6 +10,7 @@ from collections.abc import Callable
 
 from hasim.cib import Cib, Dialect, Element
 from hasim.linux.time_formats import to_local_time
+from hasim.pacemaker import events
 from hasim.pacemaker.daemon_state import list_peers, update_stack
 from hasim.pacemaker.world import MutableCluster
 
@@ -100,7 +101,7 @@ def update_configuration(stage: MutableCluster, node: str, cib: Cib, client: str
         if cib.status == old.status and _plain(cib) == _plain(old):
             return False
         update_status(stage, node, lambda _: cib.status)
-        stage.emit("status-written", node)
+        stage.emit(events.StatusChanged(), node)
         return True
     admin, epoch, _ = old.version
     wanted = cib.version
@@ -110,8 +111,8 @@ def update_configuration(stage: MutableCluster, node: str, cib: Cib, client: str
     properties = cib.crm_config != old.crm_config
     store(stage, node, cib.with_root_attributes({**versions, **noted}))
     if old.status.children and not cib.status.children:
-        stage.emit("status-erased", node)
-    stage.emit("configuration", node, properties=properties)
+        stage.emit(events.StatusErased(), node)
+    stage.emit(events.ConfigurationChanged(properties), node)
     return True
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from hasim.linux.mutable_world import on
 from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker import events
 from hasim.pacemaker.daemon_state import OperationRequest, get_controller, update_stack
 from hasim.pacemaker.daemons import executor
 from hasim.pacemaker.daemons.cibstore import get_cib, update_configuration
@@ -11,6 +12,7 @@ from hasim.pacemaker.daemons.controller import list_controllers
 from hasim.pacemaker.daemons.election import put_property
 from hasim.pacemaker.daemons.executor import COMPLETE, OperationResult
 from hasim.pacemaker.daemons.operation_history import drop_history, get_history
+from hasim.pacemaker.records import CleanupRecord
 from hasim.pacemaker.remote.router_node import find_router_node
 from hasim.pacemaker.scheduler.transition import PrimitiveReference
 from hasim.pacemaker.world import MutableCluster
@@ -21,43 +23,45 @@ REPLY = 40
 
 def request_delete(stage: MutableCluster, asker: str, resource: str, node: str) -> None:
     """Ask a node's controller to delete a resource's history; the asker gets one reply."""
-    stage.schedule(REPLY // 2, "forget-history", node, resource=resource, asker=asker)
+    stage.schedule(REPLY // 2, events.HistoryDeletionRequested(resource=resource, asker=asker), node)
 
 
-@on("forget-history")
-def delete_history(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.HistoryDeletionRequested)
+def delete_history(stage: MutableCluster, event: ScheduledEvent[events.HistoryDeletionRequested]) -> None:
     """Delete a resource's history, and set `last-lrm-refresh` to the time, which makes the DC schedule again."""
-    node, resource = event.node, event.data["resource"]
+    node, resource = event.node, event.data.resource
     host = find_router_node(stage, node)
     if host and stage.stacks[host].controller is not None and stage.stacks[host].cib is not None:
         executor.unregister(stage, node, resource)
         drop_history(stage, node, resource)
         stage.brought = stage.brought.without(node, resource)
-        stage.record("cleanup", node, f"the history of {resource} on {node} is cleaned up", resource=resource)
+        stage.record(
+            CleanupRecord(stage.time, node, f"the history of {resource} on {node} is cleaned up", resource=resource)
+        )
         cib = get_cib(stage, host)
         section = put_property(cib.crm_config, "last-lrm-refresh", str(int(stage.now)))
         if section is not cib.crm_config:
             update_configuration(stage, host, cib.with_section(section), "crmd", "hacluster")
         else:
-            stage.emit("status-written", host)
-    stage.schedule(REPLY // 2, "controller-reply", event.data["asker"])
+            stage.emit(events.StatusChanged(), host)
+    stage.schedule(REPLY // 2, events.ControllerReplied(), event.data.asker)
 
 
-@on("controller-reply")
-def on_reply(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.ControllerReplied)
+def on_reply(stage: MutableCluster, event: ScheduledEvent[events.ControllerReplied]) -> None:
     """Count a reply that has arrived at the node of the tool."""
     update_stack(stage, event.node, replies=stage.stacks[event.node].replies + 1)
 
 
 def request_failure(stage: MutableCluster, asker: str, reference: PrimitiveReference, node: str) -> None:
     """Ask a node's controller to record a failed ``asyncmon`` operation of a resource."""
-    stage.schedule(REPLY // 2, "record-failure", node, reference=reference, asker=asker)
+    stage.schedule(REPLY // 2, events.ResourceFailureRequested(reference=reference, asker=asker), node)
 
 
-@on("record-failure")
-def record_failure(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.ResourceFailureRequested)
+def record_failure(stage: MutableCluster, event: ScheduledEvent[events.ResourceFailureRequested]) -> None:
     """Make the controller handle a failed operation that never ran."""
-    node, reference = event.node, event.data["reference"]
+    node, reference = event.node, event.data.reference
     host = find_router_node(stage, node)
     controller = stage.stacks[host].controller if host else None
     if controller is not None:
@@ -66,8 +70,8 @@ def record_failure(stage: MutableCluster, event: ScheduledEvent) -> None:
             reference.id, reference.agent_class, reference.provider, reference.type, "asyncmon", 0, 0, key, 0
         )
         outcome = OperationResult(asked, 1, COMPLETE, "Simulated failure", stage.time, 0)
-        stage.emit("operation-result", node, result=outcome)
-    stage.schedule(REPLY // 2, "controller-reply", event.data["asker"])
+        stage.emit(events.OperationCompleted(result=outcome), node)
+    stage.schedule(REPLY // 2, events.ControllerReplied(), event.data.asker)
 
 
 def request_reprobe(stage: MutableCluster, asker: str, node: str | None) -> None:
@@ -81,11 +85,11 @@ def request_reprobe(stage: MutableCluster, asker: str, node: str | None) -> None
     chosen = [name for name in served if node in (None, name)]
     first = asker if asker in chosen else next(iter(chosen), "")
     for name in chosen:
-        stage.schedule(REPLY // 2, "forget-all", name, asker=asker if name == first else "")
+        stage.schedule(REPLY // 2, events.ReprobeRequested(asker=asker if name == first else ""), name)
 
 
-@on("forget-all")
-def delete_all_histories(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.ReprobeRequested)
+def delete_all_histories(stage: MutableCluster, event: ScheduledEvent[events.ReprobeRequested]) -> None:
     """Delete the histories of all resources on a node."""
     node, host = event.node, find_router_node(stage, event.node)
     if host and stage.stacks[host].controller is not None:
@@ -93,6 +97,6 @@ def delete_all_histories(stage: MutableCluster, event: ScheduledEvent) -> None:
             executor.unregister(stage, node, resource)
             drop_history(stage, node, resource)
             stage.brought = stage.brought.without(node, resource)
-        stage.emit("status-written", host)
-    if event.data["asker"]:
-        stage.schedule(REPLY // 2, "controller-reply", event.data["asker"])
+        stage.emit(events.StatusChanged(), host)
+    if event.data.asker:
+        stage.schedule(REPLY // 2, events.ControllerReplied(), event.data.asker)

@@ -10,6 +10,7 @@ from hasim.cib.duration import parse_duration
 from hasim.linux.mutable_world import on
 from hasim.linux.process import finish
 from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker import events
 from hasim.pacemaker.daemon_log import log_pacemaker
 from hasim.pacemaker.daemon_state import ControllerState, get_controller, list_peers, set_controller, update_stack
 from hasim.pacemaker.daemons import attributes
@@ -95,16 +96,18 @@ def get_cluster_option(stage: MutableCluster, node: str, name: str, default: str
     return default
 
 
-@on("controld-started")
-def on_start(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.ControllerStarted)
+def on_start(stage: MutableCluster, event: ScheduledEvent[events.ControllerStarted]) -> None:
     """Initialise a new controller process, which then needs a moment to connect to the other daemons."""
     node = event.node
-    seed = md5(f"{node} {stage.time} {event.data['pid']}".encode(), usedforsecurity=False).hexdigest()
+    seed = md5(f"{node} {stage.time} {event.data.pid}".encode(), usedforsecurity=False).hexdigest()
     uuid = f"{seed[:8]}-{seed[8:12]}-4{seed[13:16]}-a{seed[17:20]}-{seed[20:]}"
-    update_stack(stage, node, controller=ControllerState(event.data["pid"], stage.time, uuid))
+    update_stack(stage, node, controller=ControllerState(event.data.pid, stage.time, uuid))
     log(stage, node, "main", "Starting Pacemaker controller")
     log(stage, node, "crm_cluster_connect", "Connecting to corosync cluster infrastructure")
-    stage.schedule(STARTUP + (RETRY if _is_too_early(stage, node) else 0), "controller-up", node, pid=event.data["pid"])
+    stage.schedule(
+        STARTUP + (RETRY if _is_too_early(stage, node) else 0), events.ControllerReady(pid=event.data.pid), node
+    )
 
 
 def _is_too_early(stage: MutableCluster, node: str) -> bool:
@@ -117,15 +120,15 @@ def _is_too_early(stage: MutableCluster, node: str) -> bool:
     return again and (based is None or stage.time - based.started < STARTUP)
 
 
-@on("controller-up")
-def on_ready(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.ControllerReady)
+def on_ready(stage: MutableCluster, event: ScheduledEvent[events.ControllerReady]) -> None:
     """Finish the controller's start: it appears to the others and waits for a DC.
 
     Without membership data from Corosync it waits forever.
     """
     node = event.node
     controller, corosync = stage.stacks[node].controller, stage.stacks[node].corosync
-    if controller is None or controller.pid != event.data["pid"] or corosync is None or stage.stacks[node].cib is None:
+    if controller is None or controller.pid != event.data.pid or corosync is None or stage.stacks[node].cib is None:
         return
     add_nodes(stage, node)
     if not corosync.conf.provider or not corosync.conf.votes:
@@ -134,7 +137,7 @@ def on_ready(stage: MutableCluster, event: ScheduledEvent) -> None:
     log_initial_membership(stage, node)
     log(stage, node, "do_started", "Pacemaker controller successfully started and accepting connections")
     set_state(stage, node, "S_PENDING")
-    stage.emit("controller-appeared", node)
+    stage.emit(events.ControllerAppeared(), node)
 
 
 def add_nodes(stage: MutableCluster, node: str) -> None:
@@ -167,8 +170,8 @@ def announce_features(stage: MutableCluster, node: str) -> None:
         attributes.update(stage, node, node, "#feature-set", FEATURE_SETS[stage.dialect])
 
 
-@on("schedulerd-gone")
-def on_scheduler_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.SchedulerdExited)
+def on_scheduler_exit(stage: MutableCluster, event: ScheduledEvent[events.SchedulerdExited]) -> None:
     """End the controller if it is the DC and the scheduler on its node is gone.
 
     Only the DC is connected to its scheduler (`handle_disconnect` in daemons/controld/controld_schedulerd.c).
@@ -178,8 +181,8 @@ def on_scheduler_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
         finish(stage, event.node, get_controller(stage, event.node).pid, 1)
 
 
-@on("controld-shutdown")
-def shutdown(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.ControllerShutdownRequested)
+def shutdown(stage: MutableCluster, event: ScheduledEvent[events.ControllerShutdownRequested]) -> None:
     """Shut the controller down, as pacemakerd requests; the DC must first stop all resources on the node.
 
     While a DC is being elected, or has not gathered the nodes yet, the request waits for it. If there is neither a DC
@@ -191,7 +194,7 @@ def shutdown(stage: MutableCluster, event: ScheduledEvent) -> None:
         return
     limit = parse_duration(get_cluster_option(stage, node, "shutdown-escalation", "20min")) or ESCALATION
     log(stage, node, "crm_shutdown", f"Initiating controller shutdown sequence | limit={limit}ms")
-    stage.schedule(limit, "shutdown-escalation", node, pid=controller.pid)
+    stage.schedule(limit, events.ShutdownEscalationDue(controller.pid), node)
     set_controller(stage, node, stopping=True)
     if stage.stacks[node].attributes is not None:
         if controller.joined and find_dc(stage, node):
@@ -199,18 +202,18 @@ def shutdown(stage: MutableCluster, event: ScheduledEvent) -> None:
             return
         if controller.state == "S_ELECTION" or is_dc(stage, node):
             return
-    stage.schedule(EXIT, "controller-exit", node, pid=controller.pid)
+    stage.schedule(EXIT, events.ControllerExitDue(controller.pid), node)
 
 
-@on("shutdown-escalation")
-def escalate(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.ShutdownEscalationDue)
+def escalate(stage: MutableCluster, event: ScheduledEvent[events.ShutdownEscalationDue]) -> None:
     """End the controller without permission of the DC, because the shutdown has taken too long.
 
     This happens, for example, if a resource cannot be stopped.
     """
     controller = stage.stacks[event.node].controller
-    if controller is not None and controller.pid == event.data["pid"]:
-        stage.schedule(EXIT, "controller-exit", event.node, pid=controller.pid)
+    if controller is not None and controller.pid == event.data.pid:
+        stage.schedule(EXIT, events.ControllerExitDue(controller.pid), event.node)
 
 
 def request_shutdown(stage: MutableCluster, node: str) -> None:
@@ -218,11 +221,11 @@ def request_shutdown(stage: MutableCluster, node: str) -> None:
     attributes.update(stage, node, node, "shutdown", str(int(stage.now)))
 
 
-@on("controller-exit")
-def leave(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.ControllerExitDue)
+def leave(stage: MutableCluster, event: ScheduledEvent[events.ControllerExitDue]) -> None:
     """End the controller's process in an orderly way."""
     controller = stage.stacks[event.node].controller
-    if controller is None or controller.pid != event.data["pid"]:
+    if controller is None or controller.pid != event.data.pid:
         return
     log(stage, event.node, "do_exit", "Disconnected from the executor")
     set_controller(stage, event.node, stopping=True)
@@ -231,4 +234,4 @@ def leave(stage: MutableCluster, event: ScheduledEvent) -> None:
 
 def schedule_exit(stage: MutableCluster, node: str) -> None:
     """End a node's controller, because the DC permits it."""
-    stage.schedule(EXIT, "controller-exit", node, pid=get_controller(stage, node).pid)
+    stage.schedule(EXIT, events.ControllerExitDue(get_controller(stage, node).pid), node)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker import events
 from hasim.pacemaker.corosync.totem import get_delivery_delay
 from hasim.pacemaker.daemon_state import ActiveTransition, OperationRequest, get_controller, set_controller
 from hasim.pacemaker.daemons import attributes, executor
@@ -27,6 +28,7 @@ from hasim.pacemaker.daemons.operation_history import (
 )
 from hasim.pacemaker.daemons.status_edits import put_operation, put_resource, put_state
 from hasim.pacemaker.daemons.transition_engine import confirm
+from hasim.pacemaker.records import MonitorFailureRecord, OperationRecord, OperationStartRecord
 from hasim.pacemaker.remote.router_node import find_router_node, is_linked
 from hasim.pacemaker.scheduler.transition import GraphAction
 from hasim.pacemaker.world import MutableCluster
@@ -43,16 +45,16 @@ RESEND = 500
 """Ms after which a result that could not be delivered from a Pacemaker Remote node is sent again."""
 
 
-@on("dispatch")
-def dispatch(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.ActionDispatched)
+def dispatch(stage: MutableCluster, event: ScheduledEvent[events.ActionDispatched]) -> None:
     """Execute an action of the transition graph that the DC has started."""
-    dc, action = event.node, event.data["action"]
+    dc, action = event.node, event.data.action
     controller = stage.stacks[dc].controller
     run = controller.run if controller else None
-    if run is None or run.number != event.data["transition"] or action.id in run.confirmed:
+    if run is None or run.number != event.data.transition or action.id in run.confirmed:
         return
     if action.operation == "stonith":
-        stage.emit("fence-action", dc, transition=run.number, action=action)
+        stage.emit(events.FenceActionDispatched(transition=run.number, action=action), dc)
     elif (action.router_node or action.node) not in list_controllers(stage, dc):
         if action.operation != "do_shutdown":
             confirm(stage, dc, run.number, action.id, failed=True)
@@ -74,7 +76,7 @@ def _submit_operation(stage: MutableCluster, dc: str, run: ActiveTransition, act
         log(stage, host, "do_lrm_invoke", text, "error")
         outcome = OperationResult(request, 1, NOT_CONNECTED, "Local node has no connection to remote", stage.time, 0)
         store_result(stage, node, outcome, host)
-        stage.emit("history-written", node, result=outcome, host=host)
+        stage.emit(events.OperationResultRecorded(result=outcome, host=host), node)
         return
     if request.operation in MOVING:
         executor.cancel(stage, node, request.resource)
@@ -85,7 +87,9 @@ def _submit_operation(stage: MutableCluster, dc: str, run: ActiveTransition, act
         _record_pending(stage, node, request)
     if request.operation in TOLD:
         said = f"{request.operation} of {request.resource} on {node} begins"
-        stage.record("operation-begin", node, said, resource=request.resource, operation=request.operation)
+        stage.record(
+            OperationStartRecord(stage.time, node, said, resource=request.resource, operation=request.operation)
+        )
     if executor.submit(stage, node, request, known=known) < 0:
         confirm(stage, dc, run.number, action.id, failed=True)
 
@@ -209,38 +213,38 @@ _BY_CONTROLLER = {
 }
 
 
-@on("operation-result")
-def on_result(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.OperationCompleted)
+def on_result(stage: MutableCluster, event: ScheduledEvent[events.OperationCompleted]) -> None:
     """Log the result of an operation and send it to the CIB; it waits while the ring has lost its token."""
-    node, outcome = event.node, event.data["result"]
+    node, outcome = event.node, event.data.result
     host = find_router_node(stage, node)
     controller = stage.stacks[host].controller if host else None
     if controller is None:
         return
     if not is_linked(stage, host, node):
-        stage.schedule(RESEND, "operation-result", node, result=outcome)
+        stage.schedule(RESEND, events.OperationCompleted(result=outcome), node)
         return
     updates = controller.updates + 2
     set_controller(stage, host, updates=updates)
     _log_result(stage, host, node, outcome, updates)
     if wait := get_delivery_delay(stage, host):
-        stage.schedule(wait, "result-sent", node, result=outcome, host=host, controller=controller.pid)
+        stage.schedule(wait, events.ResultDelivered(result=outcome, host=host, controller=controller.pid), node)
     else:
         _store(stage, node, outcome)
 
 
-@on("result-sent")
-def on_result_delivered(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.ResultDelivered)
+def on_result_delivered(stage: MutableCluster, event: ScheduledEvent[events.ResultDelivered]) -> None:
     """Deliver a result that waited for the ring, if the controller that sent it is still running."""
-    controller = stage.stacks[event.data["host"]].controller
-    if controller is not None and controller.pid == event.data["controller"]:
-        _store(stage, event.node, event.data["result"])
+    controller = stage.stacks[event.data.host].controller
+    if controller is not None and controller.pid == event.data.controller:
+        _store(stage, event.node, event.data.result)
 
 
 def _store(stage: MutableCluster, node: str, outcome: OperationResult) -> None:
     """Add a result to the history and let the DC evaluate it."""
     store_result(stage, node, outcome)
-    stage.emit("history-written", node, result=outcome)
+    stage.emit(events.OperationResultRecorded(result=outcome), node)
 
 
 def _log_result(stage: MutableCluster, host: str, node: str, outcome: OperationResult, updates: int) -> None:
@@ -257,8 +261,10 @@ def _log_result(stage: MutableCluster, host: str, node: str, outcome: OperationR
     end += "" if timed_out else f" rc={outcome.rc}"
     log(stage, host, "log_executor_event", f"{text} | {end}", "error" if timed_out else "notice")
     bad = is_failure(outcome)
-    kind = "monitor-failed" if bad and request.interval else "operation"
-    details = {"resource": request.resource, "operation": request.operation, "interval": request.interval}
-    details |= {"rc": outcome.rc, "status": outcome.status, "reason": outcome.reason, "failed": bad, "result": said}
+    record_type = MonitorFailureRecord if bad and request.interval else OperationRecord
     if outcome.status == COMPLETE or bad:
-        stage.record(kind, node, f"{_word(request)} of {request.resource} on {node}: {said}", **details)
+        text = f"{_word(request)} of {request.resource} on {node}: {said}"
+        operation = request.resource, request.operation, request.interval
+        stage.record(
+            record_type(stage.time, node, text, *operation, outcome.rc, outcome.status, outcome.reason, bad, said)
+        )

@@ -5,6 +5,7 @@ from __future__ import annotations
 from hasim.cib import Cib, Dialect, Element
 from hasim.linux.mutable_world import on
 from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker import events
 from hasim.pacemaker.daemon_state import get_controller, get_corosync, set_controller
 from hasim.pacemaker.daemons import status_edits
 from hasim.pacemaker.daemons.attributes import FAIL_COUNT, merge, write_all
@@ -30,6 +31,7 @@ from hasim.pacemaker.daemons.controller import (
 from hasim.pacemaker.daemons.membership_log import log_peers
 from hasim.pacemaker.daemons.operation_history import get_node_id
 from hasim.pacemaker.daemons.transition_engine import abort, fail_actions_on
+from hasim.pacemaker.records import DcElectionRecord, FailCountRecord, JoinRecord, NodeLossRecord, QuorumRecord
 from hasim.pacemaker.remote.router_node import is_remote
 from hasim.pacemaker.world import MutableCluster
 
@@ -45,20 +47,20 @@ _PACKAGES = {Dialect.V1_1: "1.1.21-1.el7"}
 """The usual release of the package, where versions begin with it."""
 
 
-@on("controller-appeared")
-def on_controller_ready(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.ControllerAppeared)
+def on_controller_ready(stage: MutableCluster, event: ScheduledEvent[events.ControllerAppeared]) -> None:
     """Let a new controller join the DC; if there is none, it waits for one."""
     node = event.node
     dc = find_dc(stage, node)
     if dc:
         _integrate(stage, dc)
         return
-    number = stage.schedule(dc_deadtime(stage, node), "dc-deadtime", node, pid=get_controller(stage, node).pid)
+    number = stage.schedule(dc_deadtime(stage, node), events.DcDeadtimeExpired(get_controller(stage, node).pid), node)
     set_controller(stage, node, timer=number)
 
 
-@on("dc-deadtime")
-def on_deadtime_expired(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.DcDeadtimeExpired)
+def on_deadtime_expired(stage: MutableCluster, event: ScheduledEvent[events.DcDeadtimeExpired]) -> None:
     """Start an election if a controller has waited for a DC for as long as `dc-deadtime`."""
     controller = stage.stacks[event.node].controller
     if controller and controller.timer == event.number and controller.state == "S_PENDING":
@@ -71,12 +73,12 @@ def hold_election(stage: MutableCluster, node: str, why: str = "") -> None:
         stage.cancel(get_controller(stage, name).timer)
         if not is_dc(stage, name):
             set_state(stage, name, "S_ELECTION", why)
-    if not any(one.node in list_controllers(stage, node) for one in stage.list_pending("election")):
-        stage.schedule(ELECTION, "election", node)
+    if not any(one.node in list_controllers(stage, node) for one in stage.list_pending(events.ElectionDue)):
+        stage.schedule(ELECTION, events.ElectionDue(), node)
 
 
-@on("election")
-def count_votes(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.ElectionDue)
+def count_votes(stage: MutableCluster, event: ScheduledEvent[events.ElectionDue]) -> None:
     """End an election: the controller that has been running longest wins, then the first name in alphabetical order."""
     candidates = list_controllers(stage, event.node)
     if candidates:
@@ -84,8 +86,8 @@ def count_votes(stage: MutableCluster, event: ScheduledEvent) -> None:
         _take_over(stage, winner)
 
 
-@on("status-erased")
-def restart_election(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.StatusErased)
+def restart_election(stage: MutableCluster, event: ScheduledEvent[events.StatusErased]) -> None:
     """Hold an election after the status was erased (`cibadmin --erase`), so that all nodes join anew."""
     if find_dc(stage, event.node):
         hold_election(stage, event.node)
@@ -103,8 +105,8 @@ def _take_over(stage: MutableCluster, dc: str) -> None:
         set_controller(stage, name, joined=False, dc="")
     set_state(stage, dc, "S_INTEGRATION")
     _drop_dc_work(stage, dc)
-    stage.record("dc", dc, f"{dc} is elected DC", dc=dc)
-    stage.schedule(JOIN if fresh else QUICK_JOIN, "join", dc, takeover=True)
+    stage.record(DcElectionRecord(stage.time, dc, f"{dc} is elected DC", dc=dc))
+    stage.schedule(JOIN if fresh else QUICK_JOIN, events.JoinDue(takeover=True), dc)
 
 
 def _drop_dc_work(stage: MutableCluster, node: str) -> None:
@@ -120,11 +122,11 @@ def _integrate(stage: MutableCluster, dc: str) -> None:
     set_state(stage, dc, "S_INTEGRATION")
     abort(stage, dc, "Node join", delay=None)
     fresh = any(stage.time - get_controller(stage, n).started < SETTLED_IN for n in list_controllers(stage, dc))
-    stage.schedule(JOIN if fresh else QUICK_JOIN, "join", dc, takeover=False)
+    stage.schedule(JOIN if fresh else QUICK_JOIN, events.JoinDue(takeover=False), dc)
 
 
-@on("join")
-def join(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.JoinDue)
+def join(stage: MutableCluster, event: ScheduledEvent[events.JoinDue]) -> None:
     """End a join round: all members get the newest CIB, and the DC writes their states."""
     dc = event.node
     if not is_dc(stage, dc):
@@ -143,13 +145,13 @@ def join(stage: MutableCluster, event: ScheduledEvent) -> None:
         set_controller(stage, name, joined=True, dc=dc, expects=get_controller(stage, name).expects | {dc})
         if name != dc:
             set_state(stage, name, "S_NOT_DC")
-            stage.record("join", name, f"{name} has joined the cluster of {dc}", dc=dc)
+            stage.record(JoinRecord(stage.time, name, f"{name} has joined the cluster of {dc}", dc=dc))
     add_nodes(stage, dc)
     bare = not get_cib(stage, dc).status.children
-    _announce_dc(stage, dc, event.data["takeover"])
+    _announce_dc(stage, dc, event.data.takeover)
     _write_states(stage, dc, members, members if source != dc else new)
     _write_attributes(stage, dc, new, replaced or bare)
-    abort(stage, dc, "Peer Cancelled", delay=AFTER_TAKEOVER if event.data["takeover"] else AFTER_JOIN)
+    abort(stage, dc, "Peer Cancelled", delay=AFTER_TAKEOVER if event.data.takeover else AFTER_JOIN)
 
 
 def _announce_dc(stage: MutableCluster, dc: str, takeover: bool) -> None:
@@ -262,39 +264,43 @@ def _write_attributes(stage: MutableCluster, dc: str, new: list[str], replaced: 
             request_shutdown(stage, name)
 
 
-@on("membership")
-def on_membership_change(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.MembershipChanged)
+def on_membership_change(stage: MutableCluster, event: ScheduledEvent[events.MembershipChanged]) -> None:
     """Handle a new ring of Corosync in the controller of one node."""
     node = event.node
     controller = stage.stacks[node].controller
     if controller is None or controller.state == "S_STARTING":
         return
     log_peers(stage, event)
-    lost = (controller.lost | set(event.data["left"])) - set(event.data["joined"])
+    lost = (controller.lost | set(event.data.left)) - set(event.data.joined)
     set_controller(stage, node, lost=lost)
     if is_dc(stage, node):
         _handle_as_dc(stage, node, event)
-    elif controller.dc and controller.dc in event.data["left"]:
+    elif controller.dc and controller.dc in event.data.left:
         log(stage, node, "reap_dead_nodes", f"Our DC node ({controller.dc}) left the cluster", "warning")
         hold_election(stage, node)
     elif controller.state in ("S_PENDING", "S_ELECTION") and find_dc(stage, node):
         _integrate(stage, find_dc(stage, node))
 
 
-def _handle_as_dc(stage: MutableCluster, dc: str, event: ScheduledEvent) -> None:
-    rivals = [name for name in event.data["joined"] if name != dc and is_dc(stage, name)]
+def _handle_as_dc(stage: MutableCluster, dc: str, event: ScheduledEvent[events.MembershipChanged]) -> None:
+    rivals = [name for name in event.data.joined if name != dc and is_dc(stage, name)]
     for name in rivals:
         log(stage, dc, "crmd_ha_msg_filter", f"Another DC detected: {name} (op=noop)", "warning")
-    for name in event.data["left"]:
+    for name in event.data.left:
         record_node_loss(stage, dc, name)
-    if event.data["quorum_changed"]:
+    if event.data.quorum_changed:
         quorate = get_corosync(stage, dc).quorate
-        stage.record("quorum", dc, f"the partition of {dc} has {'quorum' if quorate else 'no quorum'}", quorate=quorate)
+        stage.record(
+            QuorumRecord(
+                stage.time, dc, f"the partition of {dc} has {'quorum' if quorate else 'no quorum'}", quorate=quorate
+            )
+        )
         update_root(stage, dc, have_quorum="1" if quorate else "0")
         abort(stage, dc, "Quorum change", delay=AFTER_JOIN)
     if rivals:
         hold_election(stage, dc)
-    elif any(n in list_controllers(stage, dc) and not get_controller(stage, n).joined for n in event.data["joined"]):
+    elif any(n in list_controllers(stage, dc) and not get_controller(stage, n).joined for n in event.data.joined):
         _integrate(stage, dc)
 
 
@@ -325,7 +331,11 @@ def record_node_loss(
         text = f"Stonith/shutdown of node {name} was not expected"
         log(stage, dc, "peer_update_callback", text, "warning")
     if was_up:
-        stage.record("node-lost", name, f"{dc} sees {name} {'leave' if orderly else 'gone'}", orderly=orderly, dc=dc)
+        stage.record(
+            NodeLossRecord(
+                stage.time, name, f"{dc} sees {name} {'leave' if orderly else 'gone'}", orderly=orderly, dc=dc
+            )
+        )
     abort(stage, dc, "Node failure", delay=AFTER_LOSS if was_up else 10)
 
 
@@ -342,13 +352,13 @@ def _record_lost_counts(stage: MutableCluster, state: Element) -> None:
     counts = [name.removeprefix(FAIL_COUNT) for name in names if name.startswith(FAIL_COUNT)]
     for resource in dict.fromkeys(count.partition("#")[0] for count in counts):
         text = f"fail count of {resource} on {host} is forgotten"
-        stage.record("fail-count", host, text, resource=resource, value=0, cause="lost", forgotten=True)
+        stage.record(FailCountRecord(stage.time, host, text, resource=resource, value=0, cause="lost", forgotten=True))
 
 
-@on("controld-gone")
-def on_controller_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.ControllerExited)
+def on_controller_exit(stage: MutableCluster, event: ScheduledEvent[events.ControllerExited]) -> None:
     """Handle the end of a controller process whose node is still a member; the other controllers notice at once."""
-    node, gone = event.node, event.data["controller"]
+    node, gone = event.node, event.data.controller
     rest = list_controllers(stage, node)
     if not rest:
         return

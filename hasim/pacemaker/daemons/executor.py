@@ -13,6 +13,7 @@ from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.packages.executables import AGENTS
 from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker import events
 from hasim.pacemaker.agents import NOT_INSTALLED, ActionOutcome, ActionPending, ActionResult, AgentCall, find_agent
 from hasim.pacemaker.daemon_state import (
     ExecutorState,
@@ -99,8 +100,8 @@ def cancel(stage: MutableCluster, node: str, resource: str, name: str = "") -> l
     return [one.request for one in chosen]
 
 
-@on("controld-gone")
-def cancel_all_recurring(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.ControllerExited)
+def cancel_all_recurring(stage: MutableCluster, event: ScheduledEvent[events.ControllerExited]) -> None:
     """Cancel all recurring operations, as the controller that asked for them is gone.
 
     Until the DC has had the resources probed, no monitor sets a promotion score (`client_disconnect_cleanup` in
@@ -145,14 +146,14 @@ def _advance(stage: MutableCluster, node: str, flight: InFlightOperation) -> Non
     )
     left = flight.begun + request.timeout - stage.time
     if request.timeout and outcome.after > left:
-        number = stage.schedule(left + REAPED, "operation-timeout", node, resource=request.resource)
+        number = stage.schedule(left + REAPED, events.OperationTimeout(request.resource), node)
         _set_in_flight(stage, node, replace(flight, event=number))
     elif isinstance(outcome, ActionPending):
-        number = stage.schedule(outcome.after, "operation-step", node, resource=request.resource)
+        number = stage.schedule(outcome.after, events.AgentStepDue(request.resource), node)
         _set_in_flight(stage, node, replace(flight, event=number, phase=outcome.phase))
     else:
-        told = {"rc": outcome.rc, "reason": outcome.reason, "status": outcome.status}
-        number = stage.schedule(outcome.after, "operation-done", node, resource=request.resource, **told)
+        exited = events.AgentExited(request.resource, outcome.rc, outcome.reason, outcome.status)
+        number = stage.schedule(outcome.after, exited, node)
         _set_in_flight(stage, node, replace(flight, event=number))
 
 
@@ -206,31 +207,33 @@ def _set_in_flight(stage: MutableCluster, node: str, flight: InFlightOperation) 
         update_stack(stage, node, executor=replace(executor, flights=flights))
 
 
-def _get_in_flight(stage: MutableCluster, event: ScheduledEvent) -> InFlightOperation | None:
+def _get_in_flight(
+    stage: MutableCluster, event: ScheduledEvent[events.OperationTimer | events.AgentExited]
+) -> InFlightOperation | None:
     """The operation in progress that an event belongs to; None if the operation has ended or was replaced."""
     executor = get_executor(stage, event.node)
-    flight = executor.flights.get(event.data["resource"]) if executor else None
+    flight = executor.flights.get(event.data.resource) if executor else None
     return flight if flight and flight.event == event.number else None
 
 
-@on("operation-step")
-def on_agent_step(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.AgentStepDue)
+def on_agent_step(stage: MutableCluster, event: ScheduledEvent[events.AgentStepDue]) -> None:
     """Call the agent again, as it has asked for."""
     flight = _get_in_flight(stage, event)
     if flight:
         _advance(stage, event.node, flight)
 
 
-@on("operation-done")
-def on_agent_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.AgentExited)
+def on_agent_exit(stage: MutableCluster, event: ScheduledEvent[events.AgentExited]) -> None:
     """Handle the end of the agent."""
     flight = _get_in_flight(stage, event)
     if flight:
-        _complete_operation(stage, event.node, flight, event.data["rc"], event.data["status"], event.data["reason"])
+        _complete_operation(stage, event.node, flight, event.data.rc, event.data.status, event.data.reason)
 
 
-@on("operation-timeout")
-def on_timeout(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.OperationTimeout)
+def on_timeout(stage: MutableCluster, event: ScheduledEvent[events.OperationTimeout]) -> None:
     """Kill an agent that has exceeded its operation's timeout."""
     flight = _get_in_flight(stage, event)
     if flight:
@@ -251,7 +254,7 @@ def _complete_operation(
     result = OperationResult(request, rc, status, reason, flight.begun, stage.time - flight.begun, flight.repeat)
     news = _update_recurring(stage, node, flight, result) if request.interval else True
     if news:
-        stage.emit("operation-result", node, result=result)
+        stage.emit(events.OperationCompleted(result), node)
     _start_next(stage, node, request.resource)
 
 
@@ -276,19 +279,19 @@ def _schedule_recurring(stage: MutableCluster, node: str, request: OperationRequ
     agent = find_agent(request.agent_class, request.provider, request.type, stage.stand_ins)
     wide = agent is not None and agent.wide
     period = request.interval + exec_ms
-    return stage.schedule_dormant(period, "monitor-due", node, first=request.interval, wide=wide, name=request.name)
+    return stage.schedule_dormant(period, events.MonitorDue(request.name), node, first=request.interval, wide=wide)
 
 
-@on("monitor-due")
-def on_recurring_due(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.MonitorDue)
+def on_recurring_due(stage: MutableCluster, event: ScheduledEvent[events.MonitorDue]) -> None:
     """Run a recurring operation again, or later if another operation of its resource is in progress."""
     executor = get_executor(stage, event.node)
-    recurring = executor.recurring.get(event.data["name"]) if executor else None
+    recurring = executor.recurring.get(event.data.name) if executor else None
     if executor is None or recurring is None or recurring.event != event.number:
         return
     if recurring.request.resource in executor.flights:
-        number = stage.schedule(recurring.request.interval, "monitor-due", event.node, name=event.data["name"])
-        changed = {**executor.recurring, event.data["name"]: replace(recurring, event=number)}
+        number = stage.schedule(recurring.request.interval, events.MonitorDue(name=event.data.name), event.node)
+        changed = {**executor.recurring, event.data.name: replace(recurring, event=number)}
         update_stack(stage, event.node, executor=replace(executor, recurring=changed))
         return
     _begin(stage, event.node, recurring.request, repeat=True)

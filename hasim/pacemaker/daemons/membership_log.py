@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from hasim.pacemaker import events
 from hasim.pacemaker.daemon_log import log_pacemaker
 from hasim.pacemaker.daemons.pacemakerd import daemon_name, get_child_pid
 
@@ -14,11 +15,11 @@ if TYPE_CHECKING:
 OTHERS = ("attrd", "fenced", "based")
 
 
-def log_peers(stage: MutableCluster, event: ScheduledEvent) -> None:
+def log_peers(stage: MutableCluster, event: ScheduledEvent[events.MembershipChanged]) -> None:
     """Write the log lines of all daemons on a node about a new membership."""
-    node, left, joined = event.node, event.data["left"], event.data["joined"]
+    node, left, joined = event.node, event.data.left, event.data.joined
     come = [] if joined == (node,) else [name for name in joined if name != node]
-    if event.data["quorum_changed"]:
+    if event.data.quorum_changed:
         _log_quorum(stage, node)
     for name in left:
         _log_all_daemons(stage, node, name, "lost")

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from hasim.cib.values import is_true
+from hasim.linux.events import ProcessEnded
 from hasim.linux.mutable_world import on
 from hasim.linux.process import KILL
 from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker import events
 from hasim.pacemaker.daemon_state import OperationRequest, get_controller
 from hasim.pacemaker.daemons import attributes
 from hasim.pacemaker.daemons.attributes import FAIL_COUNT, LAST_FAILURE
@@ -13,6 +15,7 @@ from hasim.pacemaker.daemons.controller import find_dc, get_cluster_option, is_d
 from hasim.pacemaker.daemons.executor import OperationResult
 from hasim.pacemaker.daemons.operation_history import describe_rc, is_failure
 from hasim.pacemaker.daemons.transition_engine import abort, confirm
+from hasim.pacemaker.records import KillRecord
 from hasim.pacemaker.remote.router_node import find_router_node
 from hasim.pacemaker.world import MutableCluster
 
@@ -20,11 +23,11 @@ COUNTED = frozenset({"promote", "demote", "migrate_to", "migrate_from", "asyncmo
 """Operations whose failures add one to the fail count, besides recurring ones."""
 
 
-@on("history-written")
-def process_result(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.OperationResultRecorded)
+def process_result(stage: MutableCluster, event: ScheduledEvent[events.OperationResultRecorded]) -> None:
     """Evaluate a result that has been written to the CIB."""
-    node, outcome = event.node, event.data["result"]
-    dc = find_dc(stage, event.data.get("host") or find_router_node(stage, node))
+    node, outcome = event.node, event.data.result
+    dc = find_dc(stage, event.data.host or find_router_node(stage, node))
     if not dc:
         return
     request = outcome.request
@@ -83,8 +86,8 @@ def _change(stage: MutableCluster, dc: str, request: OperationRequest) -> str:
     return "value++" if request.interval or request.operation in COUNTED else ""
 
 
-@on("attribute-written")
-def on_attribute_change(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.AttributeWritten)
+def on_attribute_change(stage: MutableCluster, event: ScheduledEvent[events.AttributeWritten]) -> None:
     """Run the scheduler again after a transient attribute has changed in the CIB."""
     dc = find_dc(stage, event.node)
     if dc:
@@ -95,34 +98,36 @@ PROPERTIES_DELAY = 1000
 """Ms from a change of cluster properties to the run of the scheduler, when all daemons have the new values."""
 
 
-@on("configuration")
-def on_configuration_change(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.ConfigurationChanged)
+def on_configuration_change(stage: MutableCluster, event: ScheduledEvent[events.ConfigurationChanged]) -> None:
     """Run the scheduler again after a change of the configuration."""
     dc = find_dc(stage, event.node)
     if dc:
-        delay = PROPERTIES_DELAY if event.data["properties"] else 15
+        delay = PROPERTIES_DELAY if event.data.properties else 15
         abort(stage, dc, "Configuration change", delay=delay)
 
 
-@on("status-written")
-def on_status_change(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.StatusChanged)
+def on_status_change(stage: MutableCluster, event: ScheduledEvent[events.StatusChanged]) -> None:
     """Run the scheduler again after a tool has changed the status section."""
     dc = find_dc(stage, event.node)
     if dc:
         abort(stage, dc, "Status change")
 
 
-@on("recheck")
-def on_recheck(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.RecheckDue)
+def on_recheck(stage: MutableCluster, event: ScheduledEvent[events.RecheckDue]) -> None:
     """Run the scheduler again because time has passed: a failure may have expired, a rule's date may have come."""
     controller = stage.stacks[event.node].controller
     if controller and controller.recheck == event.number and is_dc(stage, event.node):
         abort(stage, event.node, "Cluster recheck", delay=0)
 
 
-@on("process-ended")
-def on_service_killed(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(ProcessEnded)
+def on_service_killed(stage: MutableCluster, event: ScheduledEvent[ProcessEnded]) -> None:
     """Record that the main process of a web server was killed."""
-    process = event.data["process"]
-    if event.data["signal"] == KILL and event.data["name"] == "httpd" and process.parent == 1:
-        stage.record("killed", event.node, f"httpd on {event.node} was killed", process="httpd", pid=process.pid)
+    process = event.data.process
+    if event.data.signal == KILL and event.data.name == "httpd" and process.parent == 1:
+        stage.record(
+            KillRecord(stage.time, event.node, f"httpd on {event.node} was killed", process="httpd", pid=process.pid)
+        )

@@ -7,14 +7,17 @@ from types import MappingProxyType
 
 from hasim.cib import Dialect
 from hasim.cib.values import is_true
+from hasim.linux.events import ProcessEnded, ProcessReady, ProcessSignalled, ProcessStarted, ProcessTimer
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.power import power_reset
 from hasim.linux.process import finish, spawn
 from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker import events
 from hasim.pacemaker.daemon_log import log_pacemaker
 from hasim.pacemaker.daemon_state import AttrdState, ExecutorState, PacemakerdState, update_stack
 from hasim.pacemaker.daemons.cibstore import start_manager
+from hasim.pacemaker.records import KillRecord, PanicRecord, WatchdogRecord
 from hasim.pacemaker.world import MutableCluster
 
 ROLES = ("based", "fenced", "execd", "attrd", "schedulerd", "controld")
@@ -59,18 +62,18 @@ def log(
     log_pacemaker(stage, node, "pacemakerd", launcher.pid if launcher else 0, function, text, severity)
 
 
-@on("process-started")
-def on_start(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(ProcessStarted)
+def on_start(stage: MutableCluster, event: ScheduledEvent[ProcessStarted]) -> None:
     """Initialise a new pacemakerd; it adopts daemons that an earlier one has left running."""
-    if event.data["name"] != "pacemakerd":
+    if event.data.name != "pacemakerd":
         return
-    node, pid = event.node, event.data["pid"]
+    node, pid = event.node, event.data.pid
     table = stage.machines[node].processes
     found = {role: table.find_by_name(daemon_name(stage.dialect, role)) for role in ROLES}
     children = {role: processes[0].pid for role, processes in found.items() if processes}
     launcher = PacemakerdState(pid, children, connected=bool(children), fail_fast=_fail_fast(stage, node))
     update_stack(stage, node, launcher=launcher)
-    stage.schedule(STARTUP, "pacemakerd-up", node, pid=pid)
+    stage.schedule(STARTUP, events.PacemakerdReady(pid), node)
 
 
 def _fail_fast(stage: MutableCluster, node: str) -> bool:
@@ -84,13 +87,15 @@ def _fail_fast(stage: MutableCluster, node: str) -> bool:
     return is_true(answer)
 
 
-def _current(stage: MutableCluster, event: ScheduledEvent) -> PacemakerdState | None:
+def _current(
+    stage: MutableCluster, event: ScheduledEvent[ProcessTimer | ProcessSignalled | events.RespawnDue]
+) -> PacemakerdState | None:
     launcher = stage.stacks[event.node].launcher
-    return launcher if launcher and launcher.pid == event.data["pid"] else None
+    return launcher if launcher and launcher.pid == event.data.pid else None
 
 
-@on("pacemakerd-up")
-def on_ready(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.PacemakerdReady)
+def on_ready(stage: MutableCluster, event: ScheduledEvent[events.PacemakerdReady]) -> None:
     """Connect to Corosync and start the missing daemons; without Corosync, pacemakerd exits."""
     launcher = _current(stage, event)
     if launcher is None or launcher.stopping:
@@ -131,21 +136,21 @@ def launch(stage: MutableCluster, node: str, role: str) -> None:
         update_stack(stage, node, executor=ExecutorState(pid))
     elif role == "attrd":
         update_stack(stage, node, attributes=AttrdState(pid))
-        stage.emit("attrd-started", node)
+        stage.emit(events.AttrdStarted(), node)
     elif role == "controld":
-        stage.emit("controld-started", node, pid=pid)
+        stage.emit(events.ControllerStarted(pid), node)
 
 
-@on("process-ended")
-def on_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(ProcessEnded)
+def on_exit(stage: MutableCluster, event: ScheduledEvent[ProcessEnded]) -> None:
     """Handle the end of pacemakerd or of one of its child daemons."""
-    node, pid = event.node, event.data["pid"]
+    node, pid = event.node, event.data.pid
     launcher = stage.stacks[node].launcher
-    if event.data["name"] == "pacemakerd" and launcher and launcher.pid == pid:
+    if event.data.name == "pacemakerd" and launcher and launcher.pid == pid:
         update_stack(stage, node, launcher=None)
         _record_kill(stage, event)
         return
-    role = get_daemon_role(stage.dialect, event.data["name"])
+    role = get_daemon_role(stage.dialect, event.data.name)
     if not role or _pid_in_use(stage, node, role, pid):
         return
     watched = launcher is not None and launcher.children.get(role) == pid
@@ -165,10 +170,10 @@ def _pid_in_use(stage: MutableCluster, node: str, role: str, pid: int) -> bool:
     return owner is not None and owner.pid != pid
 
 
-def _record_kill(stage: MutableCluster, event: ScheduledEvent) -> None:
-    if event.data["signal"]:
-        name = event.data["name"]
-        stage.record("killed", event.node, f"{name} on {event.node} was killed", process=name)
+def _record_kill(stage: MutableCluster, event: ScheduledEvent[ProcessEnded]) -> None:
+    if event.data.signal:
+        name = event.data.name
+        stage.record(KillRecord(stage.time, event.node, f"{name} on {event.node} was killed", process=name))
 
 
 def discard_daemon_state(stage: MutableCluster, node: str, role: str) -> None:
@@ -176,35 +181,35 @@ def discard_daemon_state(stage: MutableCluster, node: str, role: str) -> None:
     stack = stage.stacks[node]
     if role == "based":
         update_stack(stage, node, cib=None)
-        stage.emit("based-gone", node)
+        stage.emit(events.BasedExited(), node)
     elif role == "execd" and stack.executor:
         update_stack(stage, node, executor=None)
-        stage.emit("execd-gone", node, executor=stack.executor)
+        stage.emit(events.ExecdExited(), node)
     elif role == "schedulerd":
-        stage.emit("schedulerd-gone", node)
+        stage.emit(events.SchedulerdExited(), node)
     elif role == "attrd":
         update_stack(stage, node, attributes=None)
-        stage.emit("attrd-gone", node)
+        stage.emit(events.AttrdExited(), node)
     elif role == "controld" and stack.controller:
         update_stack(stage, node, controller=None)
-        stage.emit("controld-gone", node, controller=stack.controller)
+        stage.emit(events.ControllerExited(stack.controller), node)
 
 
-@on("based-gone")
-def on_based_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.BasedExited)
+def on_based_exit(stage: MutableCluster, event: ScheduledEvent[events.BasedExited]) -> None:
     """End the clients of the CIB manager when it is gone, as they lose their connection."""
     for role in ("fenced", "attrd", "controld"):
         _exit_child(stage, event.node, role)
 
 
-@on("execd-gone")
-def on_execd_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.ExecdExited)
+def on_execd_exit(stage: MutableCluster, event: ScheduledEvent[events.ExecdExited]) -> None:
     """End the controller when the executor is gone."""
     _exit_child(stage, event.node, "controld", 1)
 
 
-@on("corosync-gone")
-def on_corosync_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.CorosyncExited)
+def on_corosync_exit(stage: MutableCluster, event: ScheduledEvent[events.CorosyncExited]) -> None:
     """End the daemons that need Corosync when it is gone; the executor and its resources continue."""
     launcher = stage.stacks[event.node].launcher
     if launcher is None:
@@ -234,14 +239,14 @@ def _exit_orphan(stage: MutableCluster, node: str, role: str) -> None:
         finish(stage, node, process.pid, NOT_CONNECTED)
 
 
-def _handle_child_exit(stage: MutableCluster, node: str, role: str, event: ScheduledEvent) -> None:
+def _handle_child_exit(stage: MutableCluster, node: str, role: str, event: ScheduledEvent[ProcessEnded]) -> None:
     launcher = stage.stacks[node].launcher
     if launcher is None:
         return
     name = daemon_name(stage.dialect, role)
     if launcher.stopping:
         if role == "controld":
-            stage.schedule(STOP_EACH, "pacemakerd-stop", node, pid=launcher.pid)
+            stage.schedule(STOP_EACH, events.PacemakerdStopDue(launcher.pid), node)
         return
     _log_death(stage, node, name, event)
     if launcher.fail_fast:
@@ -254,82 +259,84 @@ def _handle_child_exit(stage: MutableCluster, node: str, role: str, event: Sched
         log(stage, node, f"Respawning {name} subdaemon after unexpected exit")
         count = {**launcher.respawns, role: launcher.respawns.get(role, 0) + 1}
         update_stack(stage, node, launcher=replace(launcher, respawns=count))
-        stage.schedule(RESPAWN, "respawn", node, pid=launcher.pid, role=role)
+        stage.schedule(RESPAWN, events.RespawnDue(pid=launcher.pid, role=role), node)
 
 
-def _log_death(stage: MutableCluster, node: str, name: str, event: ScheduledEvent) -> None:
-    pid = event.data["pid"]
-    if event.data["signal"]:
+def _log_death(stage: MutableCluster, node: str, name: str, event: ScheduledEvent[ProcessEnded]) -> None:
+    pid = event.data.pid
+    if event.data.signal:
         names = {9: "Killed", 15: "Terminated", 11: "Segmentation fault", 6: "Aborted"}
-        number = event.data["signal"]
+        number = event.data.signal
         text = f"{name}[{pid}] terminated with signal {number} ({names.get(number, 'Unknown')})"
         log(stage, node, text, "warning", "pcmk_child_exit")
     else:
-        text = f"{name}[{pid}] exited with status {event.data['status']}"
+        text = f"{name}[{pid}] exited with status {event.data.status}"
         log(stage, node, text, "error", "pcmk_child_exit")
 
 
 def _panic(stage: MutableCluster, node: str, name: str) -> None:
     """Reset the node because a daemon has died and PCMK_fail_fast is set."""
-    if any(one.node == node for one in stage.list_pending("panic")):
+    if any(one.node == node for one in stage.list_pending(events.PanicDue)):
         return
     log(stage, node, f"Rebooting system because of {name}", "error")
     log(stage, node, "Panicking the system directly: pcmk_process_exit", "emerg", "pcmk__panic")
-    stage.record("panic", node, f"{node} resets itself because {name} died (PCMK_fail_fast)", process=name)
-    stage.schedule(0, "panic", node, booted=stage.machines[node].booted)
+    stage.record(
+        PanicRecord(stage.time, node, f"{node} resets itself because {name} died (PCMK_fail_fast)", process=name)
+    )
+    stage.schedule(0, events.PanicDue(stage.machines[node].booted), node)
 
 
-@on("panic")
-def panic(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.PanicDue)
+def panic(stage: MutableCluster, event: ScheduledEvent[events.PanicDue]) -> None:
     """Reset the machine."""
     if stage.machines[event.node].on:
         power_reset(stage, event.node)
 
 
-@on("watchdog")
-def on_watchdog_expired(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.WatchdogExpired)
+def on_watchdog_expired(stage: MutableCluster, event: ScheduledEvent[events.WatchdogExpired]) -> None:
     """Reset the machine by the watchdog that a dead Corosync has left open, unless the machine was off meanwhile."""
     machine = stage.machines[event.node]
-    if machine.on and machine.booted == event.data["booted"]:
-        stage.record("watchdog", event.node, f"the watchdog resets {event.node}")
+    if machine.on and machine.booted == event.data.booted:
+        stage.record(WatchdogRecord(stage.time, event.node, f"the watchdog resets {event.node}"))
         power_reset(stage, event.node)
 
 
-@on("respawn")
-def respawn(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.RespawnDue)
+def respawn(stage: MutableCluster, event: ScheduledEvent[events.RespawnDue]) -> None:
     """Start a daemon again that has ended unexpectedly."""
     launcher = _current(stage, event)
-    if launcher and event.data["role"] not in launcher.children and not launcher.stopping:
-        launch(stage, event.node, event.data["role"])
+    if launcher and event.data.role not in launcher.children and not launcher.stopping:
+        launch(stage, event.node, event.data.role)
 
 
-@on("process-ready")
-def on_corosync_ready(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(ProcessReady)
+def on_corosync_ready(stage: MutableCluster, event: ScheduledEvent[ProcessReady]) -> None:
     """Let a pacemakerd that waits for Corosync connect at its next attempt."""
     launcher = stage.stacks[event.node].launcher
-    trying = any(one.node == event.node for one in stage.list_pending("pacemakerd-up"))
+    trying = any(one.node == event.node for one in stage.list_pending(events.PacemakerdReady))
     if launcher and not launcher.connected and not trying:
-        stage.schedule(RECONNECT, "pacemakerd-up", event.node, pid=launcher.pid)
+        stage.schedule(RECONNECT, events.PacemakerdReady(launcher.pid), event.node)
 
 
-@on("process-signalled")
-def on_signal(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(ProcessSignalled)
+def on_signal(stage: MutableCluster, event: ScheduledEvent[ProcessSignalled]) -> None:
     """Shut Pacemaker down on SIGTERM or SIGINT: the controller first, then the other daemons."""
     launcher = _current(stage, event)
-    if event.data["name"] != "pacemakerd" or event.data["signal"] not in (2, 15) or launcher is None:
+    if event.data.name != "pacemakerd" or event.data.signal not in (2, 15) or launcher is None:
         return
     if launcher.stopping:
         return
     log(stage, event.node, "Shutting down Pacemaker", function="pcmk_shutdown_worker")
     update_stack(stage, event.node, launcher=replace(launcher, stopping=True))
     if stage.stacks[event.node].controller is None:
-        stage.schedule(STOP_EACH, "pacemakerd-stop", event.node, pid=launcher.pid)
+        stage.schedule(STOP_EACH, events.PacemakerdStopDue(launcher.pid), event.node)
     else:
-        stage.emit("controld-shutdown", event.node)
+        stage.emit(events.ControllerShutdownRequested(), event.node)
 
 
-@on("pacemakerd-stop")
-def stop(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.PacemakerdStopDue)
+def stop(stage: MutableCluster, event: ScheduledEvent[events.PacemakerdStopDue]) -> None:
     """Stop the remaining daemons in reverse order after the controller has gone, then end pacemakerd."""
     launcher = _current(stage, event)
     if launcher is None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from hasim.cib.duration import parse_duration
+from hasim.pacemaker import events
 from hasim.pacemaker.daemon_state import get_controller, set_controller
 from hasim.pacemaker.daemons.controller import get_cluster_option
 from hasim.pacemaker.scheduler.cluster import WorkingSet
@@ -27,4 +28,4 @@ def plan_recheck(stage: MutableCluster, dc: str, cluster: WorkingSet) -> None:
     wait = parse_duration(get_cluster_option(stage, dc, "cluster-recheck-interval", "15min")) or 900_000
     if stage.dialect.rechecks_in_time:
         wait = min(wait, max(0, int((by - stage.now) * 1000)) + MARGIN)
-    set_controller(stage, dc, recheck=stage.schedule(wait, "recheck", dc))
+    set_controller(stage, dc, recheck=stage.schedule(wait, events.RecheckDue(), dc))

@@ -9,6 +9,7 @@ from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.time_formats import get_timezone
 from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker import events
 from hasim.pacemaker.daemon_state import (
     ActiveTransition,
     create_active_transition,
@@ -22,6 +23,7 @@ from hasim.pacemaker.daemons.graph_log import log_terminated
 from hasim.pacemaker.daemons.recheck import plan_recheck
 from hasim.pacemaker.daemons.scheduler_cache import schedule_cached
 from hasim.pacemaker.daemons.scheduler_log import log_decision
+from hasim.pacemaker.records import BanRecord, TransitionEndRecord, TransitionRecord
 from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.history.failcount import fail_count
 from hasim.pacemaker.scheduler.summary import ResourceRow
@@ -52,30 +54,30 @@ def abort(stage: MutableCluster, dc: str, reason: str, delay: int | None = CALCU
             number = controller.run.number
             log(stage, dc, "abort_transition_graph", f"Transition {number} aborted: {reason}", "info")
         set_controller(stage, dc, run=replace(controller.run, aborted=reason))
-        stage.schedule(0, "fire", dc)
+        stage.schedule(0, events.GraphExecutionDue(), dc)
     if delay is not None:
         _schedule_calculation(stage, dc, delay)
 
 
 def _schedule_calculation(stage: MutableCluster, dc: str, delay: int) -> None:
     controller = get_controller(stage, dc)
-    planned = next((e for e in stage.list_pending("calculate") if e.number == controller.due), None)
+    planned = next((e for e in stage.list_pending(events.SchedulerRunDue) if e.number == controller.due), None)
     when = max(stage.time + delay, planned.time if planned else stage.time)
     if planned and planned.time == when:
         return
     stage.cancel(controller.due)
-    set_controller(stage, dc, due=stage.schedule(when - stage.time, "calculate", dc))
+    set_controller(stage, dc, due=stage.schedule(when - stage.time, events.SchedulerRunDue(), dc))
 
 
-@on("calculate")
-def calculate(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.SchedulerRunDue)
+def calculate(stage: MutableCluster, event: ScheduledEvent[events.SchedulerRunDue]) -> None:
     """Run the scheduler, or wait until the actions of the last transition that are in progress have ended."""
     dc = event.node
     controller = stage.stacks[dc].controller
     if controller is None or controller.due != event.number or not is_dc(stage, dc):
         return
     set_controller(stage, dc, due=0)
-    joining = any(one.node == dc for one in stage.list_pending("join", "election"))
+    joining = any(one.node == dc for one in stage.list_pending(events.JoinDue, events.ElectionDue))
     if joining or stage.stacks[dc].cib is None:
         return
     if controller.run is not None and controller.run.in_flight():
@@ -99,11 +101,11 @@ def _decide(stage: MutableCluster, dc: str) -> None:
     log_decision(stage, dc, decision, f"Calculated transition {number}, saving inputs in {source}")
     if summary or decision.graph.synapses:
         text = f"transition {number}: {'; '.join(' '.join(line.split()) for line in summary) or 'monitors and probes'}"
-        stage.record("transition", dc, text, number=number, actions=summary, cib=given)
+        stage.record(TransitionRecord(stage.time, dc, text, number=number, actions=summary, cib=given))
     _record_bans(stage, dc, decision.cluster)
     set_state(stage, dc, "S_TRANSITION_ENGINE")
     plan_recheck(stage, dc, decision.cluster)
-    stage.schedule(HOP, "fire", dc)
+    stage.schedule(HOP, events.GraphExecutionDue(), dc)
 
 
 def _record_bans(stage: MutableCluster, dc: str, cluster: WorkingSet) -> None:
@@ -118,7 +120,7 @@ def _record_bans(stage: MutableCluster, dc: str, cluster: WorkingSet) -> None:
     for (resource, name), count in found.items():
         if (resource, name) not in controller.banned:
             text = f"{resource} may no longer run on {name}: its failures have reached the migration threshold"
-            stage.record("ban", name, text, resource=resource, fail_count=count)
+            stage.record(BanRecord(stage.time, name, text, resource=resource, fail_count=count))
     if controller.banned != found.keys():
         set_controller(stage, dc, banned=frozenset(found))
 
@@ -132,8 +134,8 @@ def _describe_row(row: ResourceRow) -> str:
     return f"{row.verb:<10} {row.resource} ( {where} ){reason}"
 
 
-@on("fire")
-def fire(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.GraphExecutionDue)
+def fire(stage: MutableCluster, event: ScheduledEvent[events.GraphExecutionDue]) -> None:
     """Start all actions whose inputs are confirmed, or end the transition if no action is in progress."""
     dc = event.node
     controller = stage.stacks[dc].controller
@@ -237,9 +239,9 @@ def _start(stage: MutableCluster, dc: str, run: ActiveTransition, synapse: Synap
     for action in synapse.actions:
         if action.kind != "pseudo_event":
             _log_start(stage, dc, action)
-            stage.schedule(HOP, "dispatch", dc, transition=run.number, action=action)
+            stage.schedule(HOP, events.ActionDispatched(transition=run.number, action=action), dc)
         elif action.operation == "stonith":
-            stage.emit("implied-fencing", dc, nodes=action.downed)
+            stage.emit(events.GuestsFenced(nodes=action.downed), dc)
 
 
 def _log_start(stage: MutableCluster, dc: str, action: GraphAction) -> None:
@@ -256,7 +258,7 @@ def confirm(stage: MutableCluster, dc: str, transition: int, action: int, *, fai
         return
     waiting, look = run.open.union(run.followers.get(action, ())), run.look
     if look is None or look < stage.time:
-        stage.schedule(CONFIRM, "fire", dc)
+        stage.schedule(CONFIRM, events.GraphExecutionDue(), dc)
         look = stage.time + CONFIRM
     marks = run.failed | {action} if failed else run.failed
     flying, confirmed = run.flying - {action}, run.confirmed | {action}
@@ -283,18 +285,20 @@ def _finish_transition(stage: MutableCluster, dc: str, run: ActiveTransition) ->
         log_terminated(stage, dc, run)
     if run.fired - run.failed or word == "Terminated":
         stage.record(
-            "transition-end",
-            dc,
-            f"transition {run.number} is {word.lower()}",
-            number=run.number,
-            end=word.lower(),
-            confirmed=run.confirmed,
-            failed_actions=run.failed,
+            TransitionEndRecord(
+                stage.time,
+                dc,
+                f"transition {run.number} is {word.lower()}",
+                number=run.number,
+                end=word.lower(),
+                confirmed=run.confirmed,
+                failed_actions=run.failed,
+            )
         )
     set_controller(stage, dc, run=None)
     if run.last and not run.aborted:
         schedule_exit(stage, dc)
-    elif run.aborted and not any(one.node == dc for one in stage.list_pending("join", "election")):
+    elif run.aborted and not any(one.node == dc for one in stage.list_pending(events.JoinDue, events.ElectionDue)):
         set_state(stage, dc, "S_POLICY_ENGINE")
         _schedule_calculation(stage, dc, CONFIRM)
     elif not run.aborted:

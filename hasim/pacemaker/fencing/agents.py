@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, ClassVar
 from hasim.cib.duration import parse_duration
 from hasim.cib.values import is_true
 from hasim.linux.reachability import ConnectFailure, connect_ssh, resolve
+from hasim.pacemaker import events
 from hasim.pacemaker.daemons.controller import get_cluster_option
 from hasim.pacemaker.fencing import hardware
 from hasim.pacemaker.sbd.disk import CRASHDUMP, OFF, RESET, SbdDisk, find_initialised_disk, is_majority, send
@@ -349,7 +350,7 @@ class ExternalSbdAgent(SbdFenceAgent):
         least = max(20, wait * 12 // 10)
         if parse_duration(get_cluster_option(use.stage, use.node, "stonith-timeout", "20s")) // 1000 >= least:
             return ""
-        use.stage.schedule(0, "stonith-timeout-low", use.node, seconds=least * 12 // 10)
+        use.stage.schedule(0, events.StonithTimeoutTooLow(seconds=least * 12 // 10), use.node)
         return "The CIB property stonith-timeout is set too low for sbd to ever succeed"
 
 

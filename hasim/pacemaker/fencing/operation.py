@@ -2,7 +2,7 @@
 
 The fencer that gets the request asks all fencers of its partition for their devices, and has one of them use a device.
 If that fails, it tries the device again, then another device, then the next topology level. Every fencer that it can
-reach knows of the operation. At the end it tells "fencing-ended".
+reach knows of the operation. At the end it emits `FencingEnded`.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ import hashlib
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker import events
 from hasim.pacemaker.daemon_log import log_pacemaker
 from hasim.pacemaker.daemons.pacemakerd import daemon_name
 from hasim.pacemaker.fencing.agents import PAUSE, UNREACHABLE
@@ -26,6 +27,12 @@ from hasim.pacemaker.fencing.state import (
     list_fencers,
     store_operation,
 )
+from hasim.pacemaker.records import (
+    FenceAttemptFailureRecord,
+    FenceFailureRecord,
+    FenceRequestRecord,
+    FenceSuccessRecord,
+)
 from hasim.pacemaker.world import MutableCluster
 
 QUERY, LIST, REPLY, BUSY = 5, 100, 5, 100
@@ -38,6 +45,8 @@ HUMAN = "a human"
 GAVE_UP = "No data available"
 NO_DEVICE_STATUS, FAILED_STATUS = 105, 1
 """The exit statuses of a tool that waited for a failed operation: without a device, and otherwise."""
+
+_FenceStep = events.FenceTimer | events.FenceAgentDue | events.FencePowerCut | events.FenceAgentExited
 
 
 def log(stage: MutableCluster, node: str, function: str, text: str, severity: str = "notice") -> None:
@@ -84,16 +93,18 @@ def request(
     )
     store_operation(stage, owner, operation)
     stage.record(
-        "fencing",
-        target,
-        f"{node} asks for {action} of {target}",
-        target=target,
-        action=action,
-        client=client,
-        asker=node,
+        FenceRequestRecord(
+            stage.time,
+            target,
+            f"{node} asks for {action} of {target}",
+            target=target,
+            action=action,
+            client=client,
+            asker=node,
+        )
     )
     asks = any(device.check in ("dynamic-list", "status") for device in list_configured_devices(stage, owner))
-    stage.schedule(QUERY + (LIST if asks else 0), "fence-queried", owner, id=number)
+    stage.schedule(QUERY + (LIST if asks else 0), events.FenceQueryCompleted(id=number), owner)
     return operation
 
 
@@ -120,14 +131,14 @@ def _make_operation_id(stage: MutableCluster, target: str, action: str, client: 
     return f"{seed[:8]}-{seed[8:12]}-4{seed[13:16]}-a{seed[17:20]}-{seed[20:]}"
 
 
-def get_active_operation(stage: MutableCluster, event: ScheduledEvent) -> FenceOperation | None:
+def get_active_operation(stage: MutableCluster, event: ScheduledEvent[_FenceStep]) -> FenceOperation | None:
     """The operation that an event belongs to; None if it has ended."""
-    operation = find_operation(stage, event.node, event.data["id"])
+    operation = find_operation(stage, event.node, event.data.id)
     return operation if operation is not None and not operation.ended else None
 
 
-@on("fence-queried")
-def on_query_complete(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.FenceQueryCompleted)
+def on_query_complete(stage: MutableCluster, event: ScheduledEvent[events.FenceQueryCompleted]) -> None:
     """Choose nodes and devices after all fencers have reported their devices."""
     operation = get_active_operation(stage, event)
     if operation is None:
@@ -164,17 +175,17 @@ def _start_attempt(stage: MutableCluster, operation: FenceOperation) -> None:
     if pause and operation.attempt == 1:
         text = f"Delaying '{way.action}' action targeting {operation.target} using {way.device} for {pause // 1000}s"
         log(stage, way.peer, "schedule_stonith_command", text)
-    stage.schedule(pause, "fence-act", operation.owner, id=operation.id, attempt=operation.attempt)
+    stage.schedule(pause, events.FenceAgentDue(id=operation.id, attempt=operation.attempt), operation.owner)
 
 
-@on("fence-act")
-def run_agent(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.FenceAgentDue)
+def run_agent(stage: MutableCluster, event: ScheduledEvent[events.FenceAgentDue]) -> None:
     """Run the fence agent, once the device is free: it handles as many actions at a time as its limit allows.
 
     A reboot switches the power off and then on again.
     """
     operation = get_active_operation(stage, event)
-    if operation is None or operation.attempt != event.data["attempt"]:
+    if operation is None or operation.attempt != event.data.attempt:
         return
     way = operation.steps[0][0]
     device = find_device(stage, way.peer, way.device)
@@ -182,38 +193,39 @@ def run_agent(stage: MutableCluster, event: ScheduledEvent) -> None:
         _handle_failure(stage, operation, "No such device")
         return
     if _is_device_busy(stage, way, device.limit):
-        stage.schedule(BUSY, "fence-act", event.node, **event.data)
+        stage.schedule(BUSY, event.data, event.node)
         return
     action = device.action(way.action)
     effect = device.agent.plan_action(build_call(stage, way.peer, device, operation.target), action)
     if (way.peer, device.id, "start") in stage.brought.failures:  # it could not be started on the real node
         effect = replace(effect, reason=UNREACHABLE)
     limit = device.timeout(way.action, operation.timeout)
-    data = {"id": operation.id, "device": way.device, "peer": way.peer}
+    call = operation.id, way.device, way.peer
     if effect.after > limit:
         reason = f"Timer expired: agent did not complete within {limit // 1000}s"
-        stage.schedule(limit, "fence-acted", event.node, **data, reason=reason, action="")
+        stage.schedule(limit, events.FenceAgentExited(*call, reason, action=""), event.node)
     elif effect.reason or action != "reboot" or not device.agent.in_two_steps:
-        stage.schedule(effect.after, "fence-acted", event.node, **data, reason=effect.reason, action=action)
+        stage.schedule(effect.after, events.FenceAgentExited(*call, effect.reason, action), event.node)
     else:
-        stage.schedule(effect.after // 2, "fence-cut", event.node, **data, rest=effect.after - effect.after // 2)
+        stage.schedule(effect.after // 2, events.FencePowerCut(*call, effect.after - effect.after // 2), event.node)
 
 
 def _is_device_busy(stage: MutableCluster, way: FenceAttempt, limit: int) -> bool:
-    events = stage.list_pending("fence-cut", "fence-acted")
-    return 0 < limit <= sum((one.data["device"], one.data["peer"]) == (way.device, way.peer) for one in events)
+    calls = [(event.data.device, event.data.peer) for event in stage.list_pending(events.FencePowerCut)]
+    calls += [(event.data.device, event.data.peer) for event in stage.list_pending(events.FenceAgentExited)]
+    return 0 < limit <= calls.count((way.device, way.peer))
 
 
-@on("fence-cut")
-def on_power_cut(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.FencePowerCut)
+def on_power_cut(stage: MutableCluster, event: ScheduledEvent[events.FencePowerCut]) -> None:
     """Switch the power off as the first half of a reboot; whether it comes on again does not matter for the result."""
     operation = get_active_operation(stage, event)
     if operation is None:
         return
     reason = _switch(stage, operation, "off")
-    data = {key: event.data[key] for key in ("id", "device", "peer")}
-    after = 0 if reason else event.data["rest"]
-    stage.schedule(after, "fence-acted", event.node, **data, reason=reason, action="" if reason else "on", cut=True)
+    call = operation.id, event.data.device, event.data.peer
+    after = 0 if reason else event.data.rest
+    stage.schedule(after, events.FenceAgentExited(*call, reason, "" if reason else "on", cut=True), event.node)
 
 
 def _switch(stage: MutableCluster, operation: FenceOperation, action: str) -> str:
@@ -225,17 +237,17 @@ def _switch(stage: MutableCluster, operation: FenceOperation, action: str) -> st
     return device.agent.switch(build_call(stage, way.peer, device, operation.target), action)
 
 
-@on("fence-acted")
-def on_agent_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.FenceAgentExited)
+def on_agent_exit(stage: MutableCluster, event: ScheduledEvent[events.FenceAgentExited]) -> None:
     """Finish a try: execute its last action unless the agent has failed, and evaluate the result."""
     operation = get_active_operation(stage, event)
     if operation is None:
         return
     way = operation.steps[0][0]
-    reason: str = event.data["reason"]
-    if not reason and event.data["action"]:
-        found = _switch(stage, operation, event.data["action"])
-        reason = "" if event.data.get("cut") else found
+    reason = event.data.reason
+    if not reason and event.data.action:
+        found = _switch(stage, operation, event.data.action)
+        reason = "" if event.data.cut else found
     _log_attempt(stage, operation, way, reason)
     device = find_device(stage, way.peer, way.device)
     if not reason:
@@ -254,8 +266,10 @@ def _log_attempt(stage: MutableCluster, operation: FenceOperation, way: FenceAtt
     )
     if reason:
         said = f"{way.device} on {way.peer} fails to {way.action} {operation.target}: {reason}"
-        details = {"target": operation.target, "device": way.device, "peer": way.peer, "action": way.action}
-        stage.record("fence-failed", operation.target, said, **details, reason=reason)
+        target = operation.target
+        stage.record(
+            FenceAttemptFailureRecord(stage.time, target, said, target, way.device, way.peer, way.action, reason)
+        )
 
 
 def _is_out_of_time(stage: MutableCluster, operation: FenceOperation) -> bool:
@@ -289,8 +303,8 @@ def _handle_failure(stage: MutableCluster, operation: FenceOperation, reason: st
     finish(stage, operation, reason, FAILED_STATUS)
 
 
-@on("fence-assumed")
-def on_watchdog_timeout(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.WatchdogFencingAssumed)
+def on_watchdog_timeout(stage: MutableCluster, event: ScheduledEvent[events.WatchdogFencingAssumed]) -> None:
     """Hold the target to be fenced when its watchdog must have reset it; nobody looks whether it did."""
     operation = get_active_operation(stage, event)
     if operation is not None:
@@ -302,7 +316,7 @@ def on_watchdog_timeout(stage: MutableCluster, event: ScheduledEvent) -> None:
 def finish(
     stage: MutableCluster, operation: FenceOperation, reason: str = "", errno: int = 0, *, at: str = ""
 ) -> FenceOperation:
-    """Record the end of an operation at every fencer that its owner (or ``at``) reaches, and tell "fencing-ended"."""
+    """Record the end of an operation at every fencer that its owner (or ``at``) reaches, and emit `FencingEnded`."""
     at = at or operation.owner
     phase = FencePhase.FAILED if reason else FencePhase.DONE
     ended = replace(operation, phase=phase, completed=stage.time, reason=reason, errno=errno, steps=())
@@ -311,11 +325,12 @@ def finish(
     by = f"{ended.delegate}" if ended.delegate else "unknown node"
     text = f"Operation '{ended.action}' targeting {ended.target} by {by} for {ended.client}@{ended.origin}: {said}"
     log(stage, at, "finalize_op", f"{text} | id={ended.id[:8]}", "error" if reason else "notice")
-    kind, verb = ("fencing-failed", "fails") if reason else ("fenced", "has succeeded")
+    record_type = FenceFailureRecord if reason else FenceSuccessRecord
+    verb = "fails" if reason else "has succeeded"
     words = f"{ended.action} of {ended.target} {verb}" + (f": {reason}" if reason else f" (by {by})")
-    details = {"target": ended.target, "action": ended.action, "delegate": ended.delegate, "devices": list(ended.used)}
-    stage.record(kind, ended.target, words, **details, client=ended.client, reason=reason)
-    stage.schedule(REPLY, "fencing-ended", at, operation=ended)
+    result = ended.target, ended.action, ended.delegate, list(ended.used), ended.client, reason
+    stage.record(record_type(stage.time, ended.target, words, *result))
+    stage.schedule(REPLY, events.FencingEnded(operation=ended), at)
     return ended
 
 

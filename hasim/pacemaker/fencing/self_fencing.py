@@ -7,6 +7,7 @@ This is what happens with ``stonith-watchdog-timeout`` when there is no fence de
 from __future__ import annotations
 
 from hasim.linux.fast_replace import replace
+from hasim.pacemaker import events
 from hasim.pacemaker.fencing.devices import list_configured_devices
 from hasim.pacemaker.fencing.state import FenceOperation, FencePhase, list_fencers, store_operation
 from hasim.pacemaker.sbd.watchdog_checks import watchdog_timeout
@@ -34,9 +35,9 @@ def wait_for_reset(stage: MutableCluster, operation: FenceOperation) -> str:
     """Tell the target to reset itself, if it can still be told, and wait; return a line for the fencer's log."""
     owner, target = operation.owner, operation.target
     if target in list_fencers(stage, owner):
-        stage.schedule(PANIC, "fence-panic", target, booted=stage.machines[target].booted)
+        stage.schedule(PANIC, events.SelfFenceDue(stage.machines[target].booted), target)
     wait = watchdog_timeout(stage, owner)
     waiting = replace(operation, phase=FencePhase.EXECUTING, delegate="", steps=())
     store_operation(stage, owner, waiting)
-    stage.schedule(wait, "fence-assumed", owner, id=operation.id)
+    stage.schedule(wait, events.WatchdogFencingAssumed(operation.id), owner)
     return f"Waiting {wait // 1000}s for {target} to self-fence ({operation.action}) for client {operation.client}"

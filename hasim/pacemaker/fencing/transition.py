@@ -13,6 +13,7 @@ from hasim.linux.mutable_world import on
 from hasim.linux.power import power_reset
 from hasim.linux.process import finish as end_process
 from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker import events
 from hasim.pacemaker.daemon_state import get_controller, set_controller
 from hasim.pacemaker.daemons import attributes, status_edits
 from hasim.pacemaker.daemons.cibstore import get_cib, update_status
@@ -21,6 +22,7 @@ from hasim.pacemaker.daemons.pacemakerd import daemon_name
 from hasim.pacemaker.daemons.transition_engine import abort, confirm
 from hasim.pacemaker.fencing.operation import GAVE_UP, NO_DEVICE, request
 from hasim.pacemaker.fencing.state import FenceOperation, FencePhase
+from hasim.pacemaker.records import FencedAliveRecord, PanicRecord
 from hasim.pacemaker.remote.connection import record_fencing as fenced_remote
 from hasim.pacemaker.scheduler.transition import GraphAction
 from hasim.pacemaker.world import MutableCluster
@@ -32,10 +34,10 @@ ENDED_BY_FENCING = 100
 DEFAULT_TIMEOUT, DEFAULT_ATTEMPTS = 60_000, 10
 
 
-@on("fence-action")
-def fence(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.FenceActionDispatched)
+def fence(stage: MutableCluster, event: ScheduledEvent[events.FenceActionDispatched]) -> None:
     """Request the fencing that an action of the transition asks for from the DC's fencer."""
-    dc, action, number = event.node, event.data["action"], event.data["transition"]
+    dc, action, number = event.node, event.data.action, event.data.transition
     if stage.stacks[dc].fencer is None:
         confirm(stage, dc, number, action.id, failed=True)
         abort(stage, dc, "Stonith failed")
@@ -63,10 +65,10 @@ def _delay(action: GraphAction) -> int:
     return parse_duration(text) or 0
 
 
-@on("fencing-ended")
-def on_fencing_result(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.FencingEnded)
+def on_fencing_result(stage: MutableCluster, event: ScheduledEvent[events.FencingEnded]) -> None:
     """Handle the result of a fencing operation in all controllers that the fencer reaches."""
-    operation: FenceOperation = event.data["operation"]
+    operation: FenceOperation = event.data.operation
     members = list_controllers(stage, event.node)
     for name in members:
         _notify_controller(stage, name, operation)
@@ -207,15 +209,15 @@ def _handle_own_fencing(stage: MutableCluster, operation: FenceOperation) -> Non
     by = operation.delegate or "the cluster"
     log(stage, node, "handle_fence_notification", f"We were allegedly just fenced by {by} for the cluster!", "crit")
     text = f"{node} hears that it was fenced, although it runs, and leaves the cluster"
-    stage.record("fenced-alive", node, text, target=node)
+    stage.record(FencedAliveRecord(stage.time, node, text, target=node))
     if get_cluster_option(stage, node, "fence-reaction", "stop") == "panic":
-        stage.schedule(0, "fence-panic", node, booted=stage.machines[node].booted)
+        stage.schedule(0, events.SelfFenceDue(stage.machines[node].booted), node)
     else:
-        stage.schedule(0, "fence-exit", node)
+        stage.schedule(0, events.FatalExitDue(), node)
 
 
-@on("fence-exit")
-def leave(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.FatalExitDue)
+def leave(stage: MutableCluster, event: ScheduledEvent[events.FatalExitDue]) -> None:
     """End all of Pacemaker's daemons; the resources keep running."""
     launcher = stage.stacks[event.node].launcher
     if launcher is None:
@@ -230,12 +232,12 @@ def leave(stage: MutableCluster, event: ScheduledEvent) -> None:
     end_process(stage, event.node, launcher.pid, ENDED_BY_FENCING)
 
 
-@on("fence-panic")
-def panic(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.SelfFenceDue)
+def panic(stage: MutableCluster, event: ScheduledEvent[events.SelfFenceDue]) -> None:
     """Reset the machine."""
     machine = stage.machines[event.node]
-    if machine.on and machine.booted == event.data["booted"]:
-        stage.record("panic", event.node, f"{event.node} resets itself because it was fenced")
+    if machine.on and machine.booted == event.data.booted:
+        stage.record(PanicRecord(stage.time, event.node, f"{event.node} resets itself because it was fenced"))
         power_reset(stage, event.node)
 
 
@@ -249,8 +251,8 @@ def _defer_cleanup(stage: MutableCluster, node: str, target: str) -> None:
         set_controller(stage, name, to_clean=known | {target})
 
 
-@on("join")
-def clean_up(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.JoinDue)
+def clean_up(stage: MutableCluster, event: ScheduledEvent[events.JoinDue]) -> None:
     """Record the fencing of nodes that a new DC learned of before its election."""
     dc = event.node
     if not is_dc(stage, dc):

@@ -12,6 +12,7 @@ from hasim.cib.duration import parse_duration
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker import events
 from hasim.pacemaker.daemon_state import (
     ControllerState,
     OperationRequest,
@@ -26,6 +27,7 @@ from hasim.pacemaker.daemons.controller import find_dc, get_cluster_option, list
 from hasim.pacemaker.daemons.executor import OperationResult
 from hasim.pacemaker.daemons.operation_history import get_history, store_result
 from hasim.pacemaker.daemons.transition_engine import abort, fail_actions_on
+from hasim.pacemaker.records import JoinRecord, NodeLossRecord
 from hasim.pacemaker.remote import daemon
 from hasim.pacemaker.remote.router_node import is_linked, is_remote
 from hasim.pacemaker.world import MutableCluster
@@ -92,7 +94,7 @@ def drop_unresponsive(stage: MutableCluster, host: str, node: str) -> None:
         )
         log(stage, host, "log_executor_event", f"{text} | call={request.call} key={request.name}", "error")
         store_result(stage, node, outcome, host)
-        stage.emit("history-written", node, result=outcome, host=host)
+        stage.emit(events.OperationResultRecorded(result=outcome, host=host), node)
 
 
 def _recurring(stage: MutableCluster, host: str, node: str) -> Iterator[tuple[OperationRequest, int]]:
@@ -127,7 +129,7 @@ def mark_node_up(stage: MutableCluster, host: str, node: str) -> None:
         return status_edits.put_state(_emptied(known, node), node, present)
 
     update_status(stage, host, edit)
-    stage.record("join", node, f"{host} is connected to {node}", dc=find_dc(stage, host))
+    stage.record(JoinRecord(stage.time, node, f"{host} is connected to {node}", dc=find_dc(stage, host)))
     dc = find_dc(stage, host)
     if dc:
         abort(stage, dc, "Pacemaker Remote node integrated")
@@ -159,7 +161,7 @@ def _schedule_recheck(stage: MutableCluster, dc: str) -> None:
     """Have the scheduler run after the recheck interval, which is when it tries to reach a node again that had left."""
     wait = parse_duration(get_cluster_option(stage, dc, "cluster-recheck-interval", "15min")) or RECHECK
     stage.cancel(get_controller(stage, dc).recheck)
-    set_controller(stage, dc, recheck=stage.schedule(wait, "recheck", dc))
+    set_controller(stage, dc, recheck=stage.schedule(wait, events.RecheckDue(), dc))
 
 
 def record_fencing(stage: MutableCluster, dc: str, node: str) -> bool:
@@ -189,11 +191,11 @@ def _when(stage: MutableCluster, present: bool) -> str:
     return "true" if present else "false"
 
 
-@on("remote-closed")
-def on_connection_lost(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.RemoteConnectionClosed)
+def on_connection_lost(stage: MutableCluster, event: ScheduledEvent[events.RemoteConnectionClosed]) -> None:
     """Notice at once that the other end has closed the connection."""
-    if get_connection(stage, event.node, event.data["remote"]) is not None:
-        _mark_broken(stage, event.node, event.data["remote"])
+    if get_connection(stage, event.node, event.data.remote) is not None:
+        _mark_broken(stage, event.node, event.data.remote)
 
 
 def _mark_broken(stage: MutableCluster, host: str, node: str) -> None:
@@ -203,7 +205,11 @@ def _mark_broken(stage: MutableCluster, host: str, node: str) -> None:
         return
     _store_connection(stage, host, node, replace(connection, broken=True))
     log(stage, host, "remote_lrm_op_callback", f"Lost connection to Pacemaker Remote node {node}", "error")
-    stage.record("node-lost", node, f"{host} has lost its connection to {node}", orderly=False, dc=find_dc(stage, host))
+    stage.record(
+        NodeLossRecord(
+            stage.time, node, f"{host} has lost its connection to {node}", orderly=False, dc=find_dc(stage, host)
+        )
+    )
     executor = stage.stacks[host].executor
     if executor is None:
         return
@@ -211,48 +217,48 @@ def _mark_broken(stage: MutableCluster, host: str, node: str) -> None:
     for name, one in executor.recurring.items():
         if one.request.resource == node:
             stage.cancel(one.event)
-            recurring[name] = replace(one, event=stage.schedule(0, "monitor-due", host, name=name))
+            recurring[name] = replace(one, event=stage.schedule(0, events.MonitorDue(name), host))
     update_stack(stage, host, executor=replace(executor, recurring=recurring))
 
 
-@on("history-written")
-def schedule_late_abort(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.OperationResultRecorded)
+def schedule_late_abort(stage: MutableCluster, event: ScheduledEvent[events.OperationResultRecorded]) -> None:
     """Run the scheduler once more after the start of a connection has failed.
 
     The fail count reaches the CIB only after the scheduler has reacted to the failure, and interrupts the stop that
     follows. On real nodes that is a matter of milliseconds: if it comes sooner, what ran on the lost node starts
     elsewhere only after cluster-recheck-interval.
     """
-    outcome = event.data["result"]
+    outcome = event.data.result
     request = outcome.request
     dc = find_dc(stage, event.node)
     if dc and (request.provider, request.type, request.operation) == ("pacemaker", "remote", "start") and outcome.rc:
-        stage.schedule(LATE, "fail-count-late", dc)
+        stage.schedule(LATE, events.LateFailCountDue(), dc)
 
 
-@on("fail-count-late")
-def on_late_abort(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.LateFailCountDue)
+def on_late_abort(stage: MutableCluster, event: ScheduledEvent[events.LateFailCountDue]) -> None:
     """Interrupt the transition that the failure has led to."""
     abort(stage, event.node, "Transient attribute change")
 
 
-@on("remote-leaves")
-def on_shutdown_request(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.RemoteShutdownRequested)
+def on_shutdown_request(stage: MutableCluster, event: ScheduledEvent[events.RemoteShutdownRequested]) -> None:
     """Ask the DC, as a node wishes, to stop everything there and close the connection."""
-    attributes.update(stage, event.node, event.data["remote"], "shutdown", str(int(stage.now)))
+    attributes.update(stage, event.node, event.data.remote, "shutdown", str(int(stage.now)))
 
 
-@on("implied-fencing")
-def mark_guests_down(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.GuestsFenced)
+def mark_guests_down(stage: MutableCluster, event: ScheduledEvent[events.GuestsFenced]) -> None:
     """A guest node is as good as fenced when the resource that launches it is stopped, or its host is fenced."""
-    for node in event.data["nodes"]:
+    for node in event.data.nodes:
         mark_node_down(stage, event.node, node, erase=True)
 
 
-@on("controld-gone")
-def on_controller_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.ControllerExited)
+def on_controller_exit(stage: MutableCluster, event: ScheduledEvent[events.ControllerExited]) -> None:
     """The kernel closes the connections of a controller that has died."""
-    controller: ControllerState = event.data["controller"]
+    controller: ControllerState = event.data.controller
     for node in controller.connections:
         remoted = stage.stacks[node].remoted if node in stage.stacks else None
         if remoted is not None and remoted.client == event.node:

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from hasim.linux.events import ProcessEnded, ProcessSignalled, ProcessStarted
 from hasim.linux.fast_replace import replace
 from hasim.linux.mutable_world import on
 from hasim.linux.process import finish
 from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker import events
 from hasim.pacemaker.daemon_log import log_pacemaker
 from hasim.pacemaker.daemon_state import ExecutorState, RemotedState, update_stack
+from hasim.pacemaker.records import KillRecord
 from hasim.pacemaker.remote.router_node import find_router_node, is_linked
 from hasim.pacemaker.world import MutableCluster
 
@@ -40,12 +43,12 @@ def log(stage: MutableCluster, node: str, function: str, text: str, severity: st
     log_pacemaker(stage, node, name, remoted.pid if remoted else 0, function, text, severity)
 
 
-@on("process-started")
-def on_start(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(ProcessStarted)
+def on_start(stage: MutableCluster, event: ScheduledEvent[ProcessStarted]) -> None:
     """Initialise a new pacemaker-remoted: an executor that knows no resource yet."""
-    if event.data["name"] not in NAMES:
+    if event.data.name not in NAMES:
         return
-    node, pid = event.node, event.data["pid"]
+    node, pid = event.node, event.data.pid
     text = read_environment(stage, node).get("PCMK_remote_port", "")
     port = int(text) if text.isdecimal() and 0 < int(text) < 65536 else PORT
     update_stack(stage, node, remoted=RemotedState(pid, port), executor=ExecutorState(pid))
@@ -53,39 +56,39 @@ def on_start(stage: MutableCluster, event: ScheduledEvent) -> None:
     log(stage, node, "main", "Pacemaker remote executor successfully started and accepting connections")
 
 
-@on("process-ended")
-def on_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(ProcessEnded)
+def on_exit(stage: MutableCluster, event: ScheduledEvent[ProcessEnded]) -> None:
     """Drop the state of a pacemaker-remoted that has ended; the kernel closes its connection."""
     stack = stage.stacks[event.node]
-    if stack.remoted is None or stack.remoted.pid != event.data["pid"]:
+    if stack.remoted is None or stack.remoted.pid != event.data.pid:
         return
-    if event.data["signal"]:
+    if event.data.signal:
         stage.record(
-            "killed", event.node, f"{event.data['name']} on {event.node} was killed", process=event.data["name"]
+            KillRecord(stage.time, event.node, f"{event.data.name} on {event.node} was killed", process=event.data.name)
         )
     client = stack.remoted.client
     heard = client and is_linked(stage, client, event.node)
     update_stack(stage, event.node, remoted=None, executor=None)
     if heard:
-        stage.emit("remote-closed", client, remote=event.node)
+        stage.emit(events.RemoteConnectionClosed(remote=event.node), client)
 
 
-@on("process-signalled")
-def on_signal(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(ProcessSignalled)
+def on_signal(stage: MutableCluster, event: ScheduledEvent[ProcessSignalled]) -> None:
     """On SIGTERM, ask the cluster to stop everything here first; without a connection, end at once.
 
     Pacemaker 2.1.5 asks as well, but does not wait for the answer. Releases before and after it do.
     """
     remoted = stage.stacks[event.node].remoted
-    if remoted is None or remoted.pid != event.data["pid"] or event.data["signal"] not in (2, 15) or remoted.leaving:
+    if remoted is None or remoted.pid != event.data.pid or event.data.signal not in (2, 15) or remoted.leaving:
         return
     host = find_router_node(stage, event.node)
     if not remoted.client or remoted.client != host or not is_linked(stage, host, event.node):
-        stage.schedule(EXIT, "remoted-exit", event.node, pid=remoted.pid)
+        stage.schedule(EXIT, events.RemotedExitDue(remoted.pid), event.node)
         return
     log(stage, event.node, "handle_shutdown_ack", "Sending shutdown request to cluster", "info")
     update_stack(stage, event.node, remoted=replace(remoted, leaving=True))
-    stage.emit("remote-leaves", host, remote=event.node)
+    stage.emit(events.RemoteShutdownRequested(remote=event.node), host)
     if stage.machines[event.node].packages.get("pacemaker-libs", "").startswith("2.1.5-"):
         finish(stage, event.node, remoted.pid, 0)
 
@@ -107,12 +110,12 @@ def on_disconnect(stage: MutableCluster, node: str) -> None:
     cancel_recurring(stage, node)
     update_stack(stage, node, remoted=replace(remoted, client=""))
     if remoted.leaving:
-        stage.schedule(EXIT, "remoted-exit", node, pid=remoted.pid)
+        stage.schedule(EXIT, events.RemotedExitDue(remoted.pid), node)
 
 
-@on("remoted-exit")
-def leave(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.RemotedExitDue)
+def leave(stage: MutableCluster, event: ScheduledEvent[events.RemotedExitDue]) -> None:
     """End the process in an orderly way."""
     remoted = stage.stacks[event.node].remoted
-    if remoted is not None and remoted.pid == event.data["pid"]:
+    if remoted is not None and remoted.pid == event.data.pid:
         finish(stage, event.node, remoted.pid, 0)

@@ -10,6 +10,7 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from hasim.linux.events import MachineOff, ProcessEnded, ProcessStarted
 from hasim.linux.fast_replace import replace
 from hasim.linux.libvirt import MOVED
 from hasim.linux.log import syslog
@@ -78,13 +79,13 @@ def _inside(process: Process) -> GuestSpec | None:
     return found if isinstance(found, GuestSpec) else None
 
 
-@on("process-started")
-def on_start(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(ProcessStarted)
+def on_start(stage: MutableCluster, event: ScheduledEvent[ProcessStarted]) -> None:
     """Boot the machine in a new process, or go on with one that another host has handed over.
 
     If two hosts start the same machine, as in a split cluster, its second copy is the one that is seen from then on.
     """
-    process = stage.machines[event.node].find_process(event.data["pid"])
+    process = stage.machines[event.node].find_process(event.data.pid)
     inside = _inside(process) if process is not None else None
     if process is None or inside is None:
         return
@@ -150,18 +151,18 @@ def _address(stage: MutableCluster, host: str, inside: GuestSpec) -> str:
     return next(one for n in numbers if (one := f"{network}.{n}") not in taken)
 
 
-@on("process-ended")
-def on_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(ProcessEnded)
+def on_exit(stage: MutableCluster, event: ScheduledEvent[ProcessEnded]) -> None:
     """Switch a machine off with the process that ran it, unless another host has taken it over."""
-    inside = _inside(event.data["process"])
+    inside = _inside(event.data.process)
     if inside is not None and stage.network.carriers.get(inside.name) == event.node:
         if stage.machines[inside.name].power is not PowerState.OFF:
             syslog(stage, event.node, "kernel", f"{inside.name} is off")
             power_off(stage, inside.name)
 
 
-@on("machine-off")
-def on_power_loss(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(MachineOff)
+def on_power_loss(stage: MutableCluster, event: ScheduledEvent[MachineOff]) -> None:
     """Switch off the guests of a host that is off, and end the process of a guest that is off."""
     for name, host in stage.network.carriers.items():
         if host == event.node:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from hasim.linux import mutable_world as linux
+from hasim.linux.events import ProcessEnded, ProcessReady, ProcessTimer
 from hasim.linux.fast_replace import replace
 from hasim.linux.kernel_modules import has_watchdog
 from hasim.linux.log import syslog
@@ -12,7 +13,9 @@ from hasim.linux.mutable_world import on
 from hasim.linux.process import TERM, finish, spawn
 from hasim.linux.services.launch import LaunchRequest, LaunchResult, daemon
 from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker import events
 from hasim.pacemaker.daemon_state import update_stack
+from hasim.pacemaker.records import KillRecord
 from hasim.pacemaker.sbd.disk import CLEAR, EXIT, MessageSlot, SbdDisk, SbdTimeouts, find_initialised_disk, write
 from hasim.pacemaker.sbd.state import NONE, SbdDaemon, SbdSettings, read_settings
 from hasim.pacemaker.world import MutableCluster
@@ -44,10 +47,10 @@ def set_sbd(stage: MutableCluster, node: str, **changes: Any) -> SbdDaemon:
     return new
 
 
-def get_active_sbd(stage: MutableCluster, event: ScheduledEvent) -> SbdDaemon | None:
+def get_active_sbd(stage: MutableCluster, event: ScheduledEvent[ProcessTimer]) -> SbdDaemon | None:
     """The running sbd that an event belongs to; None if it has ended."""
     sbd = stage.stacks[event.node].sbd
-    return sbd if sbd is not None and sbd.pid == event.data["pid"] else None
+    return sbd if sbd is not None and sbd.pid == event.data.pid else None
 
 
 @daemon("/usr/sbin/sbd")
@@ -58,7 +61,7 @@ def launch(stage: linux.MutableWorld, node: str, request: LaunchRequest) -> Laun
     settings = read_settings(request.environment, request.words)
     update_stack(stage, node, sbd=SbdDaemon(pid, settings, stage.time, fed=stage.time))
     stage.machines[node] = stage.machines[node].with_file(PID_FILE, f"{pid:>10}\n", now=stage.now)
-    stage.schedule(STARTUP, "sbd-start", node, pid=pid)
+    stage.schedule(STARTUP, events.SbdStartDue(pid), node)
     return LaunchResult(pid, ready=False)
 
 
@@ -70,8 +73,8 @@ def exit_with_error(stage: MutableCluster, node: str, reason: str, severity: str
     finish(stage, node, sbd.pid, 1)
 
 
-@on("sbd-start")
-def start(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.SbdStartDue)
+def start(stage: MutableCluster, event: ScheduledEvent[events.SbdStartDue]) -> None:
     """Wait for the first disk that can be read, whose times count for all, and then as long as SBD_DELAY_START says."""
     node, sbd = event.node, get_active_sbd(stage, event)
     if sbd is None:
@@ -85,16 +88,16 @@ def start(stage: MutableCluster, event: ScheduledEvent) -> None:
         if stage.time - sbd.began >= PATIENCE:
             exit_with_error(stage, node, f"No devices were available at start-up within {PATIENCE // 1000} seconds.")
         else:
-            stage.schedule(RETRY, "sbd-start", node, pid=sbd.pid)
+            stage.schedule(RETRY, events.SbdStartDue(sbd.pid), node)
         return
     times = disks[0].times if disks else SbdTimeouts(watchdog=settings.timeout, msgwait=2 * settings.timeout)
     set_sbd(stage, node, times=times)
     pause = 1000 * times.msgwait if settings.delay is None else settings.delay
-    stage.schedule(pause, "sbd-slots", node, pid=sbd.pid)
+    stage.schedule(pause, events.SbdSlotsDue(sbd.pid), node)
 
 
-@on("sbd-slots")
-def allocate_slots(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.SbdSlotsDue)
+def allocate_slots(stage: MutableCluster, event: ScheduledEvent[events.SbdSlotsDue]) -> None:
     """Take a slot on each disk, or empty the one that the node has; with SBD_STARTMODE=clean, refuse an old message."""
     node, sbd = event.node, get_active_sbd(stage, event)
     if sbd is None:
@@ -110,7 +113,7 @@ def allocate_slots(stage: MutableCluster, event: ScheduledEvent) -> None:
     for path, disk in found.items():
         write(stage, node, path, disk.with_slot(MessageSlot(name)))
     pause = 1000 * sbd.times.allocate if None in slots.values() else 0
-    number = stage.schedule(pause, "sbd-look", node, pid=sbd.pid)
+    number = stage.schedule(pause, events.SbdPollDue(sbd.pid), node)
     set_sbd(stage, node, look=number, fed=stage.time + pause)
 
 
@@ -134,44 +137,46 @@ def arm(stage: MutableCluster, node: str) -> bool:
         log(stage, node, f"Cannot open watchdog device '{path}': No such file or directory (2)", "error")
         exit_with_error(stage, node, "Not enough votes to proceed. Aborting start-up.")
         return False
-    for event in stage.list_pending("sbd-reset"):  # the watchdog that a killed sbd has left open is fed again
-        if event.node == node and not event.data.get("watchers"):
+    for event in stage.list_pending(
+        events.SbdWatchdogExpired
+    ):  # the watchdog that a killed sbd has left open is fed again
+        if event.node == node and not event.data.watchers:
             stage.cancel(event.number)
     log(stage, node, f"Using watchdog device '{path}'" if path != NONE else "Watchdog disabled.")
     set_sbd(stage, node, armed=True, fed=stage.time)
-    stage.emit("process-ready", node, pid=sbd.pid)
+    stage.emit(ProcessReady(sbd.pid), node)
     return True
 
 
-@on("process-ended")
-def on_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(ProcessEnded)
+def on_exit(stage: MutableCluster, event: ScheduledEvent[ProcessEnded]) -> None:
     """Let the watchdog reset the machine after the death of an sbd that could not close it.
 
     Without a disk, an sbd that systemd starts again may be in time to feed it. With disks, the watchers of the dead sbd
     notice within a second that their parent is gone, and reset the machine themselves.
     """
     sbd = stage.stacks[event.node].sbd
-    if sbd is None or event.data["pid"] != sbd.pid:
+    if sbd is None or event.data.pid != sbd.pid:
         return
     stage.cancel(sbd.look)
     stage.cancel(sbd.reset)
     update_stack(stage, event.node, sbd=None)
-    orderly = event.data["signal"] in (None, TERM)
+    orderly = event.data.signal in (None, TERM)
     if orderly or not sbd.armed:
         return
-    stage.record("killed", event.node, f"sbd on {event.node} was killed", process="sbd")
+    stage.record(KillRecord(stage.time, event.node, f"sbd on {event.node} was killed", process="sbd"))
     fed = stage.time if sbd.asleep else sbd.fed
     left = 1000 * sbd.times.loop if sbd.settings.devices else max(0, fed + sbd.timeout - stage.time)
     booted = stage.machines[event.node].booted
     watchers = bool(sbd.settings.devices)
-    stage.schedule(left, "sbd-reset", event.node, booted=booted, why="killed", watchers=watchers)
+    stage.schedule(left, events.SbdWatchdogExpired(booted=booted, why="killed", watchers=watchers), event.node)
 
 
-@on("process-ended")
-def on_pacemaker_exit(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(ProcessEnded)
+def on_pacemaker_exit(stage: MutableCluster, event: ScheduledEvent[ProcessEnded]) -> None:
     """After an orderly end of Pacemaker, feed the watchdog without it."""
     sbd = stage.stacks[event.node].sbd
-    if sbd is not None and event.data["name"] == "pacemakerd" and event.data["status"] == 0:
+    if sbd is not None and event.data.name == "pacemakerd" and event.data.status == 0:
         set_sbd(stage, event.node, appeared=False, quorate=False, seen={**sbd.seen, "pcmk": NEVER})
 
 

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Final
 
 from hasim.linux.fast_replace import replace
 from hasim.linux.mount_table import is_block_device
+from hasim.pacemaker import events
 
 if TYPE_CHECKING:
     from hasim.pacemaker.world import MutableCluster
@@ -105,11 +106,11 @@ def find_initialised_disk(stage: MutableCluster, node: str, path: str) -> SbdDis
 
 
 def write(stage: MutableCluster, node: str, path: str, disk: SbdDisk) -> None:
-    """Replace what is on the disk at a path, and tell "disk-written"."""
+    """Replace what is on the disk at a path, and emit `SbdDiskWritten`."""
     real = resolve_disk_path(stage, node, path)
     assert real is not None, path
     stage.disks[real] = disk
-    stage.emit("disk-written", node, path=real)
+    stage.emit(events.SbdDiskWritten(), node)
 
 
 def initialise(stage: MutableCluster, node: str, path: str, times: SbdTimeouts) -> SbdDisk:

@@ -11,6 +11,8 @@ from hasim.linux.mutable_world import on
 from hasim.linux.power import power_off, power_reset
 from hasim.linux.process import finish, spawn
 from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker import events
+from hasim.pacemaker.records import PanicRecord, WatchdogRecord
 from hasim.pacemaker.sbd.daemon import NEVER, arm, find_usable_disk, get_active_sbd, log, set_sbd, slot_name
 from hasim.pacemaker.sbd.disk import CLEAR, EXIT, FENCING, OFF, TEST, MessageSlot, write
 from hasim.pacemaker.sbd.health import (
@@ -30,8 +32,8 @@ FRESH = 4000
 """Ms for which a good report counts: the time limit of reading a disk, and one look."""
 
 
-@on("sbd-look")
-def poll(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.SbdPollDue)
+def poll(stage: MutableCluster, event: ScheduledEvent[events.SbdPollDue]) -> None:
     """Obey a message, ask all watchers, and feed the watchdog if enough of them have given a good report lately."""
     node, sbd = event.node, get_active_sbd(stage, event)
     if sbd is None or sbd.look != event.number:
@@ -125,7 +127,7 @@ def _stop_feeding(stage: MutableCluster, node: str, sbd: SbdDaemon, why: str) ->
     """Leave the watchdog alone: it resets the machine unless sbd can feed it again in time."""
     left = max(0, sbd.fed + sbd.timeout - stage.time)
     booted = stage.machines[node].booted
-    set_sbd(stage, node, reset=stage.schedule(left, "sbd-reset", node, booted=booted, why=why))
+    set_sbd(stage, node, reset=stage.schedule(left, events.SbdWatchdogExpired(booted=booted, why=why), node))
 
 
 def _reason(stage: MutableCluster, node: str, sbd: SbdDaemon, fresh: set[str]) -> str:
@@ -139,12 +141,14 @@ def _reason(stage: MutableCluster, node: str, sbd: SbdDaemon, fresh: set[str]) -
     return "pacemaker" if CLUSTER in fresh else "alone"
 
 
-@on("sbd-reset")
-def on_watchdog_expired(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.SbdWatchdogExpired)
+def on_watchdog_expired(stage: MutableCluster, event: ScheduledEvent[events.SbdWatchdogExpired]) -> None:
     """Reset a machine whose watchdog was not fed, unless it was off meanwhile."""
-    machine, why = stage.machines[event.node], event.data["why"]
-    if machine.on and machine.booted == event.data["booted"]:
-        stage.record("watchdog", event.node, translate(f"event.watchdog.{why}", "en", node=event.node), why=why)
+    machine, why = stage.machines[event.node], event.data.why
+    if machine.on and machine.booted == event.data.booted:
+        stage.record(
+            WatchdogRecord(stage.time, event.node, translate(f"event.watchdog.{why}", "en", node=event.node), why=why)
+        )
         power_reset(stage, event.node)
         stage.wake_dormant()
 
@@ -175,8 +179,8 @@ def _process_messages(stage: MutableCluster, node: str, sbd: SbdDaemon) -> bool:
 
 
 def _die(stage: MutableCluster, node: str, path: str, slot: MessageSlot) -> None:
-    details = {"message": slot.message, "sender": slot.sender, "disk": path}
-    stage.record("panic", node, translate("event.panic.message", "en", node=node, **details), **details)
+    text = translate("event.panic.message", "en", node=node, message=slot.message, sender=slot.sender, disk=path)
+    stage.record(PanicRecord(stage.time, node, text, message=slot.message, sender=slot.sender, disk=path))
     if slot.message == OFF:
         power_off(stage, node)
     else:
@@ -208,21 +212,21 @@ def _sleep(stage: MutableCluster, node: str, steady: bool) -> None:
     if sbd is None:
         return
     if steady:
-        number = stage.schedule_dormant(PERIOD, "sbd-look", node, first=PERIOD, pid=sbd.pid)
+        number = stage.schedule_dormant(PERIOD, events.SbdPollDue(sbd.pid), node, first=PERIOD)
     else:
-        number = stage.schedule(PERIOD, "sbd-look", node, pid=sbd.pid)
+        number = stage.schedule(PERIOD, events.SbdPollDue(sbd.pid), node)
     set_sbd(stage, node, look=number, asleep=steady)
 
 
-@on("disk-written")
-def on_disk_write(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.SbdDiskWritten)
+def on_disk_write(stage: MutableCluster, event: ScheduledEvent[events.SbdDiskWritten]) -> None:
     """Have every sbd look at its disks again after somebody has written to one."""
     for node in stage.nodes:
         _wake(stage, node)
 
 
-@on("membership")
-def on_membership_change(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.MembershipChanged)
+def on_membership_change(stage: MutableCluster, event: ScheduledEvent[events.MembershipChanged]) -> None:
     """Have sbd look again when the membership has changed."""
     _wake(stage, event.node)
 

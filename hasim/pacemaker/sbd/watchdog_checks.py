@@ -11,9 +11,11 @@ from hasim.cib import Cib
 from hasim.cib.duration import parse_duration
 from hasim.linux.mutable_world import on
 from hasim.linux.world import ScheduledEvent
+from hasim.pacemaker import events
 from hasim.pacemaker.daemons.cibstore import get_cib, list_synced_nodes, update_configuration
 from hasim.pacemaker.daemons.controller import list_controllers, log
 from hasim.pacemaker.daemons.election import put_property
+from hasim.pacemaker.records import FatalErrorRecord
 from hasim.pacemaker.sbd.state import read_sysconfig
 from hasim.pacemaker.world import MutableCluster
 
@@ -55,16 +57,16 @@ def find_watchdog_problem(stage: MutableCluster, node: str) -> str:
     return f"stonith-watchdog-timeout ({value}) too short (must be >{own}ms)" if timeout < own else ""
 
 
-@on("configuration")
-def on_configuration_change(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.ConfigurationChanged)
+def on_configuration_change(stage: MutableCluster, event: ScheduledEvent[events.ConfigurationChanged]) -> None:
     """Check all nodes that get a changed cluster property."""
-    if event.data["properties"]:
+    if event.data.properties:
         for node in list_synced_nodes(stage, event.node):
             _check(stage, node)
 
 
-@on("join")
-def on_join(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.JoinDue)
+def on_join(stage: MutableCluster, event: ScheduledEvent[events.JoinDue]) -> None:
     """Check all nodes of a partition after a join, by which they get the DC's configuration."""
     for node in list_controllers(stage, event.node):
         _check(stage, node)
@@ -75,14 +77,16 @@ def _check(stage: MutableCluster, node: str) -> None:
     if stage.stacks[node].controller is None or not (reason := find_watchdog_problem(stage, node)):
         return
     log(stage, node, "pcmk__valid_sbd_timeout", f"Shutting down: {reason}", "emerg")
-    stage.record("fatal", node, f"Pacemaker on {node} ends and stays down: {reason}", reason=reason)
-    stage.schedule(0, "fence-exit", node)
+    stage.record(
+        FatalErrorRecord(stage.time, node, f"Pacemaker on {node} ends and stays down: {reason}", reason=reason)
+    )
+    stage.schedule(0, events.FatalExitDue(), node)
 
 
-@on("stonith-timeout-low")
-def raise_timeout(stage: MutableCluster, event: ScheduledEvent) -> None:
+@on(events.StonithTimeoutTooLow)
+def raise_timeout(stage: MutableCluster, event: ScheduledEvent[events.StonithTimeoutTooLow]) -> None:
     """Set the stonith-timeout that the agent external/sbd recommends, as it does itself before it fails."""
     if stage.stacks[event.node].cib is not None:
         cib = get_cib(stage, event.node)
-        config = put_property(cib.crm_config, "stonith-timeout", str(event.data["seconds"]))
+        config = put_property(cib.crm_config, "stonith-timeout", str(event.data.seconds))
         update_configuration(stage, event.node, cib.with_section(config), "crm_attribute", "root")

@@ -15,6 +15,7 @@ from hasim.pacemaker.agents import all as every_agent
 from hasim.pacemaker.daemons.cibstore import get_cib, update_configuration
 from hasim.pacemaker.daemons.controller import find_dc
 from hasim.pacemaker.daemons.election import put_property
+from hasim.pacemaker.records import TransitionEndRecord, TransitionRecord
 from hasim.pacemaker.settle import settle
 from hasim.pacemaker.unsupported import reject_unsupported
 from hasim.pacemaker.world import MutableCluster, World
@@ -126,7 +127,9 @@ def apply_initial_config(world: World, plan: ScenarioOptions, default: str) -> W
         commit_config(stage, _load_crm_text(stage, text))
     settle(stage)
     stage.run_until(0)
-    transitions = tuple(record for record in stage.records if record.kind in ("transition", "transition-end"))
+    transitions = tuple(
+        record for record in stage.records if isinstance(record, TransitionRecord | TransitionEndRecord)
+    )
     stage.records.clear()
     return stage.freeze(setup_transitions=transitions)
 

@@ -13,9 +13,30 @@ from typing import Any, Final
 
 from hasim.cib import INFINITY
 from hasim.i18n import translate
+from hasim.linux.drbd import SplitBrainRecord
 from hasim.linux.world import EventRecord
 from hasim.pacemaker import World
 from hasim.pacemaker.http_client import OK
+from hasim.pacemaker.records import (
+    AttributeRecord,
+    CleanupRecord,
+    ClientRecord,
+    DcElectionRecord,
+    DoubleMountRecord,
+    FailCountRecord,
+    FatalErrorRecord,
+    FaultRecord,
+    FencedAliveRecord,
+    FenceFailureRecord,
+    FenceRequestRecord,
+    FenceSuccessRecord,
+    KillRecord,
+    MembershipRecord,
+    OperationRecord,
+    OperationStartRecord,
+    PanicRecord,
+    WatchdogRecord,
+)
 from hasim.views.animation.caption_context import CaptionContext, format_distinct_nodes, format_nodes
 from hasim.views.animation.membership import SAME_CHANGE_MS, MembershipTracker
 
@@ -89,16 +110,16 @@ class EventCaptioner:
         read = 0
         for index, record in enumerate(records):
             last = index
-            if record.kind == "membership":
+            if isinstance(record, MembershipRecord):
                 if index < read:
                     continue
                 last = self._find_membership_end(records, index)
                 read = last + 1
                 found: Caption | None = self._caption_membership(
-                    [r for r in records[index:read] if r.kind == "membership"]
+                    [r for r in records[index:read] if isinstance(r, MembershipRecord)]
                 )
             else:
-                make = _HANDLERS.get(record.kind)
+                make = _HANDLERS.get(type(record))
                 found = make(self, record) if make is not None else None
             if found is not None:
                 yield replace(found, time=record.time, step=step, seen=last + 1)
@@ -109,11 +130,11 @@ class EventCaptioner:
         for index in range(first, len(records)):
             if records[index].time > records[first].time + SAME_CHANGE_MS:
                 break
-            if records[index].kind == "membership":
+            if isinstance(records[index], MembershipRecord):
                 last = index
         return last
 
-    def _caption_membership(self, records: Sequence[EventRecord]) -> Caption | None:
+    def _caption_membership(self, records: Sequence[MembershipRecord]) -> Caption | None:
         key, about, parts = self.membership.classify_change(records, self.leaving)
         if not key or (key == "left" and set(about) <= self.fenced_nodes):
             return None
@@ -128,51 +149,54 @@ class EventCaptioner:
         self.rebooting -= set(about) if key in ("joined", "met") else set()
         return Caption(key, HINT if key == "leaves" else STEP, (), about, values)
 
-    def on_killed(self, record: EventRecord) -> Caption | None:
+    def on_killed(self, record: KillRecord) -> Caption | None:
         """A process died. Processes that an agent ends while it stops its resource are left out."""
-        server = "pid" in record.details
-        once = (record.time, record.node, record.details["process"])  # a server has several processes
+        server = record.pid is not None
+        once = (record.time, record.node, record.process)  # a server has several processes
         if once == self.last_kill or (server and any(node == record.node for _, node in self.stopping)):
             return None
         self.last_kill = once
-        values = {"process": record.details["process"]}
+        values = {"process": record.process}
         return Caption("killed" if server else "killed.daemon", CAUSE, (), (record.node,), values)
 
-    def on_fault(self, record: EventRecord) -> None:
+    def on_fault(self, record: FaultRecord) -> None:
         """Note a power failure. The fault itself is described from the input, see `hasim.views.animation.input_captions`."""
-        if record.details["fault"] in ("power-off", "broken"):
+        if record.fault in ("power-off", "broken"):
             self._mark_off(record.node)
 
-    def on_reset(self, record: EventRecord) -> Caption:
+    def on_reset(self, record: PanicRecord | WatchdogRecord) -> Caption:
         """A machine resets itself."""
         self._mark_off(record.node)
         self.rebooting.add(record.node)
-        why = "message" if "message" in record.details else RESET_REASONS.get(str(record.details.get("why")))
+        if isinstance(record, PanicRecord):
+            why = "message" if record.message is not None else None
+        else:
+            why = RESET_REASONS.get(str(record.why))
         return Caption(f"reset.{why}" if why else "reset", RESULT, (), (record.node,))
 
-    def on_fatal(self, record: EventRecord) -> Caption:
+    def on_fatal(self, record: FatalErrorRecord) -> Caption:
         """Pacemaker has ended because its node does not fit the configuration."""
         return Caption("fatal", RESULT, (), (record.node,))
 
-    def on_fail_count(self, record: EventRecord) -> Caption | None:
+    def on_fail_count(self, record: FailCountRecord) -> Caption | None:
         """A monitor found a failure. If the fail count is INFINITY at once, the failed operation has a line instead."""
-        count, name = record.details["value"], record.details["resource"]
-        if record.details.get("cause") != "failure" or not 0 < count < INFINITY:
+        count, name = record.value, record.resource
+        if record.cause != "failure" or not 0 < count < INFINITY:
             return None
         limit = self.context.thresholds.get(name)
         values = {"count": count, "limit": limit} if limit else {"count": count}
         return Caption("noticed" if limit else "noticed.any", RESULT, (name,), (record.node,), values)
 
-    def on_attribute(self, record: EventRecord) -> Caption | None:
+    def on_attribute(self, record: AttributeRecord) -> Caption | None:
         """A node attribute was set; it has a line only if a rule of the configuration refers to it."""
-        name, value = record.details["name"], record.details["value"]
+        name, value = record.name, record.value
         if name == "shutdown" and value is not None:
             self.leaving.add(record.node)
         if value is None or name not in self.context.attributes:
             return None
         return Caption("attribute", HINT, (), (record.node,), {"name": name, "value": value})
 
-    def on_dc_elected(self, record: EventRecord) -> Caption | None:
+    def on_dc_elected(self, record: DcElectionRecord) -> Caption | None:
         """An election has ended. The first DC always has a line, a new one only if no node is leaving.
 
         A machine that was made to restart, and leads before it has met another node, is back and alone.
@@ -183,45 +207,45 @@ class EventCaptioner:
             return Caption("up", STEP, (), (record.node,))
         return Caption("leader", STEP if first else HINT, (), (record.node,)) if first or not self.leaving else None
 
-    def on_fencing(self, record: EventRecord) -> Caption:
+    def on_fencing(self, record: FenceRequestRecord) -> Caption:
         """The fencing of a node has begun."""
-        return Caption("fencing", STEP, (), (record.details["target"],), {"by": record.details["asker"]})
+        return Caption("fencing", STEP, (), (record.target,), {"by": record.asker})
 
-    def on_fenced(self, record: EventRecord) -> Caption:
+    def on_fenced(self, record: FenceSuccessRecord | FenceFailureRecord) -> Caption:
         """A node was fenced, or its fencing failed."""
-        target = record.details["target"]
-        if record.kind != "fenced":
+        target = record.target
+        if not isinstance(record, FenceSuccessRecord):
             return Caption("fencing.failed", RESULT, (), (target,))
         self.fenced_nodes.add(target)
         self._mark_off(target)
-        if not record.details["devices"]:
+        if not record.devices:
             return Caption("fenced.said", RESULT, (), (target,))
         self.rebooting.add(target)
         return Caption("fenced", RESULT, (), (target,))
 
-    def on_fenced_alive(self, record: EventRecord) -> Caption:
+    def on_fenced_alive(self, record: FencedAliveRecord) -> Caption:
         """A running node is told that it was fenced."""
         return Caption("fenced.alive", RESULT, (), (record.node,))
 
-    def on_client(self, record: EventRecord) -> Caption | None:
+    def on_client(self, record: ClientRecord) -> Caption | None:
         """The client is not served; the picture shows why. What ends that has a line of its own."""
-        return Caption("", MINOR) if record.details["seen"] != OK else None
+        return Caption("", MINOR) if record.seen != OK else None
 
-    def on_operation_begin(self, record: EventRecord) -> Caption | None:
+    def on_operation_begin(self, record: OperationStartRecord) -> Caption | None:
         """An operation begins. Only stops have a line here; starts have one when they have succeeded."""
-        name, task = record.details["resource"], record.details["operation"]
+        name, task = record.resource, record.operation
         if task != "stop":
             return None
         self.stopping.add((name, record.node))
         return None if self.context.is_background(name) else Caption("stops", MINOR, (name,), (record.node,))
 
-    def on_operation_end(self, record: EventRecord) -> Caption | None:
+    def on_operation_end(self, record: OperationRecord) -> Caption | None:
         """An operation has ended."""
-        name, task = record.details["resource"], record.details["operation"]
+        name, task = record.resource, record.operation
         if task == "stop":
             self.stopping.discard((name, record.node))
             self.running.get(name, set()).discard(record.node)
-        if record.details["failed"]:
+        if record.failed:
             if task not in REPORTED_OPERATIONS:
                 return None
             own = task in ("start", "stop")
@@ -250,17 +274,17 @@ class EventCaptioner:
         for where in self.running.values():
             where.discard(node)
 
-    def on_cleanup(self, record: EventRecord) -> Caption:
+    def on_cleanup(self, record: CleanupRecord) -> Caption:
         """The failures on a node were cleaned up."""
-        return Caption("cleaned.on", CAUSE, (record.details["resource"],), (record.node,))
+        return Caption("cleaned.on", CAUSE, (record.resource,), (record.node,))
 
-    def on_double_mount(self, record: EventRecord) -> Caption:
+    def on_double_mount(self, record: DoubleMountRecord) -> Caption:
         """A file system is mounted on two machines."""
-        return Caption("mounted", RESULT, (), tuple(record.details["nodes"]), {"device": record.details["device"]})
+        return Caption("mounted", RESULT, (), tuple(record.nodes), {"device": record.device})
 
-    def on_split_brain(self, record: EventRecord) -> Caption:
+    def on_split_brain(self, record: SplitBrainRecord) -> Caption:
         """Split brain: two copies of the same data have changed in different ways."""
-        return Caption("torn", RESULT, (record.details["resource"],), tuple(sorted(record.details["nodes"])))
+        return Caption("torn", RESULT, (record.resource,), tuple(sorted(record.nodes)))
 
 
 def _caption_split(parts: Sequence[tuple[str, ...]]) -> Caption:
@@ -285,23 +309,23 @@ RESET_REASONS: Final[Mapping[str, str]] = {
 }
 """Why sbd let the watchdog reset a machine, and the end of the key of its line."""
 
-_HANDLERS: Mapping[str, Callable[[EventCaptioner, EventRecord], Caption | None]] = {
-    "killed": EventCaptioner.on_killed,
-    "fault": EventCaptioner.on_fault,
-    "panic": EventCaptioner.on_reset,
-    "watchdog": EventCaptioner.on_reset,
-    "fatal": EventCaptioner.on_fatal,
-    "fail-count": EventCaptioner.on_fail_count,
-    "attribute": EventCaptioner.on_attribute,
-    "dc": EventCaptioner.on_dc_elected,
-    "fencing": EventCaptioner.on_fencing,
-    "fenced": EventCaptioner.on_fenced,
-    "fencing-failed": EventCaptioner.on_fenced,
-    "fenced-alive": EventCaptioner.on_fenced_alive,
-    "client": EventCaptioner.on_client,
-    "operation-begin": EventCaptioner.on_operation_begin,
-    "operation": EventCaptioner.on_operation_end,
-    "cleanup": EventCaptioner.on_cleanup,
-    "double-mount": EventCaptioner.on_double_mount,
-    "split-brain": EventCaptioner.on_split_brain,
+_HANDLERS: Mapping[type[EventRecord], Callable[[EventCaptioner, Any], Caption | None]] = {
+    KillRecord: EventCaptioner.on_killed,
+    FaultRecord: EventCaptioner.on_fault,
+    PanicRecord: EventCaptioner.on_reset,
+    WatchdogRecord: EventCaptioner.on_reset,
+    FatalErrorRecord: EventCaptioner.on_fatal,
+    FailCountRecord: EventCaptioner.on_fail_count,
+    AttributeRecord: EventCaptioner.on_attribute,
+    DcElectionRecord: EventCaptioner.on_dc_elected,
+    FenceRequestRecord: EventCaptioner.on_fencing,
+    FenceSuccessRecord: EventCaptioner.on_fenced,
+    FenceFailureRecord: EventCaptioner.on_fenced,
+    FencedAliveRecord: EventCaptioner.on_fenced_alive,
+    ClientRecord: EventCaptioner.on_client,
+    OperationStartRecord: EventCaptioner.on_operation_begin,
+    OperationRecord: EventCaptioner.on_operation_end,
+    CleanupRecord: EventCaptioner.on_cleanup,
+    DoubleMountRecord: EventCaptioner.on_double_mount,
+    SplitBrainRecord: EventCaptioner.on_split_brain,
 }

@@ -9,6 +9,7 @@ from typing import Any, Final
 from hasim.i18n import join_sentences, translate
 from hasim.pacemaker import World
 from hasim.pacemaker.http_client import find_client_outages
+from hasim.pacemaker.records import AttributeRecord
 from hasim.session.steps import Step, replay_snapshots
 from hasim.views.animation.caption_context import CaptionContext, build_caption_context, format_nodes
 from hasim.views.animation.captions import CAUSE, SHUTDOWN_KEYS, STEP, Caption, EventCaptioner
@@ -97,7 +98,7 @@ def _collect_captions(
         told += found
         told += reader.caption_events(step.records, number)
         for seen, record in enumerate(step.records, 1):
-            if record.kind == "attribute" and record.details["name"] == "shutdown" and record.details["value"]:
+            if isinstance(record, AttributeRecord) and record.name == "shutdown" and record.value:
                 going.setdefault(record.node, Caption("", CAUSE, time=record.time, step=number, seen=seen))
         world = step.world
     up = tuple(sorted(name for name in reader.rebooting if world.machines[name].on))

@@ -13,6 +13,14 @@ from hasim.cib import Cib, Element
 from hasim.linux.machine import Machine
 from hasim.pacemaker import World
 from hasim.pacemaker.cluster_status import get_current_cib
+from hasim.pacemaker.records import (
+    FaultRecord,
+    FenceSuccessRecord,
+    KillRecord,
+    MembershipRecord,
+    PanicRecord,
+    WatchdogRecord,
+)
 from hasim.session.inputs import FaultAction, RunAction
 from hasim.session.steps import Step
 from hasim.tools.equivalents.changes import (
@@ -53,7 +61,7 @@ def caption_input(before: World, step: Step, known: CaptionContext, number: int,
     yield from _caption_restarts(before, step, make)
     if not isinstance(action, RunAction):
         return
-    died = {record.node for record in step.records if record.kind == "killed" and "pid" not in record.details}
+    died = {record.node for record in step.records if isinstance(record, KillRecord) and record.pid is None}
     for name in after.nodes:
         if before.machines[name] is not after.machines[name]:
             yield from _caption_machine(name, before.machines[name], after.machines[name], make)
@@ -89,12 +97,16 @@ def _has_effect(before: World, fault: FaultAction, after: World) -> bool:
 
 def _caption_restarts(before: World, step: Step, make: Callable[..., Caption]) -> Iterator[Caption]:
     """Lines about machines that a user restarted or shut down, which happens some time after the command."""
-    forced = {each.node for each in step.records if each.kind in ("fault", "fenced", "panic", "watchdog")}
+    forced = {
+        each.node
+        for each in step.records
+        if isinstance(each, FaultRecord | FenceSuccessRecord | PanicRecord | WatchdogRecord)
+    }
     for name, new in step.world.machines.items():
         old = before.machines[name]
         if name in forced or not old.on or (new.on and new.booted == old.booted):
             continue
-        gone = next((i for i, r in enumerate(step.records) if name in r.details.get("left", ())), None)
+        gone = next((i for i, r in enumerate(step.records) if isinstance(r, MembershipRecord) and name in r.left), None)
         key = "machine.off" if new.power == "off" else "machine.restarted"
         if gone is None:
             yield make(key, nodes=(name,))

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from hasim.linux.world import EventRecord
 from hasim.pacemaker import World
+from hasim.pacemaker.records import MembershipRecord
 
 Partitions = frozenset[frozenset[str]]
 """The groups of nodes that can reach each other."""
@@ -30,7 +30,7 @@ class MembershipTracker:
         self.members.pop(node, None)
 
     def classify_change(
-        self, records: Sequence[EventRecord], leaving: Collection[str]
+        self, records: Sequence[MembershipRecord], leaving: Collection[str]
     ) -> tuple[str, tuple[str, ...], list[tuple[str, ...]]]:
         """What the nodes noticed at one time: the key of a message, the nodes that it is about, and the groups.
 
@@ -39,8 +39,8 @@ class MembershipTracker:
         """
         before, silent = self.partitions, set[str]()
         for record in records:
-            silent |= set(record.details["left"])
-            self.members[record.node] = frozenset(record.details["members"])
+            silent |= set(record.left)
+            self.members[record.node] = frozenset(record.members)
         silent -= {record.node for record in records}
         for node in silent:
             self.remove(node)

@@ -9,6 +9,7 @@ from __future__ import annotations
 from hashlib import md5
 
 from hasim.cib import Unsupported
+from hasim.linux.events import NetworkChanged
 from hasim.linux.fast_replace import replace
 from hasim.linux.machine import NetworkInterface
 from hasim.linux.programs.command import CommandUsageError, command
@@ -59,7 +60,7 @@ def _find(context: MachineContext, name: str) -> NetworkInterface | None:
 
 def _set(context: MachineContext, interface: NetworkInterface) -> None:
     context.stage.machines[context.node] = context.machine.with_interface(interface)
-    context.stage.emit("network-changed", context.node)
+    context.stage.emit(NetworkChanged(), context.node)
 
 
 def _activate(context: MachineContext, interface: NetworkInterface) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from hasim.linux.events import NetworkChanged
 from hasim.linux.fast_replace import replace
 from hasim.linux.machine import InterfaceAddress, NetworkInterface
 from hasim.linux.programs.command import CommandUsageError, command
@@ -105,7 +106,7 @@ def _broadcast(address: str, prefix: int) -> str:
 
 def _set_machine(context: MachineContext, interface: NetworkInterface) -> None:
     context.stage.machines[context.node] = context.machine.with_interface(interface)
-    context.stage.emit("network-changed", context.node)
+    context.stage.emit(NetworkChanged(), context.node)
 
 
 def _carrier(context: MachineContext, interface: NetworkInterface) -> bool:

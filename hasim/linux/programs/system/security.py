@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from hasim.linux.events import NetworkChanged
 from hasim.linux.fast_replace import replace
 from hasim.linux.firewall import SERVICES, ZONE, format_zone_file, read_permanent_rules
 from hasim.linux.machine import SELinuxMode
@@ -87,7 +88,7 @@ def firewall_cmd(context: MachineContext, arguments: list[str]) -> int:
 
 def _set_open(context: MachineContext, opened: frozenset[str]) -> None:
     context.stage.machines[context.node] = replace(context.machine, opened=opened)
-    context.stage.emit("network-changed", context.node)
+    context.stage.emit(NetworkChanged(), context.node)
 
 
 def _remember(context: MachineContext, opened: frozenset[str]) -> None:

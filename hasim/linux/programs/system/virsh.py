@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 
 from hasim.cib import Unsupported
 from hasim.linux import libvirt
+from hasim.linux.events import DomainShutdownDue
 from hasim.linux.libvirt import DEFINED, DomainError, find_process, get_definition
 from hasim.linux.process import CONT, STOP, kill
 from hasim.linux.programs.command import command, getopt
@@ -91,7 +92,7 @@ def _active(context: MachineContext, rest: Sequence[str]) -> str:
 
 def _shutdown(context: MachineContext, rest: Sequence[str], options: frozenset[str]) -> None:
     name = _active(context, rest)
-    context.stage.schedule(libvirt.SHUTDOWN, "domain-shutdown", context.node, name=name)
+    context.stage.schedule(libvirt.SHUTDOWN, DomainShutdownDue(name), context.node)
     context.out(f"Domain '{name}' is being shutdown\n\n")
 
 

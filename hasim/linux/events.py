@@ -1,0 +1,109 @@
+"""The types of the events that machines, processes and services exchange through the agenda.
+
+They are named tuples because dataclasses take five times as long to define, which would slow down the import.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+if TYPE_CHECKING:
+    from hasim.linux.process import ExitStatus, Process
+
+
+class ProcessTimer(NamedTuple):
+    """Base class of events that concern one process, and are void if it has ended."""
+
+    pid: int
+
+
+class UnitEvent(NamedTuple):
+    """Base class of events that concern one systemd unit."""
+
+    unit: str
+
+
+class BootDue(NamedTuple):
+    """The machine has been powered on long enough to boot."""
+
+
+class MachineBooted(NamedTuple):
+    """The machine has booted."""
+
+
+class ShutdownDue(NamedTuple):
+    """A shutdown checks whether all units have stopped; ``again`` means a reboot."""
+
+    again: bool
+
+
+class MachineOff(NamedTuple):
+    """The machine has lost power."""
+
+
+class NetworkChanged(NamedTuple):
+    """A cable, address, route or firewall rule has changed."""
+
+
+class ProcessStarted(NamedTuple):
+    """A process was spawned."""
+
+    pid: int
+    name: str
+
+
+class ProcessReady(ProcessTimer):
+    """A daemon has notified systemd that it is ready."""
+
+
+class ProcessSignalled(NamedTuple):
+    """A process that handles signals has received one."""
+
+    pid: int
+    name: str
+    signal: int
+
+
+class ProcessEnded(NamedTuple):
+    """A process has ended, either by ``signal`` or with the exit ``status``."""
+
+    pid: int
+    name: str
+    process: Process
+    outcome: ExitStatus
+    signal: int | None
+    status: int | None
+
+
+class UnitChanged(UnitEvent):
+    """The state of a unit has changed."""
+
+
+class UnitTimeout(UnitEvent):
+    """A unit has taken too long to start or stop."""
+
+
+class UnitRestartDue(UnitEvent):
+    """``RestartSec`` has passed."""
+
+
+class HttpdStopDue(ProcessTimer):
+    """An httpd process finishes stopping."""
+
+
+class HttpdRespawnDue(ProcessTimer):
+    """The httpd parent replaces a dead worker."""
+
+
+class DomainShutdownDue(NamedTuple):
+    """A libvirt domain finishes shutting down."""
+
+    name: str
+
+
+class DrbdGenerationChanged(NamedTuple):
+    """A DRBD replica has moved to a new data generation."""
+
+    resource: str
+    old: int
+    new: int
