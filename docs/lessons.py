@@ -107,8 +107,6 @@ class Lesson:
                 yield _question(states, view["model_id"])
             elif "text/markdown" in data:
                 yield "\n".join(f"> {line}" for line in data["text/markdown"].splitlines())
-            elif "hasim-check" in data.get("text/html", ""):
-                continue
             elif "<table" in data.get("text/html", "") or "hasim-result" in data.get("text/html", ""):
                 yield _raw(data["text/html"])
             elif "text/plain" in data:

@@ -24,7 +24,7 @@ singleuser:
         The Littlest JupyterHub: /opt/tljh/user/etc/jupyter/jupyter_server_config.py. In a container: /usr/local/etc/jupyter/.
         """
 
-        from hasim.course.notebooks import get_learner_folder, copy_lessons
+        from hasim.course.notebooks import copy_lessons, get_learner_folder
 
         c = get_config()  # type: ignore[name-defined]  # noqa: F821
 

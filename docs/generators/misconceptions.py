@@ -3,7 +3,7 @@
 import re
 from pathlib import Path
 
-from hasim.course import load_exercises
+from hasim.course import TaskExercise, load_exercises
 
 DOCS = Path(__file__).resolve().parents[2] / "docs"
 GUIDES = {"en": DOCS / "teachers-guide.md", "ja": DOCS / "teachers-guide-ja.md"}
@@ -14,9 +14,9 @@ PLACE = re.compile(r"(<!-- misconceptions -->\n).*?(<!-- /misconceptions -->)", 
 def table(lang: str) -> str:
     """A row for each misconception: the exercise, its name, the hint."""
     rows = [
-        f"| `{exercise.name}` | `{slip.name}` | {slip.hint.render(lang)} |"
+        f"| `{exercise.name}` | `{mistake.name}` | {mistake.hint.render(lang)} |"
         for exercise in load_exercises().values()
-        for slip in exercise.slips
+        for mistake in (exercise.misconceptions if isinstance(exercise, TaskExercise) else exercise.distractors)
     ]
     return "\n".join([HEADS[lang], "|---|---|---|", *rows, ""])
 

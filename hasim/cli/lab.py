@@ -98,7 +98,7 @@ def create_import_notebook(folder: Path, source: Path, lang: str) -> Path:
 
 
 def _build_notebook(file: str, lang: str) -> dict[str, Any]:
-    code = f"from pathlib import Path\n\nfrom hasim.lab import import_cluster\n\nbring(Path({file!r}), lang={lang!r})"
+    code = f"from pathlib import Path\n\nfrom hasim.lab import import_cluster\n\nimport_cluster(Path({file!r}), lang={lang!r})"
     cell: dict[str, Any] = {
         "cell_type": "code",
         "id": "board",

@@ -5,7 +5,6 @@
 `%%on NODE`    a cell whose lines are typed on a node; `%%write NODE /PATH` saves a file
 `import_cluster`        a box for a configuration of one's own, and a Board of it
 `%%predict`    a cell that asks what it will do before it does it
-`check`        answers judged by the model after it
 `demo`         the prepared lecture of a lesson, on a Board with a Next button
 `exercise`     an exercise with a cluster of its own, goals and hints
 `language`     the language of the lesson that is open
@@ -20,7 +19,6 @@ from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     from hasim.course.notebooks import language
-    from hasim.lab import check
     from hasim.lab.board import Board
     from hasim.lab.kernel import use
     from hasim.lab.lesson.demo import demo
@@ -31,7 +29,6 @@ if TYPE_CHECKING:
 
 __all__ = [
     "Board",
-    "check",
     "demo",
     "exercise",
     "import_cluster",
@@ -44,7 +41,7 @@ __all__ = [
 
 _PLACES = {
     "Board": "hasim.lab.board",
-    "bring": "hasim.lab.lesson.import_cluster",
+    "import_cluster": "hasim.lab.lesson.import_cluster",
     "demo": "hasim.lab.lesson.demo",
     "exercise": "hasim.lab.lesson.exercise",
     "language": "hasim.course.notebooks",

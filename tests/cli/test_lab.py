@@ -81,7 +81,7 @@ def test_ones_own_cib_gets_a_notebook_with_a_board(opened: list[tuple[Path, str]
     assert notebook == "en/own/shop.ipynb"
     source = json.loads((folder / notebook).read_text(encoding="utf-8"))["cells"][0]["source"]
     assert "Path('shop.xml')" in source
-    assert "bring(" in source
+    assert "import_cluster(" in source
     assert (folder / "en" / "own" / "shop.xml").read_text(encoding="utf-8") == cib.read_text(encoding="utf-8")
 
 

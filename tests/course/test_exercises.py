@@ -153,8 +153,9 @@ def test_every_exercise_is_tested_and_every_case_has_its_exercise() -> None:
 
 @pytest.mark.parametrize("exercise", load_exercises().values(), ids=ids)
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_no_text_of_an_exercise_shows_the_solution(exercise: Exercise, lang: str) -> None:
-    texts = [exercise.text, *(slip.hint for slip in exercise.slips)]
+def test_no_text_of_an_exercise_shows_the_solution(exercise: TaskExercise | QuizExercise, lang: str) -> None:
+    mistakes = exercise.misconceptions if isinstance(exercise, TaskExercise) else exercise.distractors
+    texts = [exercise.text, *(mistake.hint for mistake in mistakes)]
     texts += [goal.text for goal in exercise.goals] if isinstance(exercise, TaskExercise) else []
     right = CASES[exercise.name].right if exercise.name in CASES else ()
     lines = [line for each in right if " " in (line := str(each.get("run", "")))]  # one word alone may be the wish

@@ -19,7 +19,7 @@ def test_cells_become_inputs() -> None:
         {"at": "node1", "write": "/etc/a", "text": "one\ntwo\n"},
         {"settle": True},
     ]
-    assert list(parse_inputs("check.where('httpd')")) == []
+    assert list(parse_inputs("session.why('httpd')")) == []
 
 
 def test_the_head_comes_from_the_cell_that_makes_the_session() -> None:

@@ -51,7 +51,6 @@ def test_other_languages_get_english(monkeypatch: pytest.MonkeyPatch, value: str
 
 
 def test_what_the_package_offers_is_what_a_notebook_gets() -> None:
-    from hasim.lab import Board, check, language, use
+    from hasim.lab import Board, language, use
 
     assert [callable(each) for each in (Board, language, use)] == [True] * 3
-    assert check.__name__ == "hasim.lab.check"

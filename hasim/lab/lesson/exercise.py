@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from contextlib import suppress
-from dataclasses import asdict
 from datetime import date
 from enum import IntEnum
 from html import escape
@@ -160,7 +159,7 @@ class ExercisePanel:
     def check(self) -> ExerciseResult:
         """Judge the present state of the cluster, or the selected answer."""
         self.result = self.exercise.evaluate(self.session, self.answer, self.lang)
-        self.session.set_metadata(RESULT_KEY, asdict(self.result) if self.result.done is not None else None)
+        self.session.set_metadata(RESULT_KEY, serialize_result(self.result) if self.result.done is not None else None)
         folder = get_autosave_folder()
         if folder is not None and self.result.done is not None:
             with suppress(OSError):  # a full disk must not keep the verdict back
@@ -211,6 +210,11 @@ class ExercisePanel:
         _ipython.display(_ipython.Markdown(f"{heading}\n\n{self.exercise.text.render(self.lang)}"))
         _ipython.display(self.widget)
         self.board._ipython_display_()
+
+
+def serialize_result(result: ExerciseResult) -> dict[str, Any]:
+    """Convert a result to its session file representation."""
+    return {"done": result.done, "marks": result.goals, "slip": result.misconception, "hint": result.hint}
 
 
 def parse_result(kept: Any) -> ExerciseResult | None:

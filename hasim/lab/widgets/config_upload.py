@@ -1,4 +1,4 @@
-"""A box to load one's own configuration, and the findings about it; for the Board's panel and for `bring()`."""
+"""A box to load one's own configuration, and the findings about it; for the Board's panel and for `import_cluster`."""
 
 from collections.abc import Callable, Iterable, Mapping
 from html import escape

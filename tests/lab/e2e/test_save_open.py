@@ -100,7 +100,7 @@ def test_ones_own_cluster_is_pasted_and_broken(journey: Any, tmp_path: Path) -> 
 
 
 def test_bring_alone_in_voila(journey: Any) -> None:
-    journey.voila("from hasim.lab import import_cluster\nbring(lang='en')")
+    journey.voila("from hasim.lab import import_cluster\nimport_cluster(lang='en')")
     journey.page.fill(".hasim-import-text textarea", OWN)
     journey.page.click(".hasim-import-go")
     journey.board()

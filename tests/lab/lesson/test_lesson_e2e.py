@@ -22,7 +22,8 @@ def hint(exercise: str, slip: str, lang: str) -> str:
     """The hint of a misconception, in the learner's language."""
     found = get_exercise(exercise)
     assert isinstance(found, TaskExercise | QuizExercise)
-    return next(each.hint.render(lang) for each in found.misconceptions if each.name == slip)
+    mistakes = found.misconceptions if isinstance(found, TaskExercise) else found.distractors
+    return next(each.hint.render(lang) for each in mistakes if each.name == slip)
 
 
 @pytest.mark.browser

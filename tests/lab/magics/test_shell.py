@@ -4,7 +4,7 @@ import pytest
 from IPython.core.error import UsageError
 from IPython.core.interactiveshell import InteractiveShell
 
-from hasim.lab import Board, check, use
+from hasim.lab import Board, use
 from hasim.lab.kernel import CURRENT, NoSessionError
 from hasim.lab.magics import shell as magics
 from hasim.session import Session
@@ -83,37 +83,3 @@ def test_without_a_session_the_learner_is_told(monkeypatch: pytest.MonkeyPatch) 
     monkeypatch.setattr(CURRENT, "session", None)
     with pytest.raises(NoSessionError):
         magics.on("node1", "hostname")
-
-
-def test_answers_are_judged_by_the_model(session: Session) -> None:
-    assert check.where("httpd", "node1").right is True
-    assert check.where("httpd", "node2").right is False
-    assert check.where("ping", "node2, node1").right is True
-    assert check.state("node2", "online").right is True
-    assert check.fail_count("httpd", "node1", 0).right is True
-    assert check.dc("node1").right is True
-    assert check.banned("web", "nowhere").right is True
-    session.run("node1", "kill -9 $(cat /etc/httpd/run/httpd.pid)")
-    session.settle()
-    assert check.fail_count("httpd", "node1", 1).right is True
-    session.run("node1", "crm resource move web node2 force")
-    session.settle()
-    assert check.where("httpd", "node2").right is True
-    assert check.banned("web", "node1").right is True
-
-
-def test_an_answer_that_is_missing_is_asked_for(session: Session) -> None:
-    assert check.where("httpd", ...).right is None
-    assert "… No answer yet. Put yours in place of ... and run the cell again." == repr(check.state("node1"))
-    assert repr(check.where("mail", "node1")) == "… There is no resource 'mail' in this cluster yet."
-
-
-def test_a_verdict_says_why(session: Session) -> None:
-    assert repr(check.where("httpd", "node2")) == "✘ Not quite: you said node2, but httpd runs on node1."
-    assert "httpd runs on node1" in check.where("httpd", "nowhere")._repr_html_()
-
-
-def test_nothing_can_be_said_of_a_cluster_that_does_not_run() -> None:
-    use(Session("bare", dialect="1.1"))
-    assert repr(check.state("node1", "online")) == "… No node can answer: the cluster is not running."
-    assert check.where("httpd", "node1").right is not True
