@@ -16,11 +16,13 @@ learners do not see them.
 
 from hasim.course.exercise import Exercise, ExerciseResult, ExerciseSetup, Misconception, TaskExercise, TaskGoal
 from hasim.course.grading.autograde import SessionGrade, grade_session
-from hasim.course.question import Distractor, QuizExercise
+from hasim.course.question import ClusterQuestion
+from hasim.course.quiz import Distractor, QuizExercise
 from hasim.course.registry import get_exercise, load_exercises
 from hasim.i18n import Message
 
 __all__ = [
+    "ClusterQuestion",
     "Distractor",
     "Exercise",
     "ExerciseResult",

@@ -9,9 +9,9 @@ from __future__ import annotations
 from typing import Final
 
 from hasim.course.exercise import ExerciseSetup, Inputs
-from hasim.course.predicates import get_location
-from hasim.course.question import NOWHERE, Distractor, QuizExercise, where
-from hasim.course.tutorial import kill_httpd
+from hasim.course.question import NOWHERE, ClusterQuestion
+from hasim.course.quiz import Distractor, QuizExercise
+from hasim.course.tutorial import NODES, kill_httpd
 from hasim.i18n import Message
 
 BEFORE, AFTER = "before", "after"
@@ -53,9 +53,8 @@ def _build_quiz(
         text=text,
         setup=start,
         inputs=(*then, SETTLE),
-        options=where if about != "vip" else lambda session: (*session.nodes, ",".join(session.nodes), NOWHERE),
-        truth=lambda before, after: get_location(after, about),
-        about=about,
+        choices=(*NODES, ",".join(NODES), NOWHERE) if about == "vip" else (),
+        question=ClusterQuestion("where", about),
         distractors=wrong,
     )
 

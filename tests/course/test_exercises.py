@@ -102,11 +102,11 @@ def test_each_wrong_answer_to_a_task_meets_its_hint(task: TaskExercise, lang: st
 def test_a_question_takes_the_models_answer_and_what_is_as_good(question: QuizExercise) -> None:
     before = question.setup.create_session()
     after = question.apply_inputs(before)
-    options = question.options(before)
+    options = question.list_choices(before)
     assert len(options) >= 3
-    right = {question.truth(before, after)}
-    if question.about:
-        right |= find_tied_nodes(after, question.about, before.time)
+    right = {question.solve()}
+    if question.question.kind == "where":
+        right |= find_tied_nodes(after, question.question.resource, before.time)
     assert right == {each for each in options if question.evaluate(before, each).done}
     assert question.evaluate(before, "").done is None
 
@@ -140,7 +140,7 @@ def test_each_misreading_of_a_question_meets_its_hint(question: QuizExercise, la
     after = question.apply_inputs(before)
     answers = {slip.name: slip.answer(before, after) for slip in question.distractors}
     assert len(set(answers.values())) == len(answers) >= 2
-    assert set(answers.values()) <= set(question.options(before)) - {question.truth(before, after)}
+    assert set(answers.values()) <= set(question.list_choices(before)) - {question.solve()}
     seen = {name: question.evaluate(before, answer, lang) for name, answer in answers.items()}
     assert {slip.name: (slip.name, slip.hint.render(lang)) for slip in question.distractors} == {
         name: (verdict.misconception, verdict.hint) for name, verdict in seen.items()

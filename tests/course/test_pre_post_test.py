@@ -9,7 +9,7 @@ PAIRS = list(zip(build_test(BEFORE), build_test(AFTER), strict=True))
 
 @pytest.mark.parametrize("pair", PAIRS, ids=lambda pair: pair[0].name)
 def test_remembering_the_first_answer_does_not_help(pair: tuple) -> None:  # type: ignore[type-arg]
-    before, after = (each.truth(start := each.setup.create_session(), each.apply_inputs(start)) for each in pair)
+    before, after = (each.solve() for each in pair)
     assert before != after
     assert [each.name.partition("/")[2] for each in pair] == [pair[0].name.partition("/")[2]] * 2
 

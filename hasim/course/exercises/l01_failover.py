@@ -13,7 +13,8 @@ from hasim.course.predicates import (
     list_cli_constraints,
     list_constraints,
 )
-from hasim.course.question import Distractor, QuizExercise, where
+from hasim.course.question import ClusterQuestion
+from hasim.course.quiz import Distractor, QuizExercise
 from hasim.course.tutorial import NODES, get_peer, kill_httpd
 from hasim.i18n import Message
 from hasim.session import Session
@@ -138,9 +139,7 @@ THIRD_DEATH = QuizExercise(
     ),
     setup=ExerciseSetup(inputs=(*kill_httpd("node1", 3), *kill_httpd("node2", 2))),
     inputs=kill_httpd("node2"),
-    options=where,
-    truth=lambda before, after: get_location(after, "httpd"),
-    about="httpd",
+    question=ClusterQuestion("where", "httpd"),
     distractors=(
         Distractor(
             "restarted-in-place",

@@ -2,8 +2,9 @@
 
 from typing import Final
 
-from hasim.course.predicates import get_location, get_roles
-from hasim.course.question import NOWHERE, Distractor, QuizExercise
+from hasim.course.predicates import get_roles
+from hasim.course.question import NOWHERE, ClusterQuestion
+from hasim.course.quiz import Distractor, QuizExercise
 from hasim.course.tutorial import kill_httpd
 from hasim.i18n import Message
 from hasim.pacemaker.records import MonitorFailureRecord
@@ -25,9 +26,8 @@ TRUTH: Final = QuizExercise(
         "**truly** run then?"
     ),
     inputs=({"at": "node1", "run": "kill -9 $(pidof corosync)"}, {"wait": 60}),
-    options=lambda session: ("node1", "node2", "node1,node2", NOWHERE),
-    truth=lambda before, after: get_location(after, "httpd"),
-    about="httpd",
+    choices=("node1", "node2", "node1,node2", NOWHERE),
+    question=ClusterQuestion("where", "httpd"),
     distractors=(
         Distractor(
             "the-screen-is-the-truth",
@@ -55,11 +55,16 @@ LABELS: Final = {
 }
 
 
-def classify_detection_delay(before: Session, after: Session) -> str:
-    """How long after the crash a monitor failed, as one of the possible answers."""
-    records = [record for step in after.history[len(before.history) :] for record in step.records]
-    seen = next((r.time / 1000 - before.time for r in records if isinstance(r, MonitorFailureRecord)), float("inf"))
-    return AT_ONCE if seen <= 1 else NEXT_MONITOR if seen <= 10 else THRESHOLD
+class DetectionDelayQuestion(ClusterQuestion):
+    """Asks how soon a monitor detects a failure."""
+
+    def solve(self, session: Session, since: float = 0.0) -> str:
+        """Classify the time from `since` to the first failed monitor."""
+        delays = (
+            record.time / 1000 - since for record in session.records() if isinstance(record, MonitorFailureRecord)
+        )
+        delay = next((delay for delay in delays if delay >= 0), float("inf"))
+        return AT_ONCE if delay <= 1 else NEXT_MONITOR if delay <= 10 else THRESHOLD
 
 
 SOON: Final = QuizExercise(
@@ -70,9 +75,9 @@ SOON: Final = QuizExercise(
         "Board, and look for the first sign in the log of node1."
     ),
     inputs=kill_httpd("node1"),
-    options=lambda session: tuple(LABELS),
-    truth=classify_detection_delay,
-    words=lambda answer, lang: LABELS[answer].render(lang) if answer in LABELS else answer,
+    choices=tuple(LABELS),
+    question=DetectionDelayQuestion("detection_delay", "httpd"),
+    labels=LABELS,
     distractors=(
         Distractor(
             "the-cluster-sees-processes",

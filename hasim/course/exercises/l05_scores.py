@@ -11,7 +11,8 @@ from hasim.course.predicates import (
     simulate_crash,
     simulate_crash_and_return,
 )
-from hasim.course.question import NOWHERE, Distractor, QuizExercise, where
+from hasim.course.question import NOWHERE, ClusterQuestion
+from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
 from hasim.session import Session
 
@@ -132,9 +133,7 @@ SUM: Final = QuizExercise(
         },
     ),
     inputs=({"at": "node1", "run": "crm configure location four db 60: node2"}, {"settle": True}),
-    options=where,
-    truth=lambda before, after: get_location(after, "db"),
-    about="db",
+    question=ClusterQuestion("where", "db"),
     distractors=(
         Distractor(
             "largest-constraint-wins",

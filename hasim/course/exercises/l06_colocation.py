@@ -5,7 +5,8 @@ from typing import Final
 
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import get_location, list_constraints, list_locations, simulate_crash
-from hasim.course.question import Distractor, QuizExercise, where
+from hasim.course.question import ClusterQuestion
+from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
 from hasim.session import Session
 from hasim.session.sandbox import simulate
@@ -126,9 +127,7 @@ DIRECTION: Final = QuizExercise(
     ),
     setup=ExerciseSetup("two-servers", ({"settle": True},), {"configure": CHAIN_CONFIG}),
     inputs=STOP_APP,
-    options=where,
-    truth=lambda before, after: get_location(after, "db"),
-    about="db",
+    question=ClusterQuestion("where", "db"),
     distractors=(
         Distractor(
             "same-direction-in-both",

@@ -13,7 +13,8 @@ from hasim.course.predicates import (
     get_view,
     was_multiple_active,
 )
-from hasim.course.question import Distractor, QuizExercise, where
+from hasim.course.question import ClusterQuestion
+from hasim.course.quiz import Distractor, QuizExercise
 from hasim.course.tutorial import get_peer, kill_httpd
 from hasim.i18n import Message
 from hasim.pacemaker.records import FailCountRecord
@@ -107,9 +108,7 @@ BOTH_BROKEN: Final = QuizExercise(
     ),
     setup=ExerciseSetup(inputs=({"at": "node1", "run": BREAK_HTTPD}, {"at": "node2", "run": BREAK_HTTPD})),
     inputs=kill_httpd("node1"),
-    options=where,
-    truth=lambda before, after: get_location(after, "httpd"),
-    about="httpd",
+    question=ClusterQuestion("where", "httpd"),
     distractors=(
         Distractor(
             "a-crash-is-restarted",

@@ -5,7 +5,8 @@ from typing import Any, Final
 
 from hasim.course.exercise import Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import get_location, get_site_node, list_constraints
-from hasim.course.question import Distractor, QuizExercise, where
+from hasim.course.question import ClusterQuestion
+from hasim.course.quiz import Distractor, QuizExercise
 from hasim.course.tutorial import get_peer
 from hasim.i18n import Message
 from hasim.session import Session
@@ -105,9 +106,7 @@ FLICKER: Final = QuizExercise(
         {"fault": "reachable", "node": "node1", "host": GATEWAY},
         {"wait": 600},
     ),
-    options=where,
-    truth=lambda before, after: get_location(after, "vip"),
-    about="vip",
+    question=ClusterQuestion("where", "vip"),
     distractors=(
         Distractor(
             "resources-go-home",

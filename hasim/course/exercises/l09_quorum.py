@@ -3,8 +3,9 @@
 from typing import Final
 
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
-from hasim.course.predicates import get_cluster_option, get_location, list_locations
-from hasim.course.question import NOWHERE, Distractor, QuizExercise
+from hasim.course.predicates import get_cluster_option, list_locations
+from hasim.course.question import NOWHERE, ClusterQuestion
+from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
 from hasim.session import Session
 from hasim.session.sandbox import simulate
@@ -32,9 +33,8 @@ FIVE_NODES: Final = QuizExercise(
     ),
     setup=ExerciseSetup("two-servers", ({"settle": True},), {"nodes": NODES, "configure": QUORUM_CONFIG}),
     inputs=(*PARTITION, {"settle": True}),
-    options=lambda session: (*session.nodes, "node1,node3", NOWHERE),
-    truth=lambda before, after: get_location(after, "db"),
-    about="db",
+    choices=(*NODES, "node1,node3", NOWHERE),
+    question=ClusterQuestion("where", "db"),
     distractors=(
         Distractor(
             "who-runs-it-keeps-it",

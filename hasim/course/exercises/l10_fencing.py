@@ -4,7 +4,8 @@ from typing import Final
 
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import get_cib, get_cluster_option, get_location, get_site_node, has_event
-from hasim.course.question import Distractor, QuizExercise, where
+from hasim.course.question import ClusterQuestion
+from hasim.course.quiz import Distractor, QuizExercise
 from hasim.course.tutorial import get_peer
 from hasim.i18n import Message
 from hasim.pacemaker.records import ClientRecord
@@ -141,9 +142,7 @@ UNREACHABLE: Final = QuizExercise(
         )
     ),
     inputs=({"fault": "power-off", "node": "node1"}, {"settle": True}),
-    options=where,
-    truth=lambda before, after: get_location(after, "vip"),
-    about="vip",
+    question=ClusterQuestion("where", "vip"),
     distractors=(
         Distractor(
             "lost-is-dead",

@@ -15,7 +15,8 @@ from hasim.course.predicates import (
     measure_downtime,
     survives_node_loss,
 )
-from hasim.course.question import NOWHERE, Distractor, QuizExercise
+from hasim.course.question import NOWHERE, ClusterQuestion
+from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
 from hasim.pacemaker.records import ClientRecord, FailCountRecord
 from hasim.session import Session
@@ -117,9 +118,8 @@ SOFTWARE: Final = QuizExercise(
         "Corosync there, for an update. Where does httpd **truly** run then?"
     ),
     inputs=STOP_IN_MAINTENANCE,
-    options=lambda session: ("node1", "node2", "node1,node2", NOWHERE),
-    truth=lambda before, after: get_location(after, "httpd"),
-    about="httpd",
+    choices=("node1", "node2", "node1,node2", NOWHERE),
+    question=ClusterQuestion("where", "httpd"),
     distractors=(
         Distractor(
             "maintenance-protects",

@@ -4,7 +4,8 @@ from typing import Final
 
 from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import get_location, get_roles, get_view, list_constraints
-from hasim.course.question import Distractor, QuizExercise
+from hasim.course.question import ClusterQuestion
+from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
 from hasim.pacemaker.records import OperationRecord, OperationStartRecord
 from hasim.session import Session
@@ -140,11 +141,6 @@ def get_role_on_node1(session: Session) -> str:
     return get_roles(session, "pg").get("node1", "Stopped")
 
 
-def spoken(answer: str, lang: str) -> str:
-    """The answer itself: names of roles are not translated."""
-    return answer
-
-
 RETURNS: Final = QuizExercise(
     name="clones/returns",
     title=Message("Exercise 2: the return of the primary"),
@@ -159,9 +155,8 @@ RETURNS: Final = QuizExercise(
         {"fault": "power-on", "node": "node1"},
         {"settle": True},
     ),
-    options=lambda session: ("Promoted", "Unpromoted", "Stopped"),
-    truth=lambda before, after: get_role_on_node1(after),
-    words=spoken,
+    choices=("Promoted", "Unpromoted", "Stopped"),
+    question=ClusterQuestion("role", "pg", "node1"),
     distractors=(
         Distractor(
             "takes-its-role-back",

@@ -12,7 +12,8 @@ from hasim.course.predicates import (
     list_constraints,
     simulate_crash,
 )
-from hasim.course.question import Distractor, QuizExercise, where
+from hasim.course.question import ClusterQuestion
+from hasim.course.quiz import Distractor, QuizExercise
 from hasim.course.tutorial import get_peer, kill_httpd
 from hasim.i18n import Message
 from hasim.session import Session
@@ -112,9 +113,7 @@ WEEKEND: Final = QuizExercise(
         {"fault": "power-off", "node": "node2"},
         {"wait": 60},
     ),
-    options=where,
-    truth=lambda before, after: get_location(after, "httpd"),
-    about="httpd",
+    question=ClusterQuestion("where", "httpd"),
     distractors=(
         Distractor(
             "the-last-node-is-allowed",

@@ -10,7 +10,8 @@ from hasim.course.predicates import (
     list_cli_constraints,
     list_locations,
 )
-from hasim.course.question import Distractor, QuizExercise, where
+from hasim.course.question import ClusterQuestion
+from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
 from hasim.importers import parse_config
 from hasim.session import Session
@@ -119,9 +120,7 @@ BACKUP: Final = QuizExercise(
     ),
     setup=build_setup(ANTI_COLOCATED_CONFIG),
     inputs=({"fault": "power-off", "node": "alpha"}, {"wait": 30}),
-    options=where,
-    truth=lambda before, after: get_location(after, "backup"),
-    about="backup",
+    question=ClusterQuestion("where", "backup"),
     distractors=(
         Distractor(
             "it-was-there-first",

@@ -4,7 +4,8 @@ from typing import Final
 
 from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import find_element, get_cib, get_cluster_option, get_fail_count, get_location
-from hasim.course.question import NOWHERE, Distractor, QuizExercise, where
+from hasim.course.question import NOWHERE, ClusterQuestion
+from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
 from hasim.session import Session
 from hasim.session.sandbox import simulate
@@ -155,9 +156,7 @@ BLIND: Final = QuizExercise(
         {"configure": FENCING},
     ),
     inputs=({"fault": "disk-lost", "node": "node1", "disk": "/dev/sdb"}, {"wait": 600}, {"settle": True}),
-    options=where,
-    truth=lambda before, after: get_location(after, "vip"),
-    about="vip",
+    question=ClusterQuestion("where", "vip"),
     distractors=(
         Distractor(
             "the-disk-is-watched",

@@ -4,7 +4,8 @@ from typing import Final
 
 from hasim.course.exercise import ExerciseSetup, Inputs, Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import get_cluster_option, get_location, list_locations
-from hasim.course.question import Distractor, QuizExercise, where
+from hasim.course.question import ClusterQuestion
+from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
 from hasim.session import Session
 from hasim.session.sandbox import simulate
@@ -105,9 +106,7 @@ LAST: Final = QuizExercise(
         {"wait": 300},
         {"settle": True},
     ),
-    options=where,
-    truth=lambda before, after: get_location(after, "db"),
-    about="db",
+    question=ClusterQuestion("where", "db"),
     distractors=(
         Distractor(
             "the-survivor-keeps-it",

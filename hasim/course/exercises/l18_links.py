@@ -3,8 +3,9 @@
 from typing import Final
 
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
-from hasim.course.predicates import get_location, list_locations
-from hasim.course.question import NOWHERE, Distractor, QuizExercise
+from hasim.course.predicates import list_locations
+from hasim.course.question import NOWHERE, ClusterQuestion
+from hasim.course.quiz import Distractor, QuizExercise
 from hasim.course.tutorial import NODES, get_peer
 from hasim.i18n import Message
 from hasim.session import Session
@@ -100,9 +101,8 @@ ONE_LEFT: Final = QuizExercise(
         {"configure": CLUSTER, "links": 2},
     ),
     inputs=({"fault": "cut", "between": list(NODES), "link": 1}, {"settle": True}),
-    options=lambda session: (*NODES, ",".join(NODES), NOWHERE),
-    truth=lambda before, after: get_location(after, "vip"),
-    about="vip",
+    choices=(*NODES, ",".join(NODES), NOWHERE),
+    question=ClusterQuestion("where", "vip"),
     distractors=(
         Distractor(
             "two-links-always-help",

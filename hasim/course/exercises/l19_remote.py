@@ -4,7 +4,8 @@ from typing import Final
 
 from hasim.course.exercise import ExerciseSetup, Misconception, TaskExercise, TaskGoal
 from hasim.course.predicates import get_fail_count, get_location, list_locations
-from hasim.course.question import Distractor, QuizExercise, where
+from hasim.course.question import ClusterQuestion
+from hasim.course.quiz import Distractor, QuizExercise
 from hasim.i18n import Message
 from hasim.session import Session
 
@@ -87,9 +88,7 @@ QUORUM: Final = QuizExercise(
         },
     ),
     inputs=({"fault": "power-off", "node": "node2"}, {"fault": "power-off", "node": "node3"}, {"settle": True}),
-    options=where,
-    truth=lambda before, after: get_location(after, "app"),
-    about="app",
+    question=ClusterQuestion("where", "app"),
     distractors=(
         Distractor(
             "machines-vote",

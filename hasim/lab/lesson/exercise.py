@@ -120,7 +120,7 @@ class ExercisePanel:
     def _create_choices(self) -> widgets.ToggleButtons:
         asked = self.exercise
         assert isinstance(asked, QuizExercise)
-        options = [(asked.words(each, self.lang), each) for each in asked.options(self.session)]
+        options = [(asked.format_choice(each, self.lang), each) for each in asked.list_choices(self.session)]
         return widgets.ToggleButtons(
             options=options, value=None, layout=widgets.Layout(width="auto"), style={"button_width": "auto"}
         )

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from contextlib import suppress
+from functools import partial
 from html import escape
 from pathlib import Path
 
@@ -16,7 +17,7 @@ from hasim.course.grading.autograde import grade_session
 from hasim.course.notebooks import language
 from hasim.course.pre_post_test import AFTER, BEFORE, LESSONS, PHASES
 from hasim.course.pre_post_test import build_test as questions
-from hasim.course.question import QuizExercise
+from hasim.course.quiz import QuizExercise
 from hasim.host_files import read_text
 from hasim.i18n import translate
 from hasim.lab.lesson.exercise import DONE, OPEN, render_line
@@ -50,8 +51,8 @@ class PrePostTestPanel:
         place = translate("test.place", self.lang, number=number + 1, all=len(self._questions))
         text = re.sub(r"`(.+?)`", r"<code>\1</code>", escape(asked.text.render(self.lang)))
         self._set_html(f"<div>{place}</div><b>{escape(asked.title.render(self.lang))}</b><p>{text}</p>")
-        options = asked.options(asked.setup.create_session(self.lang))
-        choices = [create_button(asked.words(each, self.lang), lambda each=each: self.answer(each)) for each in options]  # type: ignore[misc]
+        options = asked.list_choices(asked.setup.create_session(self.lang))
+        choices = [create_button(asked.format_choice(each, self.lang), partial(self.answer, each)) for each in options]
         dispose(self._row)
         self._row = widgets.HBox(choices)
         self.widget.children = (self._page, self._row)
@@ -81,11 +82,13 @@ class PrePostTestPanel:
     def _render_result(self) -> str:
         rows, right = [], 0
         for asked, answer, lesson in zip(self._questions, self.answers, LESSONS, strict=True):
-            before = asked.setup.create_session(self.lang)
-            truth = asked.truth(before, asked.apply_inputs(before))
+            truth = asked.solve()
             right += answer == truth
             said = translate(
-                "test.truth", self.lang, answer=asked.words(answer, self.lang), truth=asked.words(truth, self.lang)
+                "test.truth",
+                self.lang,
+                answer=asked.format_choice(answer, self.lang),
+                truth=asked.format_choice(truth, self.lang),
             )
             more = "" if answer == truth else " " + translate("test.lesson", self.lang, number=lesson)
             title = asked.title.render(self.lang)

@@ -19,13 +19,12 @@ import ipywidgets as widgets
 from IPython.core.error import UsageError
 from IPython.core.getipython import get_ipython
 
-from hasim.course.predicates import find_tied_nodes
-from hasim.course.predictions import NOWHERE, SEVERAL, GradedPrediction, Prediction
-from hasim.i18n import format_list, translate
+from hasim.course.predictions import GradedPrediction, Prediction
+from hasim.course.question import NOWHERE, SEVERAL, ClusterQuestion, format_answer, list_node_answers
+from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.magics.cell_output import mirror_results
 from hasim.lab.notebook import display_output, get_cell_id
-from hasim.lab.panels.predictions import list_placement_options
 from hasim.lab.widgets.base import create_button, update_traits
 from hasim.views.configuration import list_primitives
 from hasim.views.palette import LIGHT
@@ -52,11 +51,11 @@ def predict(line: str, cell: str) -> None:
         kernel.get_session()  # raises NoSession if there is no session either
     match line.split():
         case ["where", resource]:
-            kind, node = "where", ""
+            question = ClusterQuestion("where", resource)
         case ["fail-count", resource, node]:
-            kind = "fail_count"
+            question = ClusterQuestion("fail_count", resource, node)
         case ["online", node]:
-            kind, resource = "online", ""
+            question = ClusterQuestion("online", node=node)
         case _:
             raise UsageError(translate("magic.usage", kernel.get_session().lang, usage=USAGE))
     run_pending_cell()
@@ -66,13 +65,10 @@ def predict(line: str, cell: str) -> None:
     if os.environ.get(PREDICT_ENV_VAR) == "off":
         _run(cell)
         session = kernel.get_session()
-        asked = Prediction(kind, resource, node, "", session.time)
-        print(
-            translate(f"predict.{kind}", session.lang, resource=resource, node=node),
-            told(asked, asked.truth(session), session.lang),
-        )
+        truth = question.solve(session)
+        print(format_question(question, session.lang), describe_truth(question, truth, session.lang))
         return
-    _pending.append(PredictionPrompt(kind, resource, node, cell))
+    _pending.append(PredictionPrompt(question, cell))
     display_output(_pending[-1].widget)
     display_output({"text/plain": ""}, display_id=_pending[-1].result_id)
 
@@ -96,32 +92,29 @@ def _run(cell: str) -> None:
     kernel.CURRENT.in_cell = within
 
 
-def options(kind: str, nodes: tuple[str, ...], lang: str, *, several: bool) -> dict[str, str]:
-    """The possible answers, each with its label. Only a clone is meant to run on `several` nodes.
+def format_question(question: ClusterQuestion, lang: str) -> str:
+    """Format a question as a sentence."""
+    return translate(f"predict.{question.kind}", lang, resource=question.resource, node=question.node)
 
-    Anything else may do so in a split brain; that is one answer, whether it can be the right one or not.
+
+def list_choices(question: ClusterQuestion, nodes: tuple[str, ...], lang: str, *, is_clone: bool) -> dict[str, str]:
+    """Map each possible answer to its label.
+
+    With more than two nodes, all split-brain outcomes of a non-clone resource are offered as one answer.
     """
-    if kind == "fail_count":
-        return {each: each for each in COUNTS}
-    found = {answer: text for text, answer in list_placement_options(nodes, lang)}
-    if kind == "where" and not several and len(nodes) > 2:
-        found = {answer: text for answer, text in found.items() if "," not in answer}
-        found[SEVERAL] = translate("predict.several", lang)
-    return found if kind == "where" else found | {NOWHERE: translate("predict.none", lang)}
+    answers = list(COUNTS) if question.kind == "fail_count" else list_node_answers(nodes)
+    if question.kind == "where" and not is_clone and len(nodes) > 2:
+        answers = [*(answer for answer in answers if "," not in answer), SEVERAL]
+    labels = {answer: format_answer(answer, lang) for answer in answers}
+    return labels | {NOWHERE: translate("predict.none", lang)} if question.kind == "online" else labels
 
 
-def told(asked: Prediction, truth: str, lang: str) -> str:
-    """The right answer, as a clause."""
+def describe_truth(question: ClusterQuestion, truth: str, lang: str) -> str:
+    """Format the correct answer as a clause."""
     if not truth:
         return translate("check.no_cluster", lang)
-    keys = FACTS[asked.kind]
-    about = {
-        "resource": asked.resource,
-        "node": asked.node,
-        "count": truth,
-        "nodes": format_list(truth.split(","), lang),
-    }
-    return translate(keys[truth == NOWHERE], lang, **about)
+    key, nodes = FACTS[question.kind][truth == NOWHERE], format_answer(truth, lang)
+    return translate(key, lang, resource=question.resource, node=question.node, count=truth, nodes=nodes)
 
 
 class AdvanceCellWidget(anywidget.AnyWidget):
@@ -136,13 +129,13 @@ class AdvanceCellWidget(anywidget.AnyWidget):
 class PredictionPrompt:
     """The question about one cell, with its answers and the result."""
 
-    def __init__(self, kind: str, resource: str, node: str, cell: str) -> None:
-        self._kind, self._resource, self._node, self._cell = kind, resource, node, cell
+    def __init__(self, question: ClusterQuestion, cell: str) -> None:
+        self._question, self._cell = question, cell
         board = kernel.CURRENT.board
         assert board is not None
         self._board, self._lang = board, board.lang
-        text = translate(f"predict.{kind}", self._lang, resource=resource, node=node)
-        choices = options(kind, board.session.nodes, self._lang, several=self._is_clone())
+        text = format_question(question, self._lang)
+        choices = list_choices(question, board.session.nodes, self._lang, is_clone=self._is_clone())
         self.result_id = uuid4().hex
         self.cell_id = get_cell_id()
         """The id of the notebook's cell that asks, "" where that is not known."""
@@ -159,7 +152,7 @@ class PredictionPrompt:
         """Whether the resource may run on several nodes."""
         cib = self._board.session.cib()
         known = list_primitives(cib) if cib else []
-        return any(each.id == self._resource and any(p.tag == "clone" for p in each.parents) for each in known)
+        return any(each.id == self._question.resource and any(p.tag == "clone" for p in each.parents) for each in known)
 
     def _create_button(self, label: str, answer: str) -> widgets.Button:
         made = create_button(label, lambda: self.submit(answer))
@@ -174,28 +167,28 @@ class PredictionPrompt:
         update_traits(self._verdict, value="")
         for made in self._buttons.values():
             update_traits(made, disabled=True)
-        board, ledger = self._board, self._board.prediction_log
-        asked = Prediction(self._kind, self._resource, self._node, answer, board.session.time)
+        board, log = self._board, self._board.prediction_log
+        prediction = Prediction(self._question, answer, board.session.time)
         if answer:
             update_traits(self._buttons[answer], button_style="primary")
-            ledger.add(asked)
+            log.add(prediction)
         with self._out, mirror_results(self.result_id):
             _run(self._cell)
-        truth = asked.truth(board.session)
         if answer:
-            ledger.reveal(board.session)
-        update_traits(self._verdict, value=self._render_verdict(asked, truth))
+            log.reveal(board.session)
+        update_traits(self._verdict, value=self._render_verdict(prediction.grade(board.session)))
 
-    def _render_verdict(self, asked: Prediction, truth: str) -> str:
-        if not (truth and asked.answer):
-            key, edge = "predict.passed" if truth else "check.no_cluster", OPEN
-        elif GradedPrediction(asked, truth, 0).hit:
+    def _render_verdict(self, result: GradedPrediction) -> str:
+        answer = result.prediction.answer
+        if not (result.truth and answer):
+            key, edge = "predict.passed" if result.truth else "check.no_cluster", OPEN
+        elif result.hit:
             key, edge = "predict.right", RIGHT
-        elif asked.kind == "where" and asked.answer in find_tied_nodes(self._board.session, asked.resource, asked.time):
+        elif result.prediction.is_tied(self._board.session):
             key, edge = "predict.as_good", RIGHT
         else:
             key, edge = "predict.wrong", WRONG
-        text = translate(key, self._lang, fact=told(asked, truth, self._lang), node=asked.answer)
+        text = translate(key, self._lang, fact=describe_truth(self._question, result.truth, self._lang), node=answer)
         style = f"border-left:4px solid {edge};padding:4px 10px"
         film = f'class="hasim-result" data-hasim-animation="{self._board.cluster_widget.view_data.get("animation_id", "")}"'
         return f'<div {film} role="status" style="{style}">{escape(text)}</div>'

@@ -2,17 +2,16 @@
 
 from collections.abc import Iterable
 from html import escape
-from itertools import chain, combinations
 from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
-from hasim.course.predicates import find_tied_nodes
-from hasim.course.predictions import NOWHERE, SEVERAL, GradedPrediction, Prediction, PredictionLog
+from hasim.course.predictions import GradedPrediction, Prediction, PredictionLog
+from hasim.course.question import ClusterQuestion, format_answer, list_node_answers
 from hasim.explain.evidence import StatementIndex
 from hasim.explain.scores import compare_scores
 from hasim.explain.scores import list_primitives as resources
-from hasim.i18n import format_list, translate
+from hasim.i18n import translate
 from hasim.lab.panels.explanation import render_breakdown
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_options, update_traits
 from hasim.linux.time_formats import get_timezone
@@ -25,8 +24,6 @@ if TYPE_CHECKING:
     from hasim.lab.board import Board
 
 COUNTS = ("0", "1", "2", "3", "4", "5", "6", "7", "8", "9", "10", "INFINITY")
-MANY = 4
-"""Up to this number of nodes, a clone can be predicted on any set of them; with more, on one node or all."""
 RIGHT, WRONG = LIGHT.ok, LIGHT.error
 
 
@@ -38,7 +35,8 @@ class PredictionsPanel:
         self._following = False
         nothing = (translate("panel.predict.open", lang), "")
         self._resource = _dropdown([], "12em")
-        self._where = _dropdown([nothing, *list_placement_options(board.session.nodes, lang)], "12em")
+        placements = [(format_answer(answer, lang), answer) for answer in list_node_answers(board.session.nodes)]
+        self._where = _dropdown([nothing, *placements], "12em")
         self._node = _dropdown([(name, name) for name in board.session.nodes], "8em")
         self._count = _dropdown([nothing, *((count, count) for count in COUNTS)], "8em")
         self._reveal = create_button(translate("panel.predict.reveal", lang), self._do_reveal, icon="eye")
@@ -78,17 +76,22 @@ class PredictionsPanel:
                 self._following = False
         self._ask()
 
+    def _list_questions(self) -> list[tuple[ClusterQuestion, widgets.Dropdown]]:
+        """Pair each question about the selected resource with the dropdown for its answer."""
+        resource = self._resource.value or ""
+        return [
+            (ClusterQuestion("where", resource), self._where),
+            (ClusterQuestion("fail_count", resource, self._node.value), self._count),
+        ]
+
     def _ask(self) -> None:
         """Show the predictions for the selected resource."""
         if self._following:
             return
         self._following = True
         try:
-            resource, node = self._resource.value or "", self._node.value
-            update_traits(self._where, value=self._ledger.get_answer("where", resource), disabled=not resource)
-            update_traits(
-                self._count, value=self._ledger.get_answer("fail_count", resource, node), disabled=not resource
-            )
+            for question, dropdown in self._list_questions():
+                update_traits(dropdown, value=self._ledger.get_answer(question), disabled=not question.resource)
         finally:
             self._following = False
         self._show()
@@ -98,15 +101,11 @@ class PredictionsPanel:
         if self._following or not self._resource.value:
             return
         self._verdicts = ""
-        for kind, node, value in (
-            ("where", "", self._where.value),
-            ("fail_count", self._node.value, self._count.value),
-        ):
-            resource = self._resource.value
-            if not value:
-                self._ledger.remove(kind, resource, node)
-            elif value != self._ledger.get_answer(kind, resource, node):
-                self._ledger.add(Prediction(kind, resource, node, value, self._board.session.time))
+        for question, dropdown in self._list_questions():
+            if not dropdown.value:
+                self._ledger.remove(question)
+            elif dropdown.value != self._ledger.get_answer(question):
+                self._ledger.add(Prediction(question, dropdown.value, self._board.session.time))
         self._show()
 
     def _do_reveal(self) -> None:
@@ -135,45 +134,22 @@ def _dropdown(options: Iterable[tuple[str, str]], width: str) -> widgets.Dropdow
     return widgets.Dropdown(options=list(options), layout=widgets.Layout(width=width, margin="2px"))
 
 
-def list_placement_options(nodes: tuple[str, ...], lang: str) -> list[tuple[str, str]]:
-    """The possible answers to where a resource will run, as (text, answer)."""
-    sizes = range(1, len(nodes) + 1) if len(nodes) <= MANY else (1, len(nodes))
-    sets = chain.from_iterable(combinations(sorted(nodes), size) for size in sizes)
-    return [
-        (translate("check.nowhere", lang), NOWHERE),
-        *((format_list(list(each), lang), ",".join(each)) for each in sets),
-    ]
-
-
 def describe_prediction(prediction: Prediction, lang: str, answer: str = "") -> str:
     """A prediction in words; with `answer`, that answer takes the place of the predicted one."""
-    text = answer or prediction.answer
-    whole = {NOWHERE: "check.nowhere", SEVERAL: "predict.several"}
-    words = translate(whole[text], lang) if text in whole else format_list(text.split(","), lang)
-    if prediction.kind == "where":
-        return translate("panel.predict.said.where", lang, resource=prediction.resource, answer=words)
-    if prediction.kind == "online":
-        return translate("panel.predict.said.online", lang, node=prediction.node, answer=words)
-    return translate(
-        "panel.predict.said.fail_count", lang, resource=prediction.resource, node=prediction.node, answer=words
-    )
+    question, label = prediction.question, format_answer(answer or prediction.answer, lang)
+    kind = question.kind if question.kind in ("where", "online") else "fail_count"
+    return translate(f"panel.predict.said.{kind}", lang, resource=question.resource, node=question.node, answer=label)
 
 
 def render_results(session: Session, judged: list[GradedPrediction], lang: str) -> str:
     """The judged predictions as HTML: the number of hits, and an explanation of each miss."""
-    hits = sum(each.hit or _is_equally_valid(session, each) for each in judged)
+    hits = sum(each.hit or each.prediction.is_tied(session) for each in judged)
     rows = "".join(_render_result(session, each, lang) for each in judged)
     return f"<b>{escape(translate('panel.predict.hits', lang, hits=hits, all=len(judged)))}</b>{rows}"
 
 
-def _is_equally_valid(session: Session, judged: GradedPrediction) -> bool:
-    """Whether the cluster might as well have done what was predicted."""
-    said_of = judged.prediction
-    return said_of.kind == "where" and said_of.answer in find_tied_nodes(session, said_of.resource, said_of.time)
-
-
 def _render_result(session: Session, judged: GradedPrediction, lang: str) -> str:
-    if not judged.hit and _is_equally_valid(session, judged):
+    if not judged.hit and judged.prediction.is_tied(session):
         fact = describe_prediction(judged.prediction, lang, judged.truth)
         text = translate("predict.as_good", lang, fact=fact, node=judged.prediction.answer)
         return f'<div style="border-left:4px solid {RIGHT};margin:4px 0;padding:2px 10px">{escape(text)}</div>'
@@ -191,9 +167,9 @@ def _render_result(session: Session, judged: GradedPrediction, lang: str) -> str
 
 def _explain_miss(session: Session, judged: GradedPrediction, lang: str) -> str:
     """Why a prediction missed: the scores of the resource on each node, or each change of its fail count."""
-    said_of = judged.prediction
-    if said_of.kind == "fail_count":
-        changes = [each for each in session.timeline().fail_counts if each[1:3] == (said_of.node, said_of.resource)]
+    question = judged.prediction.question
+    if question.kind == "fail_count":
+        changes = [each for each in session.timeline().fail_counts if each[1:3] == (question.node, question.resource)]
         told = [
             (time, format_fail_count(count), translate(f"fail-count.{cause}", lang))
             for time, _, _, count, cause in changes
@@ -205,7 +181,7 @@ def _explain_miss(session: Session, judged: GradedPrediction, lang: str) -> str:
         return ""
     origins = StatementIndex(cib)
     named = resources(cib, now, zone=where)
-    leaves = [name for name in named if said_of.resource in (name, name.partition(":")[0])]
+    leaves = [name for name in named if question.resource in (name, name.partition(":")[0])]
     parts = []
     for leaf in leaves:
         found = compare_scores(cib, now, leaf, zone=where)

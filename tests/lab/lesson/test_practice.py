@@ -97,8 +97,8 @@ def test_the_short_test_tells_nothing_before_its_end(lang: str, folder: Path) ->
         test = short_test(moment, lang=lang)
         for number, asked in enumerate(questions(moment)):
             start = asked.setup.create_session(lang)
-            truth = asked.truth(start, asked.apply_inputs(start))
-            wrong = next(each for each in asked.options(start) if each != truth)
+            truth = asked.solve()
+            wrong = next(each for each in asked.list_choices(start) if each != truth)
             assert "✔" not in test.widget.children[0].value
             test.answer(truth if moment == AFTER or number < 3 else wrong)
         page = test.widget.children[0].value

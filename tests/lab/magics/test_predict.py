@@ -5,7 +5,8 @@ from typing import Any
 import pytest
 from IPython.core.error import UsageError
 
-from hasim.course.predictions import GradedPrediction, Prediction
+from hasim.course.predictions import Prediction
+from hasim.course.question import ClusterQuestion
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board
 from hasim.lab.magics import predict
@@ -15,13 +16,13 @@ from scripts import browser
 
 def test_each_node_sees_whom_it_hears(start: Session) -> None:
     session = start.fork("")
-    one, two = (Prediction("online", "", node, "node1", session.time) for node in session.nodes)
-    assert one.truth(session) == two.truth(session) == "node1,node2"
+    one, two = (ClusterQuestion("online", node=node) for node in session.nodes)
+    assert one.solve(session) == two.solve(session) == "node1,node2"
     session.fault("cut", between=["node1", "node2"])
     session.settle()
-    assert (one.truth(session), two.truth(session)) == ("node1", "node2")
+    assert (one.solve(session), two.solve(session)) == ("node1", "node2")
     session.fault("power-off", node="node2")
-    assert two.truth(session) == ""
+    assert two.solve(session) == ""
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
@@ -50,14 +51,14 @@ def test_a_split_brain_can_be_foretold(nodes: list[str]) -> None:
     configuration = "property stonith-enabled=false no-quorum-policy=ignore\nprimitive db ocf:pacemaker:Dummy"
     session = Session("two-servers", nodes=nodes, configure=configuration)
     session.settle()
-    choices = predict.options("where", session.nodes, "en", several=False)
+    choices = predict.list_choices(ClusterQuestion("where", "db"), session.nodes, "en", is_clone=False)
     for other in nodes[1:]:
         session.fault("cut", between=["node1", other])
     session.settle()
     right = []
     for answer in choices:
-        said = Prediction("where", "db", "", answer, session.time)
-        right += [choices[answer]] if GradedPrediction(said, said.truth(session), session.time).hit else []
+        said = Prediction(ClusterQuestion("where", "db"), answer, session.time)
+        right += [choices[answer]] if said.grade(session).hit else []
     assert right == ["node1 and node2" if len(nodes) == 2 else "several nodes at once"]
 
 

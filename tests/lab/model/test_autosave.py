@@ -11,6 +11,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from hasim.course.predictions import Prediction, PredictionLog
+from hasim.course.question import ClusterQuestion
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board
 from hasim.lab import notebook as output
@@ -104,10 +105,10 @@ def test_all_branches_come_back(folder: str) -> None:
 
 def test_predictions_come_back_too(folder: str) -> None:
     board = make(folder, "tutorial")
-    board.prediction_log.add(Prediction("where", "httpd", "", "node2", 0.0))
+    board.prediction_log.add(Prediction(ClusterQuestion("where", "httpd"), "node2", 0.0))
     board.session.wait(1)
     board.prediction_log.reveal(board.session)
-    board.prediction_log.add(Prediction("fail_count", "httpd", "node1", "3", 1.0))
+    board.prediction_log.add(Prediction(ClusterQuestion("fail_count", "httpd", "node1"), "3", 1.0))
     again = make(folder, "tutorial")
     assert again._autosave_bar is not None
     again._autosave_bar._resume()
@@ -121,7 +122,7 @@ def test_nonsense_among_kept_predictions_is_left_out() -> None:
     ledger = PredictionLog()
     ledger.load_json([1, [], ["where", "a"], ["where", "a", "", "n", "late"], ["where", "a", "", "n", 2], None])
     ledger.load_json("x")
-    assert [each.resource for each in ledger.pending] == ["a"]
+    assert [each.question.resource for each in ledger.pending] == ["a"]
 
 
 def test_starting_afresh_keeps_the_earlier_session_in_a_file_of_its_own(folder: str) -> None:

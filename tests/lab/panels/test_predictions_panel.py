@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 
 from hasim.course.predictions import COLUMNS
+from hasim.course.question import ClusterQuestion, list_node_answers
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board
 from hasim.lab.magics import predict
-from hasim.lab.panels.predictions import list_placement_options
 from hasim.session import Session
 
 
@@ -65,13 +65,13 @@ def test_a_node_that_was_as_good_is_no_miss(lang: str) -> None:
     board.drawer.open("predict")
     panel = board.drawer.panel("predict")
     panel._where.value = "node2"
-    question = predict.PredictionPrompt("where", "db", "", "")
+    prompt = predict.PredictionPrompt(ClusterQuestion("where", "db"), "")
     board.fault("unplug", node="node3")
     panel._reveal.click()
     assert ("✔" in panel._page.value, "✘" in panel._page.value) == (True, False)
-    asked = board.prediction_log.graded[0].prediction
-    assert "✔" in question._render_verdict(asked, "node1")
-    assert "✘" in question._render_verdict(replace(asked, answer="node3"), "node1")
+    result = replace(board.prediction_log.graded[0], truth="node1")
+    assert "✔" in prompt._render_verdict(result)
+    assert "✘" in prompt._render_verdict(replace(result, prediction=replace(result.prediction, answer="node3")))
 
 
 def test_a_prediction_can_be_taken_back(start: Session) -> None:
@@ -99,6 +99,6 @@ def test_what_nobody_can_tell_is_no_hit(start: Session) -> None:
 
 
 def test_every_set_of_few_nodes_can_be_predicted() -> None:
-    assert [answer for _, answer in list_placement_options(("b", "a"), "en")] == ["nowhere", "a", "b", "a,b"]
+    assert list_node_answers(("b", "a")) == ["nowhere", "a", "b", "a,b"]
     many = tuple(f"n{i}" for i in range(6))
-    assert len(list_placement_options(many, "ja")) == 1 + 6 + 1
+    assert len(list_node_answers(many)) == 1 + 6 + 1

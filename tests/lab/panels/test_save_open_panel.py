@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 
 from hasim.course.predictions import Prediction
+from hasim.course.question import ClusterQuestion
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board, import_cluster, kernel
 from hasim.session import Session
@@ -67,7 +68,7 @@ def test_a_session_that_is_too_large_for_a_link_is_told(board: Board) -> None:
 
 
 def test_a_report_has_the_predictions(board: Board) -> None:
-    board.prediction_log.add(Prediction("where", "httpd", "", "node2", 0.0))
+    board.prediction_log.add(Prediction(ClusterQuestion("where", "httpd"), "node2", 0.0))
     board.power("node1", False)
     board.prediction_log.reveal(board.session)
     panel = opened(board, "keep")
