@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from itertools import combinations
 from typing import Final
 
@@ -20,10 +20,10 @@ SERVICES: Final = (
 """Names of a service, and of the program that it is about."""
 CONFIGURATION: Final = """\
 node 1: {home}
-node 2: {away}
-primitive fence-{home} stonith:fence_apc params ip=10.1.0.11 username=admin password=x pcmk_host_list={fenced} \
+node 2: {peer}
+primitive fence-{home} stonith:fence_apc params ip=10.1.0.11 username=admin password=x pcmk_host_list={fence_target} \
 op monitor interval=60s
-primitive fence-{away} stonith:fence_apc params ip=10.1.0.12 username=admin password=x pcmk_host_list={away} \
+primitive fence-{peer} stonith:fence_apc params ip=10.1.0.12 username=admin password=x pcmk_host_list={peer} \
 op monitor interval=60s
 primitive disk ocf:heartbeat:Filesystem params device=/dev/sdb1 directory=/srv fstype=xfs op monitor interval=20s
 primitive vip ocf:heartbeat:IPaddr2 params ip=10.1.0.50 cidr_netmask=24 op monitor interval=10s
@@ -51,8 +51,7 @@ class BaseCluster:
     @property
     def text(self) -> str:
         """Its configuration, as `crm configure show` prints one."""
-        names = {name: getattr(self, name) for name in ("home", "away", "service", "program", "fenced", "monitor")}
-        return CONFIGURATION.format(**names)
+        return CONFIGURATION.format(**asdict(self))
 
 
 def choose_cluster(number: int) -> BaseCluster:
