@@ -19,4 +19,4 @@ PRACTICE_EXAM: Final = 1
 @cache
 def build_exam(number: int) -> tuple[TaskExercise, ...]:
     """The tasks of the exam with that number, the same ones on every machine."""
-    return tuple(each.task(number) for each in (build_site, troubleshooting, fencing, rolling_reboot))
+    return tuple(module.build_task(number) for module in (build_site, troubleshooting, fencing, rolling_reboot))
