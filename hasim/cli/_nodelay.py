@@ -10,7 +10,7 @@ import asyncio
 
 from jupyter_server.services.kernels.connection.channels import ZMQChannelsWebsocketConnection
 
-OPTION = f"--ServerApp.kernel_websocket_connection_class={__name__}.PromptConnection"
+OPTION = f"--ServerApp.kernel_websocket_connection_class={__name__}.NoDelayConnection"
 """What has a Jupyter server use it."""
 
 

@@ -9,6 +9,7 @@ from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
 from hasim.course.question import NOWHERE, ClusterQuestion, format_answer, is_correct
 from hasim.i18n import Message, translate
 from hasim.session import Session
+from hasim.session.sandbox import simulate
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,10 +97,7 @@ class QuizExercise:
 
     def apply_inputs(self, before: Session) -> Session:
         """Return a fork of `before` with the quiz's inputs applied."""
-        branch = before.fork(self.name)
-        for entry in self.inputs:
-            branch.apply(entry)
-        return branch
+        return simulate(before, *self.inputs, settle=False)
 
     def solve(self) -> str:
         """Simulate the inputs on a new session and return the correct answer."""

@@ -9,7 +9,6 @@ from pkgutil import iter_modules
 from hasim.course import exercises
 from hasim.course.exam import PRACTICE_EXAM, build_exam
 from hasim.course.exercise import Exercise
-from hasim.course.generated import TASK_GENERATORS
 from hasim.course.pre_post_test import PHASES, build_test
 
 
@@ -19,6 +18,8 @@ def load_exercises(exam: int = PRACTICE_EXAM) -> dict[str, Exercise]:
 
     Raises ValueError if two exercises have the same name.
     """
+    from hasim.course.generated import TASK_GENERATORS  # Slow to import, and a Board does not need it.
+
     found: dict[str, Exercise] = {}
     modules = sorted(iter_modules(exercises.__path__), key=lambda each: each.name)
     lessons = (import_module(f"{exercises.__name__}.{info.name}").EXERCISES for info in modules)

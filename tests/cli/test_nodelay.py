@@ -11,7 +11,7 @@ from hasim.cli import _nodelay
 def test_a_server_takes_the_option() -> None:
     server = ServerApp()
     server.parse_command_line([_nodelay.OPTION])
-    assert server.config.ServerApp.kernel_websocket_connection_class == f"{_nodelay.__name__}.PromptConnection"
+    assert server.config.ServerApp.kernel_websocket_connection_class == f"{_nodelay.__name__}.NoDelayConnection"
 
 
 def test_small_messages_are_sent_at_once(monkeypatch: pytest.MonkeyPatch) -> None:

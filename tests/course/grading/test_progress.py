@@ -37,7 +37,7 @@ def test_a_learner_is_where_the_newest_file_is() -> None:
 def test_who_is_idle_for_longest_stands_at_the_top() -> None:
     rows = [
         LearnerProgress("a", 1, "x"),
-        LearnerProgress("花子", 9, "y", last="\x1b[2J" + "z" * 99),
+        LearnerProgress("花子", 9, "y", last_action="\x1b[2J" + "z" * 99),
         LearnerProgress("c"),
     ]
     lines = format_progress_table(rows, "en").splitlines()
