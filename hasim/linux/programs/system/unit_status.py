@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from hasim.linux.machine import UnitState
 from hasim.linux.process import Process
 from hasim.linux.programs.machine_context import MachineContext
-from hasim.linux.programs.system.journal import filter_unit_lines
+from hasim.linux.programs.system.journalctl import filter_unit_lines
 from hasim.linux.services import systemd
 from hasim.linux.services.lifecycle import get_signal_name, get_status_name
 from hasim.linux.services.unitfile import UnitFile, get_enablement
