@@ -13,7 +13,7 @@ from pathlib import Path
 from babel.messages.pofile import read_po
 
 import hasim
-from hasim.i18n import get_template
+from hasim.i18n import get_template, has_message
 from hasim.i18n.catalog import PO_FILES
 from hasim.pacemaker.agents import list_agents
 from hasim.pacemaker.fencing.agents import FENCE_AGENTS
@@ -183,6 +183,9 @@ def _intake() -> Iterator[str]:
     for key in keys:
         if re.fullmatch(r"own\..*\.done", key) and key != "own.column.done":
             done, means = (get_template(key.removesuffix("done") + part, "en", count=2) for part in ("done", "means"))
+            for name in re.findall(r"\{(\w+)\}", done):
+                if has_message(f"own.count.{name}"):
+                    done = done.replace(f"{{{name}}}", get_template(f"own.count.{name}", "en", count=2))
             yield re.sub(r"\{\w+\}", "…", f"| {done} | {means} |\n")
 
 

@@ -104,6 +104,6 @@ class Message:
     def __hash__(self) -> int:
         return hash(self.text)
 
-    def render(self, lang: str, _unused: object = None) -> str:
+    def render(self, lang: str) -> str:
         """Return the formatted text in `lang`, or in English if it is not translated."""
         return load_catalog(lang).gettext(self.text).format_map(self.fields)

@@ -1,6 +1,7 @@
 """The catalogs are consistent with each other and with the source code."""
 
 import ast
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from string import Formatter
@@ -94,6 +95,17 @@ def test_unknown_keys_languages_and_missing_fields_raise() -> None:
         translate("film.names.nodes", "en")
     with pytest.raises(ValueError, match="unknown language 'xx'"):
         translate("list.separator", "xx")
+
+
+def test_count_selects_the_plural_form() -> None:
+    assert "(a session of 1 input is opened)" == translate("keep.opened", "en", count=1)
+    assert "(a session of 0 inputs is opened)" == translate("keep.opened", "en", count=0)
+    assert ["1 day", "1.5 days"] == [translate("years.unit.d", "en", count=count) for count in ("1", "1.5")]
+
+
+def test_count_before_a_plural_noun_has_plural_forms() -> None:
+    entries = read_entries("en").items()
+    assert [] == [key for key, forms in entries if len(forms) == 1 and re.search(r"\{count\} \w{2,}s\b", forms[0])]
 
 
 def test_inline_message_falls_back_to_english() -> None:
