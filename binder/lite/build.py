@@ -1,15 +1,14 @@
-"""Build the JupyterLite site: the lessons in a browser, with no server but one that hands out files.
+"""Build the JupyterLite site, which runs the lessons in a browser from static files.
 
     python binder/lite/build.py OUT [--work FOLDER]
 
-OUT becomes a folder for any web server. It takes Python 3.11 or newer, npm, and what pip and npm fetch: the builder
-(`requirements.txt` beside this file, with hashes), the interpreter (npm's `pyodide`, whose version the builder names)
-and pure wheels: those that the interpreter's own list names, and those of hasim in the versions of the Binder image.
+Needs Python 3.11 or newer and npm. The script downloads JupyterLite (pinned in ``requirements.txt``), the Pyodide
+version that JupyterLite names, and wheels in the versions of Pyodide's lock file or else of the Binder image.
 
 The site serves everything that the live view needs. After the first cell, the browser downloads matplotlib, networkx
 and pandas from Pyodide's distribution and verifies them against the hashes in its lock file.
 
-FOLDER (a temporary one by default) keeps what was fetched for the next time.
+FOLDER caches the downloads. It defaults to a temporary directory.
 """
 
 from __future__ import annotations
@@ -33,33 +32,35 @@ from zipfile import ZipFile
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 KERNEL = ("micropip", "packaging", "ipython", "traitlets", "typing-extensions")
-"""Of the interpreter's list, what the kernel needs."""
+"""The packages in Pyodide's lock file that the kernel needs."""
 LIBRARIES = ("matplotlib", "networkx", "numpy", "pandas", "pillow")
 """Requirements that the browser downloads from Pyodide's distribution."""
 FONT_PACKAGE = "matplotlib-fontja"
 """Not in Pyodide's distribution, so the site serves it."""
 NOT_BUNDLED = ("babel", "jupyter-server", "jupyterlab", FONT_PACKAGE, *LIBRARIES)
 """Requirements that are not loaded when the kernel starts."""
+OPTIONAL_EXTENSIONS = ("markupsafe",)
+"""Packages that have no pure wheel but work without their C extension, which ``compact.mjs`` removes."""
 CONSTRAINTS = HERE / "constraints.txt"
 WIDGETS = {"anywidget": ["ipywidgets", "psygnal", "typing-extensions"],
            "ipywidgets": ["comm", "jupyterlab-widgets", "traitlets", "ipython"]}  # fmt: skip
-"""What pure wheels of the Binder image need in turn, as far as the browser's kernel has not got it."""
+"""The dependencies of the wheels that Pyodide's lock file does not list."""
 LOCK = "pyodide-lock.json"
 KERNEL_WHEELS = "share/jupyter/labextensions/@jupyterlite/pyodide-kernel-extension/static/pypi"
-"""Where the builder keeps the kernel itself."""
-PRESENT = ["hasim", "micropip", "piplite", "ipykernel", "comm", "pyodide-kernel", "jedi", "ipython"]
-"""What the kernel would otherwise fetch one after the other; `start.mjs` has it already, or knows how to do without."""
-FETCHED = (".packed", ".zip", ".whl", ".asm.mjs")
-"""How the names of the large files end that the interpreter needs."""
-FILMS = {"en": "failover.svg", "ja": "failover-ja.svg"}
-"""What there is to see meanwhile."""
-VERSIONS = "from jupyterlite_pyodide_kernel.constants import *; print(PYODIDE_VERSION, PYODIDE_CDN_URL)"
+"""The location of the kernel's own wheels in the build environment."""
+PRELOADED = ["hasim", "micropip", "piplite", "ipykernel", "comm", "pyodide-kernel", "jedi", "ipython"]
+"""Packages that the kernel must not fetch, because ``start.mjs`` has loaded or replaced them."""
+PREFETCHED_SUFFIXES = (".packed", ".zip", ".whl", ".asm.mjs")
+"""The suffixes of the large files that the loading screen prefetches."""
+ANIMATIONS = {"en": "failover.svg", "ja": "failover-ja.svg"}
+"""The animation on the loading screen."""
+PRINT_VERSIONS = "from jupyterlite_pyodide_kernel.constants import *; print(PYODIDE_VERSION, PYODIDE_CDN_URL)"
 
 Packages = dict[str, dict[str, Any]]
 
 
 def main(argv: list[str] | None = None) -> int:
-    """Build the site that the arguments ask for; CalledProcessError where a step fails."""
+    """Build the site. Raise CalledProcessError if a step fails."""
     parser = argparse.ArgumentParser(description="Build the JupyterLite site.")
     parser.add_argument("out", type=Path, help="the folder of the site; it is made anew")
     parser.add_argument("--work", type=Path, help="a folder to keep what is fetched in")
@@ -75,36 +76,36 @@ def main(argv: list[str] | None = None) -> int:
 
 
 def build(out: Path, work: Path) -> None:
-    """Build the site in `out`, with `work` for what is fetched on the way."""
-    python = builder(work / "builder")
-    version, site = output(python, "-c", VERSIONS).split()
+    """Build the site in `out`, and cache downloads in `work`."""
+    python = create_build_environment(work / "builder")
+    version, cdn_url = read_output(python, "-c", PRINT_VERSIONS).split()
     lite = work / "lite"
     shutil.rmtree(lite, ignore_errors=True)
     distribution = lite / "static" / "pyodide"
-    shutil.copytree(interpreter(work, version), distribution)
+    shutil.copytree(download_pyodide(work, version), distribution)
     check_constraints(json.loads((distribution / LOCK).read_text(encoding="utf-8"))["packages"])
-    distribute(distribution, work / "wheels", site)
-    kernel = [each for each in (work / "builder" / KERNEL_WHEELS).glob("*.whl") if "widgets" not in each.name]
-    run("node", str(HERE / "compact.mjs"), str(distribution), *map(str, sorted(kernel)))
+    add_packages(distribution, work / "wheels", cdn_url)
+    kernel_wheels = [wheel for wheel in (work / "builder" / KERNEL_WHEELS).glob("*.whl") if "widgets" not in wheel.name]
+    run("node", str(HERE / "compact.mjs"), str(distribution), *map(str, sorted(kernel_wheels)))
     shutil.copy(HERE / "start.mjs", distribution)
-    contents = lessons(lite / "contents")
-    (lite / "jupyter-lite.json").write_text(json.dumps(settings()), encoding="utf-8")
+    contents = copy_lessons(lite / "contents")
+    (lite / "jupyter-lite.json").write_text(json.dumps(build_settings()), encoding="utf-8")
     shutil.rmtree(out, ignore_errors=True)
     command = ["-m", "jupyterlite_core", "build", "--lite-dir", str(lite), "--contents", str(contents)]
-    own = f"--LiteBuildConfig.federated_extensions={next((work / 'wheels').glob('hasim-*.whl'))}"
-    run(python, *command, "--output-dir", str(out), "--apps", "lab", "--no-sourcemaps", own, cwd=lite)
-    finish(out)
+    extension = f"--LiteBuildConfig.federated_extensions={next((work / 'wheels').glob('hasim-*.whl'))}"
+    run(python, *command, "--output-dir", str(out), "--apps", "lab", "--no-sourcemaps", extension, cwd=lite)
+    patch_site(out)
 
 
-def finish(out: Path) -> None:
-    """Have the page start the interpreter with `start.mjs`, and show `loading_screen.js` while it does."""
+def patch_site(out: Path) -> None:
+    """Make the page start Pyodide with ``start.mjs`` and show ``loading_screen.js`` meanwhile."""
     patch_file(out / "jupyter-lite.json", "/pyodide/pyodide.mjs", "/pyodide/start.mjs")
-    fetched = [path for path in (out / "static" / "pyodide").iterdir() if path.name.endswith(FETCHED)]
-    files = [[path.relative_to(out).as_posix(), path.stat().st_size] for path in sorted(fetched)]
+    large_files = [path for path in (out / "static" / "pyodide").iterdir() if path.name.endswith(PREFETCHED_SUFFIXES)]
+    files = [[path.relative_to(out).as_posix(), path.stat().st_size] for path in sorted(large_files)]
     shutil.copy(HERE / "loading_screen.js", out)
     patch_file(out / "loading_screen.js", "FILES = []", f"FILES = {json.dumps(files)}")
-    for lang, film in FILMS.items():
-        shutil.copy(ROOT / "docs" / "images" / film, out / f"failover-{lang}.svg")
+    for lang, name in ANIMATIONS.items():
+        shutil.copy(ROOT / "docs" / "images" / name, out / f"failover-{lang}.svg")
     head = '<title>hasim</title>\n    <script src="../loading_screen.js"></script>'
     patch_file(out / "lab" / "index.html", "<title>JupyterLite</title>", head)
 
@@ -119,51 +120,51 @@ def patch_file(path: Path, old: str, new: str) -> None:
 
 def find_remote_packages(known: Packages) -> list[str]:
     """Return the libraries and those of their dependencies that the kernel does not already have."""
-    return sorted(closure(LIBRARIES, known) - closure([*KERNEL, *requirements()], known))
+    return sorted(resolve_dependencies(LIBRARIES, known) - resolve_dependencies([*KERNEL, *read_requirements()], known))
 
 
 def check_constraints(known: Packages) -> None:
     """Raise ValueError unless ``constraints.txt`` pins the libraries to the versions in Pyodide's lock file."""
     expected = {name: known[name]["version"] for name in find_remote_packages(known)}
-    if pinned(CONSTRAINTS.read_text(encoding="utf-8")) != expected:
+    if parse_pins(CONSTRAINTS.read_text(encoding="utf-8")) != expected:
         pins = "\n".join(f"{name}=={version}" for name, version in expected.items())
         raise ValueError(f"{CONSTRAINTS} does not match Pyodide's lock file; it should contain:\n{pins}")
 
 
-def settings() -> dict[str, Any]:
-    """The page's settings: hasim is loaded with the kernel, and packages come from the lock file only."""
-    kernel = {"disablePyPIFallback": True, "loadPyodideOptions": {"packages": PRESENT}}
+def build_settings() -> dict[str, Any]:
+    """Return the JupyterLite settings: hasim loads with the kernel, and packages come only from the lock file."""
+    kernel = {"disablePyPIFallback": True, "loadPyodideOptions": {"packages": PRELOADED}}
     plugins = {"@jupyterlite/pyodide-kernel-extension:kernel": kernel}
     data = {"appName": "hasim", "exposeAppInBrowser": True, "hasimAutorun": True, "litePluginSettings": plugins}
     return {"jupyter-lite-schema-version": 0, "jupyter-config-data": data}
 
 
-def builder(folder: Path) -> str:
-    """The Python of a virtual environment that has what builds the site."""
+def create_build_environment(folder: Path) -> str:
+    """Create the build environment if necessary and return its Python executable."""
     python = folder / ("Scripts" if sys.platform == "win32" else "bin") / "python"
-    wanted = (HERE / "requirements.txt").read_text(encoding="utf-8")
-    done = folder / "installed.txt"
-    if not done.exists() or done.read_text(encoding="utf-8") != wanted:
+    requirements = (HERE / "requirements.txt").read_text(encoding="utf-8")
+    stamp = folder / "installed.txt"
+    if not stamp.exists() or stamp.read_text(encoding="utf-8") != requirements:
         venv.create(folder, with_pip=True, clear=True)
         options = ["-q", "--no-compile", "--no-deps", "--require-hashes"]
         run(str(python), "-m", "pip", "install", *options, "-r", str(HERE / "requirements.txt"))
-        done.write_text(wanted, encoding="utf-8")
+        stamp.write_text(requirements, encoding="utf-8")
     return str(python)
 
 
-def interpreter(work: Path, version: str) -> Path:
-    """Npm's package with Python for the browser, unpacked."""
+def download_pyodide(work: Path, version: str) -> Path:
+    """Download and unpack Pyodide's npm package."""
     folder = work / f"pyodide-{version}"
     if not folder.exists():
         run("npm", "pack", "--silent", f"pyodide@{version}", cwd=work)
-        with tarfile.open(work / f"pyodide-{version}.tgz") as packed:
-            packed.extractall(work / "unpacking", filter="data")
+        with tarfile.open(work / f"pyodide-{version}.tgz") as archive:
+            archive.extractall(work / "unpacking", filter="data")
         (work / "unpacking" / "package").rename(folder)
     return folder
 
 
-def lessons(folder: Path) -> Path:
-    """The lessons in both languages, without what was kept beside them."""
+def copy_lessons(folder: Path) -> Path:
+    """Copy the lesson notebooks to `folder`."""
     for source in sorted((ROOT / "notebooks").glob("*/*.ipynb")):
         target = folder / source.relative_to(ROOT / "notebooks")
         target.parent.mkdir(parents=True, exist_ok=True)
@@ -171,130 +172,130 @@ def lessons(folder: Path) -> Path:
     return folder
 
 
-def distribute(folder: Path, wheels: Path, site: str) -> None:
+def add_packages(folder: Path, wheels: Path, site: str) -> None:
     """Add the bundled wheels to `folder`, and point the libraries in its lock file to Pyodide's URL, `site`."""
-    listed: dict[str, Any] = json.loads((folder / LOCK).read_text(encoding="utf-8"))
-    known: Packages = listed["packages"]
-    needed = requirements()
-    local, remote = closure([*KERNEL, *needed], known), find_remote_packages(known)
-    packages: Packages = {name: fetched(known[name], wheels, folder) for name in sorted(local)}
+    lock: dict[str, Any] = json.loads((folder / LOCK).read_text(encoding="utf-8"))
+    known: Packages = lock["packages"]
+    needed = read_requirements()
+    local, remote = resolve_dependencies([*KERNEL, *needed], known), find_remote_packages(known)
+    packages: Packages = {name: add_listed_package(known[name], wheels, folder) for name in sorted(local)}
     packages |= {name: known[name] | {"file_name": f"{site}/{known[name]['file_name']}"} for name in remote}
-    pins = pinned((ROOT / "binder" / "requirements.txt").read_text(encoding="utf-8"))
-    for name in sorted(closure_of_widgets(needed) - packages.keys()):
+    pins = parse_pins((ROOT / "binder" / "requirements.txt").read_text(encoding="utf-8"))
+    for name in sorted(resolve_widget_dependencies(needed) - packages.keys()):
         wheel = download(wheels, name, pins[name])
-        packages[name] = described(wheel, WIDGETS.get(name, []), folder)
-    packages["hasim"] = described(own_wheel(wheels), sorted(needed), folder)
+        packages[name] = add_wheel(wheel, WIDGETS.get(name, []), folder)
+    packages["hasim"] = add_wheel(build_own_wheel(wheels), sorted(needed), folder)
     # In a subdirectory, the font is neither merged into the standard library nor prefetched.
     (folder / "fonts").mkdir()
-    font = described(download(wheels, FONT_PACKAGE, pins[FONT_PACKAGE]), [], folder / "fonts")
+    font = add_wheel(download(wheels, FONT_PACKAGE, pins[FONT_PACKAGE]), [], folder / "fonts")
     packages[FONT_PACKAGE] = font | {"file_name": f"fonts/{font['file_name']}"}
     for package in packages.values():
-        package["depends"] = [name for each in package["depends"] if (name := plain(each)) in packages]
-    listed["packages"] = packages
-    (folder / LOCK).write_text(json.dumps(listed), encoding="utf-8")
+        package["depends"] = [
+            name for dependency in package["depends"] if (name := normalize_name(dependency)) in packages
+        ]
+    lock["packages"] = packages
+    (folder / LOCK).write_text(json.dumps(lock), encoding="utf-8")
 
 
-def requirements() -> list[str]:
-    """What hasim needs at run time, as far as the site brings it."""
+def read_requirements() -> list[str]:
+    """Return the runtime requirements of hasim that the site bundles."""
     project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
     names = [re.match(r"[\w-]+", line)[0].lower() for line in project["dependencies"]]  # type: ignore[index]
     return [name for name in names if name not in NOT_BUNDLED]
 
 
-def closure(names: Iterable[str], known: Packages) -> set[str]:
+def resolve_dependencies(names: Iterable[str], known: Packages) -> set[str]:
     """Return the packages and their transitive dependencies, as far as the lock file lists them."""
-    wanted, found = list(names), set()
-    while wanted:
-        name = wanted.pop()
-        key = plain(name)
-        if key not in found and key in known:
-            found.add(key)
-            wanted += known[key]["depends"]
-    return found
+    pending, visited = list(names), set()
+    while pending:
+        name = pending.pop()
+        key = normalize_name(name)
+        if key not in visited and key in known:
+            visited.add(key)
+            pending += known[key]["depends"]
+    return visited
 
 
-def plain(name: str) -> str:
-    """A package's name as the list has it."""
+def normalize_name(name: str) -> str:
+    """Normalize a package name."""
     return re.sub(r"[-_.]+", "-", name).lower()
 
 
-def closure_of_widgets(needed: Iterable[str]) -> set[str]:
-    """Hasim's requirements and what they need, as `WIDGETS` says."""
-    found, wanted = set(), list(needed)
-    while wanted:
-        name = wanted.pop()
-        if name not in found:
-            found.add(name)
-            wanted += WIDGETS.get(name, [])
-    return found
+def resolve_widget_dependencies(needed: Iterable[str]) -> set[str]:
+    """Return the packages and their transitive dependencies according to `WIDGETS`."""
+    visited, pending = set(), list(needed)
+    while pending:
+        name = pending.pop()
+        if name not in visited:
+            visited.add(name)
+            pending += WIDGETS.get(name, [])
+    return visited
 
 
-def fetched(package: dict[str, Any], wheels: Path, folder: Path) -> dict[str, Any]:
-    """A package of the interpreter's list, with its wheel from the package index.
-
-    Pyodide may have built its wheel anew; then the one of the index, with a hash of its own, takes its place.
-    """
+def add_listed_package(package: dict[str, Any], wheels: Path, folder: Path) -> dict[str, Any]:
+    """Download a package of the lock file from the package index and return its entry with the new hash."""
     wheel = download(wheels, package["name"], package["version"])
     shutil.copyfile(wheel, folder / wheel.name)
-    return package | {"file_name": wheel.name, "sha256": digest(wheel)}
+    return package | {"file_name": wheel.name, "sha256": compute_sha256(wheel)}
 
 
-def described(wheel: Path, depends: Iterable[str], folder: Path) -> dict[str, Any]:
-    """An entry of the list for a pure wheel, which is put into the folder."""
+def add_wheel(wheel: Path, depends: Iterable[str], folder: Path) -> dict[str, Any]:
+    """Copy a pure wheel to `folder` and return its lock file entry."""
     shutil.copyfile(wheel, folder / wheel.name)
     name, version = wheel.name.split("-")[:2]
-    with ZipFile(wheel) as packed:
-        tops = {
-            each.split("/")[0] for each in packed.namelist() if each.count("/") == 1 and each.endswith("/__init__.py")
+    with ZipFile(wheel) as archive:
+        modules = {
+            path.split("/")[0] for path in archive.namelist() if path.count("/") == 1 and path.endswith("/__init__.py")
         }
     return {
-        "name": plain(name),
+        "name": normalize_name(name),
         "version": version,
         "file_name": wheel.name,
         "install_dir": "site",
-        "sha256": digest(wheel),
+        "sha256": compute_sha256(wheel),
         "package_type": "package",
-        "imports": sorted(each for each in tops if "/" not in each),
+        "imports": sorted(path for path in modules if "/" not in path),
         "depends": list(depends),
         "unvendored_tests": False,
     }
 
 
-def pinned(text: str) -> dict[str, str]:
-    """The versions in a file of pins."""
+def parse_pins(text: str) -> dict[str, str]:
+    """Parse a file of pinned requirements."""
     return dict(re.findall(r"^([\w-]+)==(\S+)", text, re.MULTILINE))
 
 
 def download(wheels: Path, name: str, version: str) -> Path:
-    """A pure wheel from the package index, unless it is there already."""
+    """Download a wheel from the package index unless it is cached."""
     wheels.mkdir(exist_ok=True)
-    start = f"{re.sub(r'[-_.]+', '_', name)}-{version}-".lower()
-    if not any(each.name.lower().startswith(start) for each in wheels.iterdir()):
-        pure = ["--only-binary=:all:", "--python-version=3.14", "--platform=any", "--implementation=py", "--abi=none"]
-        run(sys.executable, "-m", "pip", "download", "-q", "--no-deps", *pure, "-d", str(wheels), f"{name}=={version}")
-    return next(each for each in sorted(wheels.iterdir()) if each.name.lower().startswith(start))
+    prefix = f"{re.sub(r'[-_.]+', '_', name)}-{version}-".lower()
+    if not any(path.name.lower().startswith(prefix) for path in wheels.iterdir()):
+        platform = "manylinux_2_28_x86_64" if normalize_name(name) in OPTIONAL_EXTENSIONS else "any"
+        options = ["-q", "--no-deps", "--only-binary=:all:", "--python-version=3.14", f"--platform={platform}"]
+        run(sys.executable, "-m", "pip", "download", *options, "-d", str(wheels), f"{name}=={version}")
+    return next(path for path in sorted(wheels.iterdir()) if path.name.lower().startswith(prefix))
 
 
-def own_wheel(wheels: Path) -> Path:
-    """Hasim itself, from this folder."""
+def build_own_wheel(wheels: Path) -> Path:
+    """Build the wheel of hasim."""
     for old in wheels.glob("hasim-*.whl"):
         old.unlink()
     run(sys.executable, "-m", "pip", "wheel", "-q", "--no-deps", "-w", str(wheels), str(ROOT))
     return next(wheels.glob("hasim-*.whl"))
 
 
-def digest(path: Path) -> str:
-    """The hash of a file."""
+def compute_sha256(path: Path) -> str:
+    """Return the SHA-256 hash of a file."""
     return hashlib.sha256(path.read_bytes()).hexdigest()
 
 
 def run(*command: str, cwd: Path | None = None) -> None:
-    """Run a step; CalledProcessError where it fails."""
+    """Run a command and raise CalledProcessError if it fails."""
     subprocess.run(command, check=True, cwd=cwd)
 
 
-def output(*command: str) -> str:
-    """What a step prints."""
+def read_output(*command: str) -> str:
+    """Run a command and return its standard output."""
     return subprocess.run(command, check=True, capture_output=True, text=True).stdout
 
 

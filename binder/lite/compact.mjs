@@ -26,7 +26,7 @@ from importlib.util import source_hash
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
 UNUSED = re.compile(
-    r"(^|/)tests?/|[.]pyi$|[.]data/data/"  # the last are front-end assets, which the site serves separately
+    r"(^|/)tests?/|[.](pyi|c|so)$|[.]data/data/"  # the last are front-end assets, which the site serves separately
     r"|^pygments/lexers/(?!(__init__|_mapping|python|special|text|console)[.]py)")
 
 def compact(target, *sources):

@@ -1,7 +1,7 @@
-"""Converts a film to one animated SVG that plays in a page, a slide or a chat, without scripts or other files.
+"""Render an animation as a self-contained SVG image without scripts.
 
-Everything is drawn once, at its last position. CSS rules show, hide and move it at the right time; viewers that do not
-want or support motion show the last frame.
+Every element is drawn once, at its final position, and CSS animations show, hide and move it. Viewers that
+disable or do not support motion show the last frame.
 """
 
 from __future__ import annotations
@@ -20,11 +20,11 @@ from hasim.views.labels import label_client, label_instance, label_node, label_r
 from hasim.views.palette import LIGHT
 
 WIDTH: Final = 800
-"""The width of the picture. All lengths are in its units, which are pixels unless it is scaled."""
+"""All lengths are in SVG user units."""
 MARGIN, TOP, HEADER_HEIGHT, ROW_HEIGHT, GAP = 20, 78, 38, 36, 44
 MAX_COLUMNS: Final = 4
 NETWORK_LINES: Final = 2
-"""The lines that say which of many machines hear each other."""
+"""The number of text lines for the connectivity of more than two nodes."""
 MOVE_SECONDS, HOLD_SECONDS = 0.7, 3.0
 """The seconds that a move takes, and for which the last frame stays before the film starts again."""
 FONTS: Final = "system-ui,'DejaVu Sans','Noto Sans JP','Noto Sans CJK JP',sans-serif"
@@ -41,35 +41,66 @@ NODE_COLORS: Final = {
 Position = tuple[float, float]
 
 
-def render_animated_svg(frames: Sequence[AnimationFrame], lang: str, sentence: str = "") -> str:
-    """The SVG of some frames; `sentence` is its text for screen readers. Raises ValueError if there are no frames."""
+def render_animated_svg(frames: Sequence[AnimationFrame], lang: str, title: str = "") -> str:
+    """Render animation frames as a looping SVG image.
+
+    Parameters
+    ----------
+    frames : sequence of AnimationFrame
+        The frames of one or more animations.
+    lang : str
+        The language of the labels.
+    title : str, optional
+        The text for screen readers. Defaults to the caption of the last frame.
+
+    Returns
+    -------
+    str
+        The SVG document.
+
+    Raises
+    ------
+    ValueError
+        If there are no frames.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> from hasim.views.animation import build_still
+    >>> render_animated_svg(build_still(Session("tutorial").world).frames, "en")[:4]
+    '<svg'
+    """
     if not frames:
         raise ValueError("a film needs at least one frame")
-    return _SvgRenderer(frames, lang).render(sentence or frames[-1].text)
+    return _SvgRenderer(frames, lang).render(title or frames[-1].text)
 
 
-def _draw_box(x: float, y: float, wide: float, high: float, colour: str, *, round: int, dashes: str = "") -> str:
-    """A white box with a coloured edge."""
-    size = f'x="{x:.0f}" y="{y:.0f}" width="{wide:.0f}" height="{high:.0f}" rx="{round}"'
-    edge = f'stroke="{colour}" stroke-width="2"' + (f' stroke-dasharray="{dashes}"' if dashes else "")
-    return f'<rect {size} fill="{LIGHT.background}" {edge}/>'
+def _draw_box(x: float, y: float, width: float, height: float, color: str, *, round: int, dashes: str = "") -> str:
+    """Draw a box with a colored border."""
+    size = f'x="{x:.0f}" y="{y:.0f}" width="{width:.0f}" height="{height:.0f}" rx="{round}"'
+    stroke = f'stroke="{color}" stroke-width="2"' + (f' stroke-dasharray="{dashes}"' if dashes else "")
+    return f'<rect {size} fill="{LIGHT.background}" {stroke}/>'
 
 
 class _SvgRenderer:
-    """The parts of the picture, and the CSS rules for when and where each is visible."""
+    """Draws the elements of the image and collects the CSS rules that animate them."""
 
     def __init__(self, frames: Sequence[AnimationFrame], lang: str) -> None:
         self._frames, self._lang, self._client_label = frames, lang, translate("live.visitor", lang)
-        pauses = [max(frame.duration, 400) / 1000 for frame in frames]
-        self._starts = [sum(pauses[:index]) for index in range(len(frames))]
-        self._duration = sum(pauses) + HOLD_SECONDS
+        durations = [max(frame.duration, 400) / 1000 for frame in frames]
+        self._starts = [sum(durations[:index]) for index in range(len(frames))]
+        self._duration = sum(durations) + HOLD_SECONDS
         self._rules: dict[tuple[Hashable, ...], str] = {}
         self._styles: list[str] = []
         names = [node.name for node in frames[-1].view.nodes]
         self._columns = max(1, min(MAX_COLUMNS, len(names)))
         self._node_width = (WIDTH - 2 * MARGIN - GAP * (self._columns - 1)) / self._columns
         rows = max(
-            (_count_instances(f, name) + len(list_restrictions(f.view, name, lang)) for f in frames for name in names),
+            (
+                _count_instances(frame, name) + len(list_restrictions(frame.view, name, lang))
+                for frame in frames
+                for name in names
+            ),
             default=0,
         )
         self._node_height = HEADER_HEIGHT + ROW_HEIGHT * max(2, rows) + 8
@@ -89,37 +120,37 @@ class _SvgRenderer:
     # -- when and where ---------------------------------------------------------------------------------------------
 
     def _add_keyframes(self, kind: str, values: tuple[Hashable, ...], steps: Iterable[tuple[float, str]]) -> str:
-        """The CSS class of an animation; parts with the same animation share one."""
+        """Return the CSS class of an animation. Identical animations share a class."""
         key = (kind, *values)
         if key not in self._rules:
             name = self._rules[key] = f"{kind}{len(self._rules)}"
-            marks = "".join(f"{100 * at / self._duration:.2f}%{{{what}}}" for at, what in steps)
+            keyframes = "".join(f"{100 * time / self._duration:.2f}%{{{declaration}}}" for time, declaration in steps)
             self._styles.append(
-                f"@keyframes {name}{{{marks}}}.{name}{{animation:{name} {self._duration:.2f}s infinite}}"
+                f"@keyframes {name}{{{keyframes}}}.{name}{{animation:{name} {self._duration:.2f}s infinite}}"
             )
         return self._rules[key]
 
-    def _animate_visibility(self, when: Sequence[bool], body: str) -> str:
-        """A part that is visible only in the frames for which `when` is True."""
-        if all(when):
+    def _animate_visibility(self, visibility: Sequence[bool], body: str) -> str:
+        """Show `body` only in the frames for which `visibility` is true."""
+        if all(visibility):
             return body
         steps: list[tuple[float, str]] = []
-        for index, (start, there) in enumerate(zip(self._starts, when, strict=True)):
-            if index and there != when[index - 1]:
-                steps.append((start, f"opacity:{int(not there)}"))
-                steps.append((start + 0.15, f"opacity:{int(there)}"))
+        for index, (start, visible) in enumerate(zip(self._starts, visibility, strict=True)):
+            if index and visible != visibility[index - 1]:
+                steps.append((start, f"opacity:{int(not visible)}"))
+                steps.append((start + 0.15, f"opacity:{int(visible)}"))
             elif not index:
-                steps.append((0, f"opacity:{int(there)}"))
-        steps.append((self._duration, f"opacity:{int(when[-1])}"))
-        name = self._add_keyframes("s", tuple(when), steps)
-        return f'<g class="{name}" opacity="{int(when[-1])}">{body}</g>'
+                steps.append((0, f"opacity:{int(visible)}"))
+        steps.append((self._duration, f"opacity:{int(visibility[-1])}"))
+        name = self._add_keyframes("s", tuple(visibility), steps)
+        return f'<g class="{name}" opacity="{int(visibility[-1])}">{body}</g>'
 
-    def _animate_position(self, places: Sequence[Position | None], body: str) -> str:
-        """A part that has another position in some frames; None is for frames without it."""
-        known = [each for each in places if each is not None]
+    def _animate_position(self, positions: Sequence[Position | None], body: str) -> str:
+        """Move `body` to its position in each frame. None keeps the previous position."""
+        known = [position for position in positions if position is not None]
         filled: list[Position] = []
-        for each in places:
-            filled.append(each or (filled[-1] if filled else known[0]))
+        for position in positions:
+            filled.append(position or (filled[-1] if filled else known[0]))
         x, y = filled[-1]
         if len(set(filled)) == 1:
             return f'<g transform="translate({x:.0f} {y:.0f})">{body}</g>'
@@ -133,13 +164,17 @@ class _SvgRenderer:
         return f'<g class="{name}" transform="translate({x:.0f} {y:.0f})">{body}</g>'
 
     def _list_variants(self, values: Sequence[Hashable]) -> list[tuple[Any, list[bool]]]:
-        """Each value except None, with the frames in which it holds."""
-        return [(each, [value == each for value in values]) for each in dict.fromkeys(values) if each is not None]
+        """Return each distinct value except None, with a mask of the frames that have it."""
+        return [
+            (variant, [value == variant for value in values])
+            for variant in dict.fromkeys(values)
+            if variant is not None
+        ]
 
     # -- what is drawn ----------------------------------------------------------------------------------------------
 
-    def render(self, sentence: str) -> str:
-        """The whole picture as SVG."""
+    def render(self, title: str) -> str:
+        """Return the SVG document."""
         parts = [
             *self._draw_captions(),
             *self._draw_client_links(),
@@ -151,57 +186,59 @@ class _SvgRenderer:
         if self._has_client:
             parts += self._draw_client()
         parts.append(self._draw_progress_bar())
-        high = f"{self._bottom:.0f}"
-        size = f'viewBox="0 0 {WIDTH} {high}" width="{WIDTH}" height="{high}" role="img"'
+        height = f"{self._bottom:.0f}"
+        size = f'viewBox="0 0 {WIDTH} {height}" width="{WIDTH}" height="{height}" role="img"'
         font = f'font-family="{FONTS}" font-size="15" fill="{LIGHT.text}"'
         motion = f"@media (prefers-reduced-motion:no-preference){{{''.join(self._styles)}}}"
-        ground = f'<rect width="{WIDTH}" height="{high}" rx="12" fill="{LIGHT.background}" stroke="{LIGHT.divider}"/>'
-        told = f"<title>{escape(sentence)}</title><style>{motion}</style>"
-        return f'<svg xmlns="http://www.w3.org/2000/svg" {size} {font}>{told}{ground}{"".join(parts)}</svg>\n'
+        background = (
+            f'<rect width="{WIDTH}" height="{height}" rx="12" fill="{LIGHT.background}" stroke="{LIGHT.divider}"/>'
+        )
+        head = f"<title>{escape(title)}</title><style>{motion}</style>"
+        return f'<svg xmlns="http://www.w3.org/2000/svg" {size} {font}>{head}{background}{"".join(parts)}</svg>\n'
 
     def _draw_captions(self) -> Iterable[str]:
         clocks = [frame.view.clock for frame in self._frames]
-        for text, when in self._list_variants(clocks):
-            yield self._animate_visibility(when, _draw_text(MARGIN, 34, text, LIGHT.muted, 13))
-        for text, when in self._list_variants([frame.text for frame in self._frames]):
+        for text, mask in self._list_variants(clocks):
+            yield self._animate_visibility(mask, _draw_text(MARGIN, 34, text, LIGHT.muted, 13))
+        for text, mask in self._list_variants([frame.text for frame in self._frames]):
             lines = _wrap_text(text, WIDTH - 2 * MARGIN - 74, 17)
             drawn = "".join(
                 _draw_text(MARGIN + 74, 34 + 23 * row, line, LIGHT.text, 17) for row, line in enumerate(lines[:2])
             )
-            yield self._animate_visibility(when, drawn)
+            yield self._animate_visibility(mask, drawn)
 
     def _draw_client(self) -> Iterable[str]:
         clients = [frame.view.client for frame in self._frames]
-        told = [(each.served, label_client(each, self._lang)) if each else None for each in clients]
-        for (served, words), when in self._list_variants(told):
-            colour, name = (LIGHT.ok if served else LIGHT.error), _measure_text(self._client_label, 15, bold=True)
-            wide = name + _measure_text(words, 15) + 64
-            left = -wide / 2
-            frame = _draw_box(left, -17, wide, 34, colour, round=17, dashes="" if served else "5 4")
+        states = [(client.served, label_client(client, self._lang)) if client else None for client in clients]
+        for (served, label), mask in self._list_variants(states):
+            color, name_width = (LIGHT.ok if served else LIGHT.error), _measure_text(self._client_label, 15, bold=True)
+            width = name_width + _measure_text(label, 15) + 64
+            left = -width / 2
+            frame = _draw_box(left, -17, width, 34, color, round=17, dashes="" if served else "5 4")
             head = f'<circle cx="{left + 20:.0f}" cy="-5" r="4.5"/><path d="M{left + 11:.0f} 9c1-8 17-8 18 0"/>'
-            said = _draw_text(left + 38, 5, self._client_label, colour, 15, bold=True) + _draw_text(
-                left + 46 + name, 5, words, colour, 15
+            text = _draw_text(left + 38, 5, self._client_label, color, 15, bold=True) + _draw_text(
+                left + 46 + name_width, 5, label, color, 15
             )
-            body = f'{frame}<g fill="{colour}">{head}</g>{said}'
-            yield self._animate_visibility(when, f'<g transform="translate({WIDTH / 2:.0f} {TOP + 20})">{body}</g>')
+            body = f'{frame}<g fill="{color}">{head}</g>{text}'
+            yield self._animate_visibility(mask, f'<g transform="translate({WIDTH / 2:.0f} {TOP + 20})">{body}</g>')
 
     def _draw_client_links(self) -> Iterable[str]:
         for name, (x, y) in self._corners.items():
             clients = [frame.view.client for frame in self._frames]
-            for served, when in self._list_variants([c.served if c and name in c.servers else None for c in clients]):
-                colour, dashes = (LIGHT.ok, "9 6") if served else (LIGHT.error, "3 6")
+            for served, mask in self._list_variants([c.served if c and name in c.servers else None for c in clients]):
+                color, dashes = (LIGHT.ok, "9 6") if served else (LIGHT.error, "3 6")
                 start, end = WIDTH / 2, x + self._node_width / 2
                 path = f"M{start:.0f} {TOP + 37}C{start:.0f} {y:.0f} {end:.0f} {TOP + 37} {end:.0f} {y:.0f}"
-                look = f'fill="none" stroke="{colour}" stroke-width="3" stroke-dasharray="{dashes}"'
-                yield self._animate_visibility(when, f'<path d="{path}" {look}/>')
+                style = f'fill="none" stroke="{color}" stroke-width="3" stroke-dasharray="{dashes}"'
+                yield self._animate_visibility(mask, f'<path d="{path}" {style}/>')
 
     def _draw_nodes(self) -> Iterable[str]:
         for name, (x, y) in self._corners.items():
             states = [_find_node(frame, name) for frame in self._frames]
             labels = [node and (node.display_state, label_node(node, self._lang), node.dc) for node in states]
-            for (state, words, dc), when in self._list_variants(labels):
-                up, bold = state in NODE_COLORS, _measure_text(name, 16, bold=True)
-                dashes = "" if up else "7 5"
+            for (state, label, dc), mask in self._list_variants(labels):
+                is_up, name_width = state in NODE_COLORS, _measure_text(name, 16, bold=True)
+                dashes = "" if is_up else "7 5"
                 frame = _draw_box(
                     x,
                     y,
@@ -211,11 +248,11 @@ class _SvgRenderer:
                     round=10,
                     dashes=dashes,
                 )
-                title = _draw_text(x + 14, y + 25, name, LIGHT.text if up else LIGHT.muted, 16, bold=True)
-                title += _draw_text(x + 22 + bold, y + 25, "DC" if dc else "", LIGHT.muted, 11)
-                note = _shorten_text(words, self._node_width - bold - 56, 12)
+                title = _draw_text(x + 14, y + 25, name, LIGHT.text if is_up else LIGHT.muted, 16, bold=True)
+                title += _draw_text(x + 22 + name_width, y + 25, "DC" if dc else "", LIGHT.muted, 11)
+                note = _shorten_text(label, self._node_width - name_width - 56, 12)
                 yield self._animate_visibility(
-                    when,
+                    mask,
                     frame + title + _draw_text(x + self._node_width - 12, y + 24, note, LIGHT.muted, 12, anchor="end"),
                 )
 
@@ -224,80 +261,86 @@ class _SvgRenderer:
         if self._has_many_nodes:
             yield from self._draw_connectivity()
             return
-        for one, other in pairwise(names):
-            (x, y), (right, _) = self._corners[one], self._corners[other]
-            cuts = [frozenset((one, other)) in frame.view.cut for frame in self._frames]
-            for is_cut, when in self._list_variants(cuts):
-                look = (
+        for first, second in pairwise(names):
+            (x, y), (right, _) = self._corners[first], self._corners[second]
+            cuts = [frozenset((first, second)) in frame.view.cut for frame in self._frames]
+            for is_cut, mask in self._list_variants(cuts):
+                style = (
                     f'stroke="{LIGHT.error}" stroke-width="3" stroke-dasharray="3 5"'
                     if is_cut
                     else f'stroke="{LIGHT.muted}"'
                 )
-                line = f'<path d="M{x + self._node_width:.0f} {y + self._node_height / 2:.0f}H{right:.0f}" {look}/>'
-                yield self._animate_visibility(when, line)
+                line = f'<path d="M{x + self._node_width:.0f} {y + self._node_height / 2:.0f}H{right:.0f}" {style}/>'
+                yield self._animate_visibility(mask, line)
 
     def _draw_connectivity(self) -> Iterable[str]:
-        """Which of many machines hear each other, in a line below them."""
-        for told, when in self._list_variants([format_connectivity(frame.view) for frame in self._frames]):
-            colour = LIGHT.error if "✂" in told else LIGHT.muted
-            rows = _wrap_text(told, WIDTH - 2 * MARGIN, 14)[:NETWORK_LINES]
+        """Draw the connectivity of more than two nodes as text below them."""
+        for text, mask in self._list_variants([format_connectivity(frame.view) for frame in self._frames]):
+            color = LIGHT.error if "✂" in text else LIGHT.muted
+            rows = _wrap_text(text, WIDTH - 2 * MARGIN, 14)[:NETWORK_LINES]
             y = self._bottom - 20 - 20 * NETWORK_LINES
             drawn = (
-                _draw_text(WIDTH / 2, y + 20 * (row + 1), each, colour, 14, anchor="middle")
-                for row, each in enumerate(rows)
+                _draw_text(WIDTH / 2, y + 20 * (row + 1), line, color, 14, anchor="middle")
+                for row, line in enumerate(rows)
             )
-            yield self._animate_visibility(when, "".join(drawn))
+            yield self._animate_visibility(mask, "".join(drawn))
 
     def _draw_resources(self) -> Iterable[str]:
-        """The resources on the machines, each drawn once, however often it moves, unless it runs twice."""
-        seen: dict[str, list[tuple[Position, tuple[str, str, str]] | None]] = {}
+        """Draw each resource once and move it between nodes. A duplicate instance gets its own element."""
+        tracks: dict[str, list[tuple[Position, tuple[str, str, str]] | None]] = {}
         for index, frame in enumerate(self._frames):
             items: list[tuple[InstanceView, str, str]] = [
-                (each, each.state, label_instance(each, self._lang)) for each in frame.view.instances
+                (entry, entry.state, label_instance(entry, self._lang)) for entry in frame.view.instances
             ]
-            items += [(each, "stopped", "") for each in frame.stopped]
+            items += [(entry, "stopped", "") for entry in frame.stopped]
             for name, (x, y) in self._corners.items():
                 for row, (instance, state, note) in enumerate(item for item in items if item[0].node.name == name):
                     key = f"{instance.key}@{name}" if instance.state == "untracked" else instance.key
-                    if key in seen and seen[key][index] is not None:  # it runs twice
+                    if key in tracks and tracks[key][index] is not None:  # it runs twice
                         key = f"{key}@{name}"
-                    track = seen.setdefault(key, [None] * len(self._frames))
+                    track = tracks.setdefault(key, [None] * len(self._frames))
                     label = instance.resource.id, state, note or label_role(instance)
                     track[index] = (x + 10, y + HEADER_HEIGHT + ROW_HEIGHT * row), label
-        for track in seen.values():
-            places = [each and each[0] for each in track]
-            looks = [each and each[1] for each in track]
+        for track in tracks.values():
+            positions = [entry and entry[0] for entry in track]
+            labels = [entry and entry[1] for entry in track]
             drawn = "".join(
-                self._animate_visibility(when, self._draw_resource(*look)) for look, when in self._list_variants(looks)
+                self._animate_visibility(mask, self._draw_resource(*variant))
+                for variant, mask in self._list_variants(labels)
             )
-            yield self._animate_position(places, drawn)
+            yield self._animate_position(positions, drawn)
 
-    def _draw_resource(self, name: str, look: str, note: str) -> str:
-        colour, wide = RESOURCE_COLORS.get(look, LIGHT.error), self._node_width - 20
-        frame = _draw_box(0, 0, wide, 29, colour, round=6, dashes="5 4" if look in ("pending", "stopped") else "")
-        bar = f'<rect width="6" height="29" rx="3" fill="{colour}"/>'
-        ink = LIGHT.text if look == "running" else colour
-        note = _shorten_text(note, wide - _measure_text(name, 15) - 36, 12)
-        return frame + bar + _draw_text(16, 20, name, ink, 15) + _draw_text(wide - 8, 19, note, ink, 12, anchor="end")
+    def _draw_resource(self, name: str, state: str, note: str) -> str:
+        color, width = RESOURCE_COLORS.get(state, LIGHT.error), self._node_width - 20
+        frame = _draw_box(0, 0, width, 29, color, round=6, dashes="5 4" if state in ("pending", "stopped") else "")
+        bar = f'<rect width="6" height="29" rx="3" fill="{color}"/>'
+        text_color = LIGHT.text if state == "running" else color
+        note = _shorten_text(note, width - _measure_text(name, 15) - 36, 12)
+        return (
+            frame
+            + bar
+            + _draw_text(16, 20, name, text_color, 15)
+            + _draw_text(width - 8, 19, note, text_color, 12, anchor="end")
+        )
 
     def _draw_restrictions(self) -> Iterable[str]:
         for name, (x, y) in self._corners.items():
             rows = [_list_restriction_rows(frame, name, self._lang) for frame in self._frames]
-            for found, when in self._list_variants(rows):
+            for restrictions, mask in self._list_variants(rows):
                 lines = (
                     _draw_text(
                         x + 14,
                         y + HEADER_HEIGHT + ROW_HEIGHT * row + 19,
-                        _shorten_text(told, self._node_width - 24, 12),
+                        _shorten_text(text, self._node_width - 24, 12),
                         LIGHT.error,
                         12,
                     )
-                    for row, told in found
+                    for row, text in restrictions
                 )
-                yield self._animate_visibility(when, "".join(lines))
+                yield self._animate_visibility(mask, "".join(lines))
 
     def _draw_progress_bar(self) -> str:
-        """A thin line at the foot that grows while the film plays."""
+        """Draw a thin bar at the bottom that grows during the animation."""
         end = self._duration - HOLD_SECONDS
         steps = [(0.0, "transform:scaleX(0)"), (end, "transform:scaleX(1)"), (self._duration, "transform:scaleX(1)")]
         name = self._add_keyframes("p", (), steps)
@@ -319,37 +362,39 @@ def _list_restriction_rows(frame: AnimationFrame, node: str, lang: str) -> tuple
     return tuple(enumerate(labels, _count_instances(frame, node)))
 
 
-def _format_transform(place: Position) -> str:
-    return f"transform:translate({place[0]:.0f}px,{place[1]:.0f}px)"
+def _format_transform(position: Position) -> str:
+    return f"transform:translate({position[0]:.0f}px,{position[1]:.0f}px)"
 
 
-def _draw_text(x: float, y: float, text: str, colour: str, size: int, *, anchor: str = "", bold: bool = False) -> str:
-    more = (f' text-anchor="{anchor}"' if anchor else "") + (' font-weight="700"' if bold else "")
+def _draw_text(x: float, y: float, text: str, color: str, size: int, *, anchor: str = "", bold: bool = False) -> str:
+    attributes = (f' text-anchor="{anchor}"' if anchor else "") + (' font-weight="700"' if bold else "")
     return (
-        f'<text x="{x:.0f}" y="{y:.0f}" font-size="{size}" fill="{colour}"{more}>{escape(text)}</text>' if text else ""
+        f'<text x="{x:.0f}" y="{y:.0f}" font-size="{size}" fill="{color}"{attributes}>{escape(text)}</text>'
+        if text
+        else ""
     )
 
 
 def _measure_text(text: str, size: float, *, bold: bool = False) -> float:
-    """The approximate width of a text; the viewer may use another font."""
-    return sum(measure_character(sign, bold) for sign in text) * size
+    """Estimate the width of a text. The viewer may use a different font."""
+    return sum(measure_character(character, bold) for character in text) * size
 
 
-def _shorten_text(text: str, room: float, size: float) -> str:
-    """The text, or its beginning with an ellipsis where there is no room for all of it."""
-    if _measure_text(text, size) <= room:
+def _shorten_text(text: str, width: float, size: float) -> str:
+    """Truncate a text with an ellipsis to fit into `width`."""
+    if _measure_text(text, size) <= width:
         return text
-    while text and _measure_text(text + "…", size) > room:
+    while text and _measure_text(text + "…", size) > width:
         text = text[:-1]
     return text and text.rstrip() + "…"
 
 
-def _wrap_text(text: str, room: float, size: float) -> list[str]:
-    """The text in lines; a script without spaces is broken anywhere."""
+def _wrap_text(text: str, width: float, size: float) -> list[str]:
+    """Wrap a text at spaces, or anywhere in non-ASCII words."""
     lines = [""]
     for word in text.replace(" ", " \0").split("\0"):
-        for piece in [word] if _measure_text(word, size) <= room and word.isascii() else word:
-            if _measure_text((lines[-1] + piece).rstrip(), size) > room:
+        for piece in [word] if _measure_text(word, size) <= width and word.isascii() else word:
+            if _measure_text((lines[-1] + piece).rstrip(), size) > width:
                 lines.append("")
             lines[-1] += piece
     return [line.strip() for line in lines if line.strip()]

@@ -87,7 +87,7 @@ class PlacementLayout:
 
     def __init__(self, view: ClusterView, lang: str) -> None:
         self.view, self.lang = view, lang
-        states = {(each.resource.id, each.node.name): each.state for each in view.instances}
+        states = {(item.resource.id, item.node.name): item.state for item in view.instances}
         self.cards = [
             NodeCard(
                 node,

@@ -72,8 +72,8 @@ def _describe_network(view: ClusterView, lang: str) -> Iterator[str]:
                 yield translate("placement.sentence.unreachable", lang, node=name)
             else:
                 yield translate("placement.sentence.cut", lang, one=name, other=host.name)
-    for one, other in view.cut_within_partitions:
-        yield translate("placement.sentence.cut", lang, one=one, other=other)
+    for first, second in view.cut_within_partitions:
+        yield translate("placement.sentence.cut", lang, one=first, other=second)
     for side in sorted({node.partition for node in view.nodes if node.partition}):
         names = [node.name for node in view.nodes if node.partition == side]
         yield translate("placement.sentence.side", lang, side=side, nodes=format_list(names, lang))

@@ -235,7 +235,7 @@ class ClusterView:
     @property
     def inactive(self) -> tuple[ResourceView, ...]:
         """The resources to which the cluster attributes no role and that do not await recovery."""
-        return tuple(each for each in self.resources if self.has_status and not (each.roles or each.failed))
+        return tuple(item for item in self.resources if self.has_status and not (item.roles or item.failed))
 
     @property
     def unreachable(self) -> list[tuple[str, str]]:

@@ -1,4 +1,4 @@
-"""The report: complete, self-contained, well-formed, in both languages."""
+"""The session report is complete, self-contained and well-formed in every language."""
 
 from __future__ import annotations
 
@@ -10,14 +10,15 @@ import pytest
 
 from hasim.cli import main
 from hasim.export.report import MAX_OUTPUT_LENGTH, PredictionRow, render_report
+from hasim.export.templating import render_table
 from hasim.i18n import LANGUAGES
 from hasim.session import Session
 
 VOID = {"meta", "br", "link", "img", "hr", "input"}
-NASTY = '<script>alert(1)</script> & "quoted" 日本 \x1b[31m'
+HOSTILE = '<script>alert(1)</script> & "quoted" 日本 \x1b[31m'
 
 
-class Outline(HTMLParser):
+class PageOutline(HTMLParser):
     """Checks that tags nest, and collects what matters."""
 
     def __init__(self, page: str) -> None:
@@ -53,17 +54,17 @@ class Outline(HTMLParser):
 
 @pytest.fixture(scope="module")
 def session() -> Session:
-    made = Session("tutorial")
+    session = Session("tutorial")
     for _ in range(3):
-        made.run("node1", "kill -9 $(cat /var/run/httpd/httpd.pid)")
-        made.settle()
-    made.run("node1", f"echo '{NASTY}'")
-    made.write("node2", "/root/<x>", "a & b\n")
-    made.run("node2", "crm_mon -1rAf")
-    made.fault("cut", between=["node1", "node2"])
-    made.wait(60)
-    made.run("node1", "false")
-    return made
+        session.run("node1", "kill -9 $(cat /var/run/httpd/httpd.pid)")
+        session.settle()
+    session.run("node1", f"echo '{HOSTILE}'")
+    session.write("node2", "/root/<x>", "a & b\n")
+    session.run("node2", "crm_mon -1rAf")
+    session.fault("cut", between=["node1", "node2"])
+    session.wait(60)
+    session.run("node1", "false")
+    return session
 
 
 PREDICTIONS = [
@@ -73,10 +74,10 @@ PREDICTIONS = [
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_every_input_its_output_and_its_events_are_there(session: Session, lang: str) -> None:
+def test_report_contains_every_step(session: Session, lang: str) -> None:
     page = render_report(session, lang, predictions=PREDICTIONS)
-    outline = Outline(page)
-    assert [each for each in outline.ids if re.fullmatch(r"step-\d+", each)] == [
+    outline = PageOutline(page)
+    assert [name for name in outline.ids if re.fullmatch(r"step-\d+", name)] == [
         f"step-{number}" for number in range(1, len(session.history) + 1)
     ]
     assert "Migration Summary" in page
@@ -85,23 +86,23 @@ def test_every_input_its_output_and_its_events_are_there(session: Session, lang:
     assert f'<html lang="{lang}">' in page
 
 
-def test_it_needs_nothing_from_outside(session: Session) -> None:
+def test_report_is_self_contained(session: Session) -> None:
     page = render_report(session)
-    outline = Outline(page)
+    outline = PageOutline(page)
     assert all(link.startswith("#") for link in outline.links)
     assert {link[1:] for link in outline.links} <= set(outline.ids)
     assert "script" not in outline.tags
     assert not re.search(r"url\(\s*['\"]?http|@import", page)
 
 
-def test_identifiers_are_unique_and_pictures_have_words(session: Session) -> None:
-    outline = Outline(render_report(session))
+def test_ids_are_unique_and_images_have_alt_text(session: Session) -> None:
+    outline = PageOutline(render_report(session))
     assert len(outline.ids) == len(set(outline.ids))
     assert outline.pictures
     assert all(outline.pictures)
 
 
-def test_there_is_a_picture_wherever_it_changed_and_nowhere_else(session: Session) -> None:
+def test_placement_is_plotted_only_after_changes(session: Session) -> None:
     page = render_report(session)
     articles = re.findall(r'<article id="step-(\d+)"( class="changed")?>(.*?)</article>', page, re.DOTALL)
     changed = [int(number) for number, mark, _ in articles if mark]
@@ -110,36 +111,47 @@ def test_there_is_a_picture_wherever_it_changed_and_nowhere_else(session: Sessio
     assert not {7, 8, 9, 12} & set(changed)  # echo, a file, crm_mon, false
 
 
-def test_what_somebody_typed_is_text(session: Session) -> None:
+def test_user_input_is_escaped(session: Session) -> None:
     page = render_report(session)
     assert "<script" not in page
     assert "&lt;script&gt;alert(1)" in page
     assert "\x1b" not in page
 
 
-def test_a_long_output_is_clipped_and_says_so() -> None:
+def test_predictions_are_escaped() -> None:
+    row = PredictionRow(0, 1, "where", HOSTILE, HOSTILE, HOSTILE, HOSTILE, False)
+    assert "script" not in PageOutline(render_report(Session("bare"), predictions=[row])).tags
+
+
+def test_table_cells_and_attributes_are_escaped() -> None:
+    table = render_table([HOSTILE], [[HOSTILE]], caption=HOSTILE, row_attributes=[{"title": HOSTILE}], title=HOSTILE)
+    assert PageOutline(table).tags == ["table", "caption", "thead", "tr", "th", "tbody", "tr", "td"]
+    assert table.count("&lt;script&gt;alert(1)&lt;/script&gt; &amp; &#34;quoted&#34;") == 5
+
+
+def test_long_output_is_truncated() -> None:
     session = Session("bare")
     session.write("node1", "/root/long", "x" * (MAX_OUTPUT_LENGTH + 7))
     assert "7 more characters" in render_report(session)
 
 
-def test_progress_comes_once_a_step(session: Session) -> None:
+def test_progress_is_reported_per_step(session: Session) -> None:
     seen: list[tuple[int, int]] = []
     render_report(session, progress=lambda done, of: seen.append((done, of)))
     assert seen == [(number, len(session.history)) for number in range(1, len(session.history) + 1)]
 
 
-def test_the_same_session_gives_the_same_page(session: Session) -> None:
+def test_report_is_deterministic(session: Session) -> None:
     assert render_report(session) == render_report(Session.loads(session.dumps()))
 
 
 @pytest.mark.parametrize("scenario", ["bare", "two-servers"])
-def test_a_session_without_inputs_has_a_report(scenario: str) -> None:
-    Outline(render_report(Session(scenario)))
+def test_empty_session(scenario: str) -> None:
+    PageOutline(render_report(Session(scenario)))
 
 
 @pytest.mark.slow
-def test_the_command_writes_it(session: Session, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_command_writes_report(session: Session, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     source, target = tmp_path / "s.jsonl", tmp_path / "o.html"
     source.write_text(session.dumps(), encoding="utf-8")
     assert main(["report", str(source), "-o", str(target), "--lang", "ja"]) == 0

@@ -1,4 +1,4 @@
-"""The list of packages of the JupyterLite site: what is beside it, and what only another server has."""
+"""Which packages the JupyterLite site bundles, and which it downloads from Pyodide's distribution."""
 
 import json
 import tomllib
@@ -18,17 +18,17 @@ NEEDS = {"matplotlib": ["numpy", "packaging", "pillow"], "pandas": ["numpy", "si
 BINARY = {"numpy", "matplotlib", "pandas", "pillow"}
 
 
-def builder() -> Any:
+def load_build_script() -> Any:
     spec = spec_from_file_location("build", ROOT / "binder" / "lite" / "build.py")
     assert spec is not None
     assert spec.loader is not None
-    made = module_from_spec(spec)
-    spec.loader.exec_module(made)
-    return made
+    module = module_from_spec(spec)
+    spec.loader.exec_module(module)
+    return module
 
 
-def listed(build: Any) -> dict[str, Any]:
-    """A list as the interpreter brings it, with one more package that nobody needs."""
+def create_lock(build: Any) -> dict[str, Any]:
+    """Return the packages of a mock lock file, including one that is not needed."""
     names = {*build.KERNEL, *build.LIBRARIES, *NEEDS, "pillow", "six", "scipy"}
     tags = {name: "cp314-cp314-wasm32" if name in BINARY else "py3-none-any" for name in names}
     return {
@@ -40,8 +40,8 @@ def listed(build: Any) -> dict[str, Any]:
 
 @pytest.fixture
 def build(monkeypatch: pytest.MonkeyPatch) -> Any:
-    """The builder, with an index that has a pure wheel of everything."""
-    made = builder()
+    """The build script, with a mock index that has a pure wheel of every package."""
+    module = load_build_script()
 
     def download(wheels: Path, name: str, version: str) -> Path:
         wheels.mkdir(exist_ok=True)
@@ -49,31 +49,31 @@ def build(monkeypatch: pytest.MonkeyPatch) -> Any:
         ZipFile(path, "w").close()
         return path
 
-    monkeypatch.setattr(made, "download", download)
-    monkeypatch.setattr(made, "own_wheel", lambda wheels: download(wheels, "hasim", "1"))
-    return made
+    monkeypatch.setattr(module, "download", download)
+    monkeypatch.setattr(module, "build_own_wheel", lambda wheels: download(wheels, "hasim", "1"))
+    return module
 
 
 def test_libraries_come_from_pyodide_distribution(build: Any, tmp_path: Path) -> None:
-    known = listed(build)
+    known = create_lock(build)
     (tmp_path / build.LOCK).write_text(json.dumps({"packages": known}), encoding="utf-8")
-    build.distribute(tmp_path, tmp_path / "wheels", SITE)
+    build.add_packages(tmp_path, tmp_path / "wheels", SITE)
     packages = json.loads((tmp_path / build.LOCK).read_text(encoding="utf-8"))["packages"]
-    elsewhere = {name: each for name, each in packages.items() if "://" in each["file_name"]}
-    assert set(elsewhere) == {*BINARY, "networkx", "six"}
-    for name, each in elsewhere.items():
-        assert (each["file_name"], each["sha256"]) == (f"{SITE}/{known[name]['file_name']}", f"of {name}")
-    for name in packages.keys() - elsewhere.keys():
+    remote = {name: entry for name, entry in packages.items() if "://" in entry["file_name"]}
+    assert set(remote) == {*BINARY, "networkx", "six"}
+    for name, entry in remote.items():
+        assert (entry["file_name"], entry["sha256"]) == (f"{SITE}/{known[name]['file_name']}", f"of {name}")
+    for name in packages.keys() - remote.keys():
         wheel = tmp_path / packages[name]["file_name"]
-        assert packages[name]["sha256"] == build.digest(wheel)
-    assert {name for each in packages.values() for name in each["depends"]} <= packages.keys()
-    assert build.closure(["hasim"], packages).isdisjoint({*elsewhere, libraries.FONT_PACKAGE})
+        assert packages[name]["sha256"] == build.compute_sha256(wheel)
+    assert {name for entry in packages.values() for name in entry["depends"]} <= packages.keys()
+    assert build.resolve_dependencies(["hasim"], packages).isdisjoint({*remote, libraries.FONT_PACKAGE})
     assert {*libraries.LIBRARIES, libraries.FONT_PACKAGE} <= packages.keys()
     assert "scipy" not in packages
 
 
 def test_constraints_must_match_lock_file(build: Any, tmp_path: Path) -> None:
-    known = listed(build)
+    known = create_lock(build)
     build.CONSTRAINTS = tmp_path / "constraints.txt"
     build.CONSTRAINTS.write_text("".join(f"{name}==1\n" for name in (*BINARY, "networkx", "six")), encoding="utf-8")
     build.check_constraints(known)
@@ -84,8 +84,8 @@ def test_constraints_must_match_lock_file(build: Any, tmp_path: Path) -> None:
 
 def test_requirements_admit_pyodide_versions(build: Any) -> None:
     project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
-    specifiers = {each.name: each.specifier for each in map(Requirement, project["dependencies"])}
-    pins = build.pinned(build.CONSTRAINTS.read_text(encoding="utf-8"))
+    specifiers = {requirement.name: requirement.specifier for requirement in map(Requirement, project["dependencies"])}
+    pins = build.parse_pins(build.CONSTRAINTS.read_text(encoding="utf-8"))
     for name in build.LIBRARIES:
         assert pins[name] in specifiers[name], name
 

@@ -7,6 +7,7 @@ from typing import Any
 import ipywidgets as widgets
 
 from hasim.cib import CibError
+from hasim.export.templating import render_table
 from hasim.i18n import format_list, translate
 from hasim.importers import ConfigImportError, ImportedConfig, ImportMode, SchedulerForecast, parse_config
 from hasim.importers.cib_explainer import CibExplainer
@@ -66,12 +67,8 @@ def _format_roles(roles: Mapping[str, str], lang: str) -> str:
 
 def _render_table(names: Iterable[str], rows: Iterable[Iterable[str]]) -> str:
     """A table with a heading for each column, which scrolls if it is long."""
-    head = "".join(f'<th scope="col" style="{CELL}">{escape(name)}</th>' for name in names)
-    body = "".join(
-        "<tr>" + "".join(f'<td style="{CELL}">{escape(cell)}</td>' for cell in row) + "</tr>" for row in rows
-    )
-    whole = f'<table style="border-collapse:collapse"><thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>'
-    return f'<div tabindex="0" style="max-height:360px;overflow:auto">{whole}</div>'
+    table = render_table(names, rows, cell_style=CELL, style="border-collapse:collapse")
+    return f'<div tabindex="0" style="max-height:360px;overflow:auto">{table}</div>'
 
 
 NOTHING, DEAD, DOWN = "nothing", "dead", "down"

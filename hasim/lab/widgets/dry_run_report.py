@@ -3,6 +3,7 @@
 from html import escape
 
 from hasim.analysis.dry_run import DryRun, NodeRoles, ResourceImpact, find_error_lines
+from hasim.export.templating import render_table
 from hasim.i18n import format_list, translate
 from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE
 from hasim.lab.widgets.text_diff import MONOSPACE_STYLE, diff_lines, render_diff
@@ -13,7 +14,7 @@ OUTPUT_STYLE = (
     f"padding:4px 8px;"
     "white-space:pre-wrap;overflow-wrap:anywhere"
 )
-CELL = 'style="text-align:left;vertical-align:top;padding:1px 12px 1px 0"'
+CELL = "text-align:left;vertical-align:top;padding:1px 12px 1px 0"
 PLAIN_ROLES = ("Started",)
 
 
@@ -56,11 +57,12 @@ def _render_accepted(trial: DryRun, lang: str) -> str:
 def _render_impacts(found: tuple[ResourceImpact, ...], lang: str) -> str:
     """A table: where each resource runs before and after, the actions on it, and their reasons."""
     names = [translate(f"panel.configure.{name}", lang) for name in ("resource", "now", "then", "what")]
-    head = "".join(f'<th scope="col" {CELL}>{escape(name)}</th>' for name in names)
-    return f"<table><thead><tr>{head}</tr></thead><tbody>{''.join(_render_impact(each, lang) for each in found)}</tbody></table>"
+    rows, styles = zip(*(_format_impact(impact, lang) for impact in found), strict=True)
+    return render_table(names, rows, cell_style=CELL, row_attributes=[{"style": style} for style in styles])
 
 
-def _render_impact(fate: ResourceImpact, lang: str) -> str:
+def _format_impact(fate: ResourceImpact, lang: str) -> tuple[list[str], str]:
+    """Return the cells and the style of a row."""
     what = [f"{each.verb} {' → '.join(filter(None, (each.origin, each.destination)))}".strip() for each in fate.actions]
     reasons = format_list(fate.list_reasons(lang), lang)
     text = ", ".join(dict.fromkeys(what)) + (f" ({reasons})" if reasons else "")
@@ -72,7 +74,7 @@ def _render_impact(fate: ResourceImpact, lang: str) -> str:
     text = translate("panel.configure.stays", lang) if quiet else text
     cells = [fate.resource, _format_roles(fate.before, lang), _format_roles(fate.after, lang), text]
     ink = f"color:{LIGHT.muted}" if quiet else "font-weight:bold" if fate.before != fate.after else ""
-    return f'<tr style="{ink}">' + "".join(f"<td {CELL}>{escape(cell)}</td>" for cell in cells) + "</tr>"
+    return cells, ink
 
 
 def _format_roles(places: NodeRoles, lang: str) -> str:

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from html import escape
 
-from hasim.analysis.failover_table import FailoverRow, FailoverRowGroup, group_rows
+from hasim.analysis.failover_table import FailoverRow, group_rows
 from hasim.analysis.formatters.outages_text import describe_faults, describe_finding, describe_outcomes
 from hasim.analysis.outage_report import ExplainedFinding
+from hasim.export.templating import render_table
 from hasim.i18n import translate
 from hasim.lab.model.background_search import BackgroundSearch
 
@@ -63,16 +64,16 @@ def render_failover_table(rows: Iterable[FailoverRow], lang: str) -> str:
     """The failover table; what no user notices stands in one line below it."""
     known = group_rows(rows)
     quiet = [describe_faults(each, lang) for each in known if each.rows[0].is_harmless]
-    heads = "".join(f"<th>{escape(translate(f'weak.table.{key}', lang))}</th>" for key in ("fault", "end"))
-    body = "".join(_render_rows((each for each in known if not each.rows[0].is_harmless), lang))
+    harmful = [group for group in known if not group.rows[0].is_harmless]
+    table = render_table(
+        [translate(f"weak.table.{key}", lang) for key in ("fault", "end")],
+        [(describe_faults(group, lang), describe_outcomes(group.outcomes, lang, named=False)) for group in harmful],
+        caption=translate("weak.table.caption", lang),
+        row_attributes=[
+            {"class": "hasim-outages-lost"} if any(outcome.verdict.is_outage for outcome in group.outcomes) else {}
+            for group in harmful
+        ],
+        lang=lang,
+    )
     below = translate("check.quiet", lang, faults=translate("check.semicolon", lang).join(quiet)) if quiet else ""
-    title = escape(translate("weak.table.caption", lang))
-    return f'<table lang="{lang}"><caption>{title}</caption><tr>{heads}</tr>{body}</table><p>{escape(below)}</p>'
-
-
-def _render_rows(known: Iterable[FailoverRowGroup], lang: str) -> Iterator[str]:
-    for each in known:
-        bad = any(one.verdict.is_outage for one in each.outcomes)
-        mark = ' class="hasim-outages-lost"' if bad else ""
-        end = escape(describe_outcomes(each.outcomes, lang, named=False))
-        yield f"<tr{mark}><td>{escape(describe_faults(each, lang))}</td><td>{end}</td></tr>"
+    return f"{table}<p>{escape(below)}</p>"

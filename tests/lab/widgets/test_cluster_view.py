@@ -104,7 +104,7 @@ from tests.lab.board_inspection import request_plot
 
 shell = InteractiveShell.instance()
 board = shell.user_ns["board"] = Board(Session("tutorial"), autosave=False)
-assert not sys.modules.keys() & LIBRARIES
+assert not sys.modules.keys() & {*LIBRARIES, "jinja2"}
 sys.modules.update(dict.fromkeys(LIBRARIES))
 status = get_plot_status("en")
 with capture_output() as captured:

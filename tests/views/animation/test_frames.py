@@ -1,4 +1,4 @@
-"""What a film shows and says, whatever was done to the cluster."""
+"""The frames and summaries of animations."""
 
 import re
 from collections.abc import Sequence
@@ -18,79 +18,81 @@ KILL = "pkill -9 httpd"
 
 @settings(max_examples=60, suppress_health_check=[HealthCheck.too_slow])
 @given(worlds(), st.lists(inputs(), min_size=1, max_size=7), st.sampled_from(LANGUAGES))
-def test_whatever_is_done_makes_a_film(name: str, done: Sequence[Data], lang: str) -> None:
+def test_invariants_hold_for_random_inputs(name: str, given_inputs: Sequence[Data], lang: str) -> None:
     session = start_session(name)
-    found = animate(session, *(resolve_nodes(each, session.nodes) for each in done), lang=lang)
-    check_invariants(found, session, lang)
+    animation = animate(session, *(resolve_nodes(data, session.nodes) for data in given_inputs), lang=lang)
+    check_invariants(animation, session, lang)
 
 
-def test_a_kill_in_one_sentence() -> None:
+def test_summary_of_kill() -> None:
     session = Session("tutorial")
-    found = animate(session, *run_and_settle(KILL))
-    check_invariants(found, session, "en")
+    animation = animate(session, *run_and_settle(KILL))
+    check_invariants(animation, session, "en")
     assert re.fullmatch(
         r"httpd on node1 died; its monitor noticed after \d+ s; "
         r"httpd started again on node1, failure 1 of 3; visitors were refused for \d+ s\.",
-        found.summary,
+        animation.summary,
     )
-    assert [frame.to_json("en")["client"]["served"] for frame in found.frames] == [False, False, True]
+    assert [frame.to_json("en")["client"]["served"] for frame in animation.frames] == [False, False, True]
 
 
-def test_the_third_kill_tells_why_it_moves() -> None:
+def test_third_kill_explains_failover() -> None:
     session = Session("tutorial")
     for _ in range(2):
         animate(session, *run_and_settle(KILL))
-    found = animate(session, *run_and_settle(KILL))
-    assert "the limit of 3 failures was reached, so the address vip and httpd crossed over to node2" in found.summary
-    assert [frame.text.partition(":")[0] for frame in found.frames][-2:] == [
+    animation = animate(session, *run_and_settle(KILL))
+    assert (
+        "the limit of 3 failures was reached, so the address vip and httpd crossed over to node2" in animation.summary
+    )
+    assert [frame.text.partition(":")[0] for frame in animation.frames][-2:] == [
         "The address vip crossed over to node2.",
         "httpd crossed over to node2. Visitors are served again.",
     ]
 
 
-def test_the_same_in_japanese() -> None:
+def test_summary_of_kill_in_japanese() -> None:
     session = Session("tutorial")
-    found = animate(session, *run_and_settle(KILL), lang="ja")
+    animation = animate(session, *run_and_settle(KILL), lang="ja")
     assert re.fullmatch(
         r"node1 の httpd が落ち、\d+ 秒後に監視が検知し、httpd が node1 で再び起動しました"
         r"（故障は上限 3 回のうち 1 回目）。利用者は \d+ 秒間、接続を拒否されました。",
-        found.summary,
+        animation.summary,
     )
-    assert not [words for frame in found.frames for words in find_english(frame.text)]
+    assert not [words for frame in animation.frames for words in find_english(frame.text)]
 
 
 @pytest.mark.parametrize(
     ("lang", "mark", "word"), [("en", "runs twice", "plit brain"), ("ja", "二重に稼働", "スプリットブレイン")]
 )
-def test_what_runs_on_both_sides_of_a_cut_is_marked_with_a_word(lang: str, mark: str, word: str) -> None:
+def test_split_brain_marks_duplicate_instances(lang: str, mark: str, word: str) -> None:
     session = Session("tutorial")
     cut = {"fault": "cut", "between": ["node1", "node2"]}
-    found = animate(session, cut, {"settle": True}, lang=lang)
-    looks = [
+    animation = animate(session, cut, {"settle": True}, lang=lang)
+    styles = [
         {i["id"]: (i["css_class"], i["note"]) for i in node["resources"]}
-        for node in found.frames[-1].to_json(lang)["nodes"]
+        for node in animation.frames[-1].to_json(lang)["nodes"]
     ]
-    assert looks == [{"vip": ("duplicate", mark), "httpd": ("duplicate", mark), "ping": ("", "")}] * 2
-    assert found.summary.count(word) == 1
-    found = animate(session, cut | {"fault": "heal"}, {"settle": True}, lang=lang)
-    assert not [i for node in found.frames[-1].to_json(lang)["nodes"] for i in node["resources"] if i["css_class"]]
+    assert styles == [{"vip": ("duplicate", mark), "httpd": ("duplicate", mark), "ping": ("", "")}] * 2
+    assert animation.summary.count(word) == 1
+    animation = animate(session, cut | {"fault": "heal"}, {"settle": True}, lang=lang)
+    assert not [i for node in animation.frames[-1].to_json(lang)["nodes"] for i in node["resources"] if i["css_class"]]
 
 
-def test_a_cluster_that_splits_says_who_is_on_which_side() -> None:
+def test_split_names_partitions() -> None:
     session = start_session("four 2.1")
-    found = animate(session, {"fault": "unplug", "node": "node4"}, {"settle": True})
-    told = " ".join(frame.text for frame in found.frames)
-    assert "The cluster split: node1, node2 and node3 on one side, node4 on the other." in told
+    animation = animate(session, {"fault": "unplug", "node": "node4"}, {"settle": True})
+    text = " ".join(frame.text for frame in animation.frames)
+    assert "The cluster split: node1, node2 and node3 on one side, node4 on the other." in text
 
 
-def test_looking_makes_no_film() -> None:
+def test_read_only_command_gives_single_frame() -> None:
     session = Session("tutorial")
-    found = animate(session, *run_and_settle("crm_mon -1r"))
-    assert (len(found.frames), found.summary) == (1, "")
+    animation = animate(session, *run_and_settle("crm_mon -1r"))
+    assert (len(animation.frames), animation.summary) == (1, "")
 
 
 @pytest.mark.parametrize(
-    ("done", "said"),
+    ("given_inputs", "expected"),
     [
         (
             run_and_settle("crm node standby node1"),
@@ -114,28 +116,28 @@ def test_looking_makes_no_film() -> None:
         (({"fault": "host-down", "host": "192.168.0.1"},), "The gateway 192.168.0.1 went down"),
     ],
 )
-def test_what_changed_is_told(done: tuple[Data, ...], said: str) -> None:
+def test_summary_describes_input(given_inputs: tuple[Data, ...], expected: str) -> None:
     session = Session("tutorial")
-    found = animate(session, *done)
-    check_invariants(found, session, "en")
-    assert said in found.summary
+    animation = animate(session, *given_inputs)
+    check_invariants(animation, session, "en")
+    assert expected in animation.summary
 
 
-def test_a_member_that_loses_a_word_of_its_own_got_no_order() -> None:
+def test_removed_target_role_of_group_member_is_not_reported() -> None:
     session = Session("tutorial")
     animate(session, *run_and_settle("crm resource stop httpd"), *run_and_settle("crm resource start httpd"))
-    found = animate(session, *run_and_settle("crm -F resource stop web"))
-    assert found.summary.startswith("web got the order to stop")
-    assert "order to run" not in found.summary
+    animation = animate(session, *run_and_settle("crm -F resource stop web"))
+    assert animation.summary.startswith("web got the order to stop")
+    assert "order to run" not in animation.summary
 
 
-def test_visitors_are_asked_anew_for_each_picture() -> None:
-    """No picture is all green beside a sentence that says that visitors were refused."""
+def test_client_is_checked_in_each_frame() -> None:
+    """If the summary reports refused requests, at least one frame shows them."""
     session = Session("tutorial")
     for number in range(6):
         session.wait(number * 1.7)
-        found = animate(
+        animation = animate(
             session, *run_and_settle("kill -9 $(cat /etc/httpd/run/httpd.pid)", "node1" if number < 3 else "node2")
         )
-        if "refused" in found.summary:
-            assert not all(frame.to_json("en")["client"]["served"] for frame in found.frames)
+        if "refused" in animation.summary:
+            assert not all(frame.to_json("en")["client"]["served"] for frame in animation.frames)

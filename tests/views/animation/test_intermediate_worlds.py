@@ -1,4 +1,4 @@
-"""The moments of an input are those that playing it has led through, without playing anything else."""
+"""Replaying an input yields the world at each of its events."""
 
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -22,21 +22,21 @@ INPUTS = (
 
 @settings(max_examples=25)
 @given(st.lists(st.sampled_from(INPUTS), max_size=8), st.integers(1, 5))
-def test_each_moment_is_where_its_record_was_made(inputs: list[dict[str, object]], every: int) -> None:
+def test_snapshots_match_their_events(inputs: list[dict[str, object]], every: int) -> None:
     session = Session("tutorial")
-    for each in inputs:
+    for data in inputs:
         before = session.world
-        step = session.apply(each)
+        step = session.apply(data)
         counts = range(1, len(step.records) + 1, every)
-        seen = replay_snapshots(before, step.input, counts)
-        assert list(seen) == list(counts)
-        for count, world in seen.items():
+        snapshots = replay_snapshots(before, step.input, counts)
+        assert list(snapshots) == list(counts)
+        for count, world in snapshots.items():
             assert world.records == step.records[: len(world.records)]
             assert len(world.records) >= count
             assert world.time == step.records[count - 1].time
 
 
-def test_a_command_cannot_hold_up_the_end_of_the_search() -> None:
+def test_replay_stops_at_last_requested_event() -> None:
     session = Session("tutorial")
     before = session.world
     step = session.apply({"at": "node1", "run": "pkill -9 httpd; sleep 60 || sleep 60; crm_mon -1"})

@@ -1,4 +1,4 @@
-"""Each line that a film can tell has its words."""
+"""Every caption key has a message."""
 
 import re
 from pathlib import Path

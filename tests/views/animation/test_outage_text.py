@@ -1,4 +1,4 @@
-"""While nothing happens and visitors miss the page, the headline says so, and what keeps it down."""
+"""The description of an ongoing outage and its cause."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from tests.support.untranslated_text import find_english
 KILLS = [("node1", "pkill -9 httpd")] * 3 + [("node2", "pkill -9 httpd")] * 3
 
 
-def after(*lines: tuple[str, str], settle: bool = True) -> Session:
+def run_commands(*lines: tuple[str, str], settle: bool = True) -> Session:
     """The tutorial after some commands, each with the time that its consequences take."""
     session = Session("tutorial")
     for node, line in lines:
@@ -23,7 +23,7 @@ def after(*lines: tuple[str, str], settle: bool = True) -> Session:
 
 
 @pytest.mark.parametrize(
-    ("lines", "said"),
+    ("lines", "expected"),
     [
         ([], ""),
         (KILLS[:3], ""),
@@ -42,14 +42,14 @@ def after(*lines: tuple[str, str], settle: bool = True) -> Session:
         ),
     ],
 )
-def test_what_keeps_the_site_down(lines: list[tuple[str, str]], said: str) -> None:
-    session = after(*lines)
-    assert describe_outage(build_cluster_view(session.world), "en") == said
+def test_outage_description(lines: list[tuple[str, str]], expected: str) -> None:
+    session = run_commands(*lines)
+    assert describe_outage(build_cluster_view(session.world), "en") == expected
     japanese = describe_outage(build_cluster_view(session.world), "ja")
-    assert bool(japanese) == bool(said)
+    assert bool(japanese) == bool(expected)
     assert find_english(japanese) == []
 
 
-def test_a_death_that_nobody_has_noticed() -> None:
-    session = after(KILLS[0], settle=False)
+def test_undetected_failure() -> None:
+    session = run_commands(KILLS[0], settle=False)
     assert describe_outage(build_cluster_view(session.world), "en") == "Visitors are refused. Nobody has noticed yet."
