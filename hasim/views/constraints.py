@@ -74,7 +74,7 @@ def build_constraint_graph(source: SchedulerSource) -> nx.MultiDiGraph[str]:
         kind = element.tag.removeprefix("rsc_")
         for resource, target, options in readers[kind](element, cluster):
             _add_constraint(graph, resource, target, {"id": element.id, "kind": kind, "implicit": False, **options})
-    for group in (each for top in cluster.resources for each in top.walk() if isinstance(each, Group)):
+    for group in (item for top in cluster.resources for item in top.walk() if isinstance(item, Group)):
         for resource, target, options in _read_group(group):
             _add_constraint(graph, resource, target, {"id": group.configured_id, "implicit": True, **options})
     return graph

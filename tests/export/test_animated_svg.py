@@ -8,16 +8,16 @@ from hasim.views.animation import build_animation
 
 
 def render_cuts(nodes: int, *cuts: tuple[str, str]) -> str:
-    """The film of a service on the first machine, while paths are cut."""
+    """Render the animation of cutting links while a resource runs on the first node."""
     names = [f"node{number}" for number in range(1, nodes + 1)]
-    configured = "property stonith-enabled=false\nprimitive db ocf:pacemaker:Dummy\nlocation at db 100: node1"
-    session = Session("two-servers", nodes=names, configure=configured)
+    config = "property stonith-enabled=false\nprimitive db ocf:pacemaker:Dummy\nlocation at db 100: node1"
+    session = Session("two-servers", nodes=names, configure=config)
     session.settle()
-    before, begun = session.world, len(session.history)
+    before, start = session.world, len(session.history)
     for pair in cuts:
         session.fault("cut", between=list(pair))
     session.settle()
-    return render_animated_svg(build_animation(before, session.history[begun:], "en").frames, "en")
+    return render_animated_svg(build_animation(before, session.history[start:], "en").frames, "en")
 
 
 def test_connectivity_is_shown_for_more_than_two_nodes() -> None:

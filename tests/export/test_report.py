@@ -19,7 +19,7 @@ HOSTILE = '<script>alert(1)</script> & "quoted" 日本 \x1b[31m'
 
 
 class PageOutline(HTMLParser):
-    """Checks that tags nest, and collects what matters."""
+    """Checks that tags are nested correctly, and collects ids, links and alternative texts."""
 
     def __init__(self, page: str) -> None:
         super().__init__()

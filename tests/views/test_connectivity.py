@@ -29,7 +29,7 @@ def test_cut_links_are_between_partitions_or_broken(
 
 
 def format_three_nodes(*cuts: tuple[str, str]) -> str:
-    """What is said of three machines between some of which the path is cut."""
+    """Format the connectivity of three nodes after cutting some links."""
     session = Session("two-servers", nodes=NAMES[:3])
     for pair in cuts:
         session.fault("cut", between=list(pair))

@@ -22,7 +22,7 @@ LOCATION_KEYS: Final = (
     *("again.failure", "over.failure", "gone.failure", "started", "again", "over", "single", "double", "brain"),
     *("gone", "waits", "unnoticed"),
 )
-"""The ends of the keys of sentences about where something runs; the last three say that it runs nowhere."""
+"""The suffixes of the message keys about locations. The last three mean that a resource runs nowhere."""
 BACKGROUND_KINDS: Final = (CLONE, FENCE)
 LATER: Final = re.compile(r"^\d+ s later: ")
 STOP: Final = "systemctl stop pacemaker corosync"
@@ -43,39 +43,41 @@ def _split_names(words: str) -> set[str]:
 
 
 def parse_claims(text: str) -> Iterator[tuple[str, str, set[str]]]:
-    """Each (resource, key, nodes) that an English text says something of."""
+    """Yield the resource, message key and nodes of each statement in an English text."""
     for clause in re.split(r"; |\. |\.$", LATER.sub("", text)):
-        animation = ((key, match) for key, data in PATTERNS.items() if (match := data.fullmatch(clause)))
-        key, match = next(animation, ("", None))
+        matches = ((key, match) for key, pattern in PATTERNS.items() if (match := pattern.fullmatch(clause)))
+        key, match = next(matches, ("", None))
         if match is not None and not clause.startswith("The cluster software") and "different nodes" not in clause:
-            where = match.groupdict().get("node") if key not in ("waits", "unnoticed") else None
+            nodes = match.groupdict().get("node") if key not in ("waits", "unnoticed") else None
             for name in _split_names(match["what"]):
-                yield name, key, _split_names(where) if where else set()
+                yield name, key, _split_names(nodes) if nodes else set()
 
 
 def _locate_resources(view: ClusterView) -> dict[str, set[str]]:
-    animation: dict[str, set[str]] = {}
+    locations: dict[str, set[str]] = {}
     for instance in view.instances:
         if instance.state != "dead":
-            animation.setdefault(instance.resource.id, set()).add(instance.node.name)
-    return animation
+            locations.setdefault(instance.resource.id, set()).add(instance.node.name)
+    return locations
 
 
 def check_claims(animation: ClusterAnimation, session: Session) -> None:
-    """Hold what a film says of places against its pictures, and against the machines at its end."""
+    """Compare the locations in the texts with the frames and with the final state."""
     kinds = build_caption_context(session.world).kinds
-    truth = {name: set(where) for name, where in find_running(session.world).items()}
-    said = {name: (key, where) for name, key, where in parse_claims(animation.summary)}
-    for name, (key, where) in said.items():
-        now = truth.get(name, set())
-        part = kinds.get(name) in BACKGROUND_KINDS or key == "too"  # these captions name only some of the nodes
-        assert where.isdisjoint(now) if key == "briefly" else where <= now if part else where == now, animation.summary
+    truth = {name: set(nodes) for name, nodes in find_running(session.world).items()}
+    claimed = {name: (key, nodes) for name, key, nodes in parse_claims(animation.summary)}
+    for name, (key, nodes) in claimed.items():
+        actual = truth.get(name, set())
+        is_partial = kinds.get(name) in BACKGROUND_KINDS or key == "too"  # these captions name only some of the nodes
+        assert nodes.isdisjoint(actual) if key == "briefly" else nodes <= actual if is_partial else nodes == actual, (
+            animation.summary
+        )
     for frame in animation.frames:
-        seen = _locate_resources(frame.view)
-        for name, key, where in parse_claims(frame.text):
-            now = seen.get(name, set())
-            assert key == "briefly" or where <= now, frame.text
-            assert key != "too" or len(now) > 1, frame.text
+        locations = _locate_resources(frame.view)
+        for name, key, nodes in parse_claims(frame.text):
+            actual = locations.get(name, set())
+            assert key == "briefly" or nodes <= actual, frame.text
+            assert key != "too" or len(actual) > 1, frame.text
 
 
 def _events(session: Session) -> list[Disturbance]:

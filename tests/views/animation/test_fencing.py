@@ -14,7 +14,7 @@ CUT = ({"fault": "cut", "between": ["node1", "node2"]}, {"settle": True})
 
 
 def create_session() -> Session:
-    """The tutorial with a power switch that may fence."""
+    """Return the tutorial with a power switch and fencing enabled."""
     session = Session("tutorial")
     for line in (SWITCH, ENABLE_FENCING):
         animate(session, *run_and_settle(line))
@@ -22,8 +22,8 @@ def create_session() -> Session:
 
 
 def list_states(animation: ClusterAnimation, node: str) -> list[str]:
-    """The state of a node in each frame."""
-    return [each.display_state for frame in animation.frames for each in frame.view.nodes if each.name == node]
+    """Return the state of a node in each frame."""
+    return [item.display_state for frame in animation.frames for item in frame.view.nodes if item.name == node]
 
 
 @pytest.mark.parametrize(
