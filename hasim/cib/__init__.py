@@ -1,27 +1,4 @@
-"""The cluster information base (CIB): configuration and status of a cluster.
-
-========== =============================================================
-element    `Element`: an XML element as an immutable value
-xml        reading and writing XML text
-document   `Cib`: the whole document, its sections and versions
-history    node states and operation histories as typed values
-dialect    `Dialect`: the release of the cluster software that is simulated
-errors     `CibError` and `Unsupported`
-values     booleans, integers and the sort order of node names
-score      scores and their arithmetic
-duration   intervals and timeouts
-dates      dates, periods and date specifications of rules
-rule       evaluating rules
-nvset      sets of name/value pairs
-references elements that refer to others by ``id-ref``
-names      which texts are valid ids
-moment     the time at which a CIB was taken
-secrets    finding and masking passwords
-access     `ClusterAccess`: what a program can ask of the cluster's daemons
-edits      editing elements, patches, XPath
-schema     checking a configuration against the schema
-========== =============================================================
-"""
+"""The Cluster Information Base (CIB): an immutable XML document with a cluster's configuration and status."""
 
 from hasim.cib.dialect import Dialect
 from hasim.cib.document import Cib

@@ -1,7 +1,4 @@
-"""The interface between the programs on a node and the cluster's daemons.
-
-A running node and a CIB file implement the same protocol, so a tool need not know which of them it works on.
-"""
+"""The interface between command-line tools and the cluster daemons, implemented by live nodes and by CIB files."""
 
 from __future__ import annotations
 
@@ -12,11 +9,10 @@ from hasim.cib.document import Cib
 
 
 class NotConnectedError(Exception):
-    """No answer from a daemon that the program needs.
+    """Raised if a required daemon does not respond.
 
-    `service` is the daemon's role: "pacemakerd", "cib", "attrd", "controld" or "corosync". `reason` is the system's
-    text, e.g. "Connection refused" (nothing listens: the cluster is not running on this node) or "Transport endpoint
-    is not connected" (the daemon itself is dead or not ready).
+    `service` is "pacemakerd", "cib", "attrd", "controld" or "corosync". `reason` is the system error: "Connection
+    refused" if the cluster is not running, "Transport endpoint is not connected" if the daemon is dead or not ready.
     """
 
     def __init__(self, service: str = "cib", reason: str = "Transport endpoint is not connected") -> None:
@@ -27,7 +23,7 @@ class NotConnectedError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class ClusterMember:
-    """A node as the membership layer of the local node knows it. `state` is "member" or "lost"."""
+    """A node as seen by the local membership layer. `state` is "member" or "lost"."""
 
     node_id: int
     name: str
@@ -36,19 +32,15 @@ class ClusterMember:
 
 @dataclass(frozen=True, slots=True)
 class PacemakerdStatus:
-    """What pacemakerd answers to a ping.
-
-    `state` is in words, e.g. "Pacemaker is running"; `checked` is the time of its last check, epoch seconds.
-    """
+    """The reply of pacemakerd to a ping: a state such as "Pacemaker is running", and its time in epoch seconds."""
 
     state: str
     checked: float
 
 
 class ClusterConnection(Protocol):
-    """What a program on one node can ask of the cluster's daemons. Every method may raise NotConnected.
-
-    On a CIB file, which is not a live cluster, only `query` and `replace` work.
+    """Requests to the cluster daemons. Any of them may raise NotConnectedError; a file supports only `query` and
+    `replace`.
     """
 
     @property
@@ -56,7 +48,7 @@ class ClusterConnection(Protocol):
         """Whether this is a running cluster; False for a CIB file."""
 
     def query(self) -> Cib:
-        """The CIB, with its status section."""
+        """Return the CIB, including its status."""
 
     def replace(self, cib: Cib, client: str = "cibadmin", user: str = "root") -> None:
         """Store a changed CIB. It must derive from the result of a `query` at the same simulated time.
@@ -79,7 +71,7 @@ class ClusterConnection(Protocol):
         """Change the dampening of an attribute and nothing else."""
 
     def attribute_values(self, name: str) -> dict[str, str]:
-        """Node name -> value as the attribute daemon holds it now, in name order; {} for an unknown attribute."""
+        """Return the attribute daemon's current values by node, sorted by node name; empty for an unknown attribute."""
 
     def refresh_attributes(self) -> None:
         """Have the attribute daemon write all values into the CIB again."""
@@ -99,22 +91,22 @@ class ClusterConnection(Protocol):
         """Ask the controllers of all nodes (or of `node`) to probe all resources again. They answer with one reply."""
 
     def replies(self) -> int:
-        """How many replies of controllers have arrived since the last call of this method."""
+        """Return the number of controller replies received since the previous call."""
 
     def remove_node(self, name: str) -> None:
         """Remove a node that has left the cluster permanently."""
 
     def launcher(self) -> PacemakerdStatus | None:
-        """The state that the local pacemakerd reports; None on a Pacemaker Remote node, which has none."""
+        """Return the status of the local pacemakerd, or None on a Pacemaker Remote node."""
 
     def designated_controller(self) -> str:
-        """The DC's name as the local controller knows it; "" for none."""
+        """Return the name of the DC as known locally, or ""."""
 
     def controller_state(self, node: str) -> str:
-        """The state of a node's controller, e.g. "S_IDLE", "S_NOT_DC"."""
+        """Return the state of a node's controller, such as "S_IDLE" or "S_NOT_DC"."""
 
     def members(self) -> list[ClusterMember]:
-        """All nodes that the local node's membership layer has ever seen, by id."""
+        """Return every node that the local membership layer has seen, sorted by id."""
 
     def quorate(self) -> bool:
-        """Whether the local node's partition has quorum."""
+        """Return whether the local partition has quorum."""

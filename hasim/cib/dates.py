@@ -1,4 +1,4 @@
-"""Points in time, periods added to them, and date specifications of rules."""
+"""ISO 8601 dates, durations and date specifications in rules."""
 
 from __future__ import annotations
 
@@ -64,9 +64,9 @@ def _at(day: datetime, time: str | None, zone: tzinfo) -> datetime | None:
 
 
 def add_period(start: datetime, period: Element) -> datetime | None:
-    """`start` plus the attributes years ... seconds of `period`; None if the calendar ends before.
+    """Add a ``duration`` element to a date, or return None on overflow.
 
-    Years and months go first and keep within the month (31 January plus a month is the end of February).
+    Years and months are added first and clamped: 31 January plus one month is the last day of February.
     """
 
     def amount(name: str) -> int:
@@ -84,7 +84,7 @@ def add_period(start: datetime, period: Element) -> datetime | None:
 
 
 def matches_date_spec(moment: datetime, spec: Element) -> bool:
-    """Whether every field that a ``date_spec`` gives holds at `moment` (in that moment's own time zone)."""
+    """Return whether a time, in its own time zone, matches every field of a ``date_spec``."""
     week_year, week, weekday = moment.isocalendar()
     fields = {
         "years": moment.year,

@@ -1,4 +1,4 @@
-"""Which release of the cluster software the simulated machines have installed, and by what it differs from others."""
+"""The simulated releases of the cluster software and their differences."""
 
 from __future__ import annotations
 

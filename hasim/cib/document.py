@@ -1,4 +1,4 @@
-"""The cluster information base as one immutable document."""
+"""The CIB as an immutable document."""
 
 from __future__ import annotations
 
@@ -16,13 +16,25 @@ _NO_CONFIGURATION, _NO_STATUS = Element("configuration"), Element("status")
 
 @dataclass(frozen=True)
 class Cib:
-    """The whole CIB. Methods that change it return a new document, which shares all unchanged elements."""
+    """An immutable Cluster Information Base. Modified copies share all unchanged elements.
+
+    Parameters
+    ----------
+    root : Element
+        The ``cib`` element.
+
+    Examples
+    --------
+    >>> cib = Cib.empty().with_section(Element("resources", {}, (Element("primitive", {"id": "app"}),)))
+    >>> Cib.parse(cib.text()).by_id("app").tag
+    'primitive'
+    """
 
     root: Element
 
     @classmethod
     def parse(cls, text: str | bytes) -> Cib:
-        """The CIB that `text` holds. Raises CibError where it holds none."""
+        """Parse XML text. Raise CibError if it is malformed or not a CIB."""
         root = parse_xml(text)
         if root.tag != "cib":
             raise CibError(f"not a CIB: the root element is <{root.tag}>, expected <cib>")
@@ -30,7 +42,7 @@ class Cib:
 
     @classmethod
     def empty(cls, feature_set: str = "3.16.2", validate_with: str = "pacemaker-3.9") -> Cib:
-        """A CIB as a new cluster starts with."""
+        """Create the initial CIB of a new cluster."""
         configuration = Element("configuration", {}, tuple(Element(tag) for tag in SECTIONS))
         attributes = {"crm_feature_set": feature_set, "validate-with": validate_with}
         versions = {"epoch": "0", "num_updates": "0", "admin_epoch": "0"}
@@ -38,7 +50,7 @@ class Cib:
 
     @property
     def configuration(self) -> Element:
-        """The configuration section: everything that an administrator sets."""
+        """The ``configuration`` element."""
         return self.root.first("configuration") or _NO_CONFIGURATION
 
     @property
@@ -47,7 +59,7 @@ class Cib:
         return self.root.first("status") or _NO_STATUS
 
     def section(self, name: str) -> Element:
-        """A section of the configuration, or ``status``; an empty element where it is absent."""
+        """Return a configuration section or ``status``; an empty element if it is absent."""
         if name == "status":
             return self.status
         return self.configuration.first(name) or Element(name)
@@ -64,7 +76,7 @@ class Cib:
 
     @cached_property
     def resources(self) -> Element:
-        """Primitives, groups, clones and the like."""
+        """Primitives, groups, clones, bundles and templates."""
         return self.section("resources")
 
     @cached_property
@@ -74,17 +86,17 @@ class Cib:
 
     @cached_property
     def rsc_defaults(self) -> Element:
-        """Defaults of resources' meta-attributes."""
+        """Default meta-attributes of resources."""
         return self.section("rsc_defaults")
 
     @cached_property
     def op_defaults(self) -> Element:
-        """Defaults of operations' options."""
+        """Default options of operations."""
         return self.section("op_defaults")
 
     @property
     def version(self) -> tuple[int, int, int]:
-        """(admin_epoch, epoch, num_updates): the newer of two documents has the greater one."""
+        """The tuple (admin_epoch, epoch, num_updates), which is greater for a newer document."""
         numbers = (self.root.get(name, "0") or "0" for name in ("admin_epoch", "epoch", "num_updates"))
         admin, epoch, updates = (int(text) if text.isdecimal() else 0 for text in numbers)
         return admin, epoch, updates
@@ -96,31 +108,31 @@ class Cib:
         return tuple(int(part) for part in parts) if all(part.isdecimal() for part in parts) else ()
 
     def by_id(self, id: str) -> Element | None:
-        """The first element of the configuration with this id."""
+        """Return the first configuration element with this id, or None."""
         return self._configured_ids.get(id)
 
     @cached_property
     def _configured_ids(self) -> dict[str, Element]:
-        found: dict[str, Element] = {}
+        index: dict[str, Element] = {}
         for element in self.configuration.walk():
-            found.setdefault(element.id, element)
-        found.pop("", None)
-        return found
+            index.setdefault(element.id, element)
+        index.pop("", None)
+        return index
 
     def with_root_attributes(self, changes: Mapping[str, str | None]) -> Cib:
-        """A copy with attributes of the root set, or removed where the value is None."""
+        """Return a copy with root attributes set, or removed if their value is None."""
         return Cib(self.root.with_attributes(changes))
 
     def with_section(self, element: Element) -> Cib:
-        """A copy in which `element` replaces the section with the same tag; a new section is added last."""
+        """Return a copy in which `element` replaces the section with the same tag, or is appended."""
         if element.tag in ("status", "configuration"):
             return Cib(_put(self.root, element))
         return Cib(_put(self.root, _put(self.configuration, element)))
 
     def edit(self, old: Element, new: Element | None) -> Cib:
-        """A copy in which the element `old` (found by identity) is replaced by `new`, or removed if `new` is None.
+        """Return a copy with `old` replaced by `new`, or removed if `new` is None.
 
-        Raises KeyError where the document does not hold that object.
+        `old` is matched by identity. Raise KeyError if it is not in this document.
         """
         if new is None and old is self.root:
             raise KeyError("the root cannot be removed")
@@ -130,7 +142,7 @@ class Cib:
         return Cib(root)
 
     def text(self) -> str:
-        """The document as XML text."""
+        """Serialize the document as XML."""
         return write_xml(self.root)
 
     def __repr__(self) -> str:
@@ -148,11 +160,11 @@ def _put(parent: Element, child: Element) -> Element:
     return parent.with_child(child)
 
 
-def _replace_descendant(here: Element, old: Element, new: Element | None) -> Element | None:
-    """`here` with `old` replaced somewhere in it, or None if it is not in it."""
-    if here is old:
+def _replace_descendant(element: Element, old: Element, new: Element | None) -> Element | None:
+    """Return a copy with `old` replaced, or None if it is not a descendant."""
+    if element is old:
         return new
-    for index, child in enumerate(here.children):
+    for index, child in enumerate(element.children):
         if child is old:
             middle = () if new is None else (new,)
         else:
@@ -160,5 +172,5 @@ def _replace_descendant(here: Element, old: Element, new: Element | None) -> Ele
             if changed is None:
                 continue
             middle = (changed,)
-        return here.with_children((*here.children[:index], *middle, *here.children[index + 1 :]))
+        return element.with_children((*element.children[:index], *middle, *element.children[index + 1 :]))
     return None

@@ -1,4 +1,4 @@
-"""Intervals and timeouts: text such as ``10s``, ``1min`` or ``PT5M`` to milliseconds."""
+"""Convert intervals and timeouts such as ``10s``, ``1min`` or ``PT5M`` to milliseconds."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def parse_duration(text: str | None) -> int:
 
 @lru_cache(maxsize=1024)
 def read_duration(text: str | None) -> int | None:
-    """Like `parse_duration`, but None where `text` names no duration."""
+    """Like `parse_duration`, but return None for invalid text."""
     if not text:
         return None
     if text[0] == "P":

@@ -1,7 +1,6 @@
-"""An XML element as an immutable value.
+"""An immutable XML element.
 
-The XML document itself is the model of a configuration, so nothing that an administrator wrote is lost when it is read
-and written again. Each part of hasim reads what it needs into typed values of its own.
+The XML tree itself is the model of a configuration, so reading and writing it loses nothing.
 """
 
 from __future__ import annotations
@@ -28,7 +27,7 @@ class Element:
     text: str = ""
 
     def get(self, name: str, default: str | None = None) -> str | None:
-        """The value of the attribute `name`, or `default` where it is absent."""
+        """Return the value of an attribute, or `default`."""
         return self.attributes.get(name, default)
 
     @property
@@ -37,25 +36,25 @@ class Element:
         return self.attributes.get("id", "")
 
     def first(self, tag: str) -> Element | None:
-        """The first child called `tag`."""
+        """Return the first child with this tag, or None."""
         for child in self.children:
             if child.tag == tag:
                 return child
         return None
 
     def all(self, *tags: str) -> list[Element]:
-        """The children called one of `tags`, in document order."""
+        """Return the children with any of these tags, in document order."""
         return [child for child in self.children if child.tag in tags]
 
     def find(self, *path: str) -> Element | None:
-        """The first descendant along a path of tags."""
-        found: Element | None = self
+        """Return the first descendant along a path of tags, or None."""
+        element: Element | None = self
         for tag in path:
-            found = found.first(tag) if found is not None else None
-        return found
+            element = element.first(tag) if element is not None else None
+        return element
 
     def walk(self) -> Iterator[Element]:
-        """This element and all its descendants, in document order."""
+        """Yield this element and all its descendants in document order."""
         stack = [self]
         while stack:
             element = stack.pop()
@@ -64,15 +63,15 @@ class Element:
                 stack += element.children[::-1]
 
     def with_attributes(self, changes: Mapping[str, str | None]) -> Element:
-        """A copy with attributes set, or removed where the new value is None."""
+        """Return a copy with attributes set, or removed if their value is None."""
         merged: dict[str, str | None] = {**self.attributes, **changes}
         kept = {name: value for name, value in merged.items() if value is not None}
         return Element(self.tag, kept, self.children, self.text)
 
     def with_children(self, children: Iterable[Element]) -> Element:
-        """A copy with other children."""
+        """Return a copy with different children."""
         return Element(self.tag, self.attributes, tuple(children), self.text)
 
     def with_child(self, child: Element) -> Element:
-        """A copy with one more child at the end."""
+        """Return a copy with a child appended."""
         return Element(self.tag, self.attributes, (*self.children, child), self.text)

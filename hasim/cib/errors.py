@@ -1,10 +1,10 @@
-"""The exceptions for unusable configurations and for features that hasim does not model."""
+"""Exceptions for invalid configurations and unsupported features."""
 
 from __future__ import annotations
 
 
 class CibError(Exception):
-    """The input is not a usable CIB; the message is one line that says what to correct."""
+    """Raised for an invalid CIB, with a one-line message that says what to correct."""
 
 
 class Unsupported(CibError):

@@ -1,4 +1,4 @@
-"""Which texts are valid as the id of an element: every version of the schema declares it as an XML ID."""
+"""Validate element ids, which every schema version declares as XML IDs."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ _START: Final = (
     "\u3001-\ud7ff\uf900-\ufdcf\ufdf0-\ufffd\U00010000-\U000effff"
 )
 _NAME: Final = re.compile(rf"[{_START}][{_START}0-9.\u00b7\u0300-\u036f\u203f\u2040-]*")
-"""A name without colon, by "Namespaces in XML 1.0" and the characters of XML 1.0."""
+"""An NCName as defined by "Namespaces in XML 1.0"."""
 
 _OTHER: Final = re.compile(rf"[^{_START}0-9.\u00b7\u0300-\u036f\u203f\u2040-]")
 
@@ -31,14 +31,14 @@ def is_id(text: str) -> bool:
 
 
 def find_invalid_ids(root: Element) -> Iterator[Element]:
-    """The elements in a configuration with an id that every schema refuses."""
-    return (one for one in root.walk() if one.tag not in FREE and not is_id(one.get("id", "_") or ""))
+    """Yield the elements whose id every schema rejects."""
+    return (element for element in root.walk() if element.tag not in FREE and not is_id(element.get("id", "_") or ""))
 
 
 def sanitize_id(text: str) -> str:
     """`text` with a dot for every character that an id cannot contain, as by Pacemaker's `pcmk__xml_sanitize_id`.
 
-    >>> made_id("nodes-1-#health-azure")
+    >>> sanitize_id("nodes-1-#health-azure")
     'nodes-1-.health-azure'
     """
     return _OTHER.sub(".", text)

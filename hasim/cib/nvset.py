@@ -1,7 +1,6 @@
-"""Sets of name/value pairs: options, attributes, meta-attributes, utilization, defaults.
+"""Evaluate sets of name-value pairs, such as options, meta-attributes and defaults.
 
-All are evaluated alike: sets with a higher score take precedence, of equal scores the set that is later in the
-document; sets whose rule does not hold are ignored; the first set that gives a name a value decides.
+Sets with a higher score take precedence, and among equal scores the later one does. Sets whose rule fails are ignored.
 """
 
 from __future__ import annotations
@@ -20,10 +19,10 @@ BOOTSTRAP = "cib-bootstrap-options"
 def unpack_nvpairs(
     parent: Element, tag: str, context: RuleContext, *, into: dict[str, str] | None = None, first: str = ""
 ) -> dict[str, str]:
-    """The values that the sets called `tag` in `parent` give, by name.
+    """Return the effective values of the sets with this `tag` in `parent`.
 
-    They are added to `into`, if given, where present names keep their values. The set with the id `first` takes
-    precedence over all others. The value ``#default`` removes a name again.
+    Values are added to `into` without overwriting. The set with the id `first` has the highest precedence, and the
+    value ``#default`` removes a name.
     """
     values: dict[str, str] = {} if into is None else into
     blocks = [child for child in parent.children if child.tag == tag]
@@ -37,11 +36,11 @@ def unpack_nvpairs(
 
 
 def _by_precedence(blocks: Iterable[Element], context: RuleContext, first: str) -> list[Element]:
-    found = [target for block in blocks if (target := context.references.resolve(block)) is not None]
-    if len(found) > 1:
-        found.reverse()
-        found.sort(key=lambda block: (not first or block.id != first, -parse_score(block.get("score"))))
-    return found
+    resolved = [target for block in blocks if (target := context.references.resolve(block)) is not None]
+    if len(resolved) > 1:
+        resolved.reverse()
+        resolved.sort(key=lambda block: (not first or block.id != first, -parse_score(block.get("score"))))
+    return resolved
 
 
 def _rule_passes(rule: Element, context: RuleContext) -> bool:
@@ -52,8 +51,8 @@ def _rule_passes(rule: Element, context: RuleContext) -> bool:
 def _add_pairs(block: Element, context: RuleContext, values: dict[str, str]) -> None:
     pairs = _plain_pairs(block)
     if pairs is not None:
-        for known, plain in pairs:
-            values.setdefault(known, plain)
+        for pair_name, pair_value in pairs:
+            values.setdefault(pair_name, pair_value)
         return
     for child in block.children:
         if child.tag != "nvpair":
@@ -71,13 +70,13 @@ def _add_pairs(block: Element, context: RuleContext, values: dict[str, str]) -> 
 
 @cache_by_identity(2000)
 def _plain_pairs(block: Element) -> tuple[tuple[str, str], ...] | None:
-    """The pairs of a set in which nothing refers to another pair or removes a name; None for another."""
-    found = []
+    """Return the pairs of a set, or None if it uses ``id-ref`` or ``#default``."""
+    pairs = []
     for child in block.children:
         if child.tag == "nvpair":
             name, value = child.get("name"), child.get("value")
             if "id-ref" in child.attributes or (value is not None and value.lower() == "#default"):
                 return None
             if name and value is not None:
-                found.append((name, value))
-    return tuple(found)
+                pairs.append((name, value))
+    return tuple(pairs)

@@ -1,4 +1,4 @@
-"""Resolving elements that refer to others by ``id-ref``."""
+"""Resolve ``id-ref`` attributes."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from hasim.cib.element import Element
 
 
 class References:
-    """Finds the elements that ``id-ref`` attributes refer to in one document. The index is made when first needed."""
+    """A lazily built index of a document's elements by tag and id."""
 
     __slots__ = ("_index", "_root")
 
@@ -15,13 +15,13 @@ class References:
         self._index: dict[tuple[str, str], Element] | None = None
 
     def resolve(self, element: Element) -> Element | None:
-        """`element` itself, or the element of the same tag that its ``id-ref`` names; None for a dangling one."""
+        """Return the target of an element's ``id-ref``, the element itself if it has none, or None if it dangles."""
         target = element.attributes.get("id-ref")
         if target is None:
             return element
         if self._index is None:
             self._index = {}
-            for found in self._root.walk():
-                if found.id:
-                    self._index.setdefault((found.tag, found.id), found)
+            for candidate in self._root.walk():
+                if candidate.id:
+                    self._index.setdefault((candidate.tag, candidate.id), candidate)
         return self._index.get((element.tag, target))

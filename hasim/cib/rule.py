@@ -1,7 +1,4 @@
-"""Rules: conditions on nodes, dates, resources and operations.
-
-Source of the rules: Pacemaker Explained, "Rules", and the scheduler's behaviour.
-"""
+"""Evaluate rules on node attributes, dates, resources and operations, after Pacemaker Explained, "Rules"."""
 
 from __future__ import annotations
 
@@ -20,7 +17,7 @@ from hasim.cib.values import parse_integer
 __all__ = ["RuleContext", "evaluate_rule", "expand_groups"]
 
 _MAX_DEPTH = 200
-"""The nesting depth of rules beyond which their references form a loop: no document is nested that deeply."""
+"""Deeper nesting can only result from a reference loop."""
 _NUMBER = re.compile(r"\s*[+-]?(?:[0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:[eE][+-]?[0-9]+)?")
 _VERSION = re.compile(r"[0-9]+(?:\.[0-9]+)*")
 _GROUP = re.compile(r"%([0-9])")
@@ -28,10 +25,9 @@ _GROUP = re.compile(r"%([0-9])")
 
 @dataclass(slots=True)
 class RuleContext:
-    """The data that a rule is evaluated against. Conditions on what is left empty do not hold.
+    """The data that a rule is evaluated against. Conditions on missing data are false.
 
-    Nobody changes a context. It is not declared as frozen because that makes it three times as slow to create, which
-    each decision of the scheduler does some dozens of times.
+    Treat it as immutable. It is not frozen only because that would triple its creation time in a hot path.
     """
 
     now: int
@@ -48,7 +44,7 @@ class RuleContext:
     meta: Mapping[str, str] = field(default_factory=dict)
     """Meta-attributes, for ``value-source=meta``."""
     groups: tuple[str, ...] = ()
-    """What a resource pattern matched: the whole, then its groups."""
+    """The match of a resource pattern, followed by its groups."""
     zone: tzinfo = UTC
     """The time zone of dates without an offset."""
     boundaries: list[int] = field(default_factory=list)
@@ -57,7 +53,7 @@ class RuleContext:
     """Without node attributes, no condition on them holds, not even ``not_defined`` (as in Pacemaker 2.1.5)."""
 
     def for_node(self, attributes: Mapping[str, str]) -> RuleContext:
-        """The same context with these node attributes."""
+        """Return a copy with these node attributes."""
         return self.for_agent(self.agent, self.operation, attributes)
 
     def for_agent(
@@ -66,8 +62,8 @@ class RuleContext:
         operation: tuple[str, int] | None = None,
         attributes: Mapping[str, str] | None = None,
     ) -> RuleContext:
-        """The same context for an agent and one of its operations, with these node attributes (if any are given)."""
-        return RuleContext(  # called very often: `dataclasses.replace` takes more than twice as long
+        """Return a copy for an agent and operation, optionally with other node attributes."""
+        return RuleContext(  # Hot path: `dataclasses.replace` is more than twice as slow.
             self.now,
             self.references,
             self.attributes if attributes is None else attributes,
@@ -83,10 +79,7 @@ class RuleContext:
 
 
 def evaluate_rule(rule: Element, context: RuleContext, depth: int = 0) -> bool:
-    """Whether `rule` (a ``rule`` element, nested in `depth` others) holds; one without conditions does.
-
-    Raises CibError for a rule that refers to itself.
-    """
+    """Return whether a ``rule`` element passes; an empty one does. Raise CibError if it refers to itself."""
     if depth > _MAX_DEPTH:
         raise CibError(f"rule {rule.id} refers to itself")
     conditions = [child for child in rule.children if child.tag == "rule" or child.tag in _CHECKS]
@@ -97,10 +90,14 @@ def evaluate_rule(rule: Element, context: RuleContext, depth: int = 0) -> bool:
 
 
 def _evaluate_condition(condition: Element, context: RuleContext, depth: int) -> bool:
-    found = context.references.resolve(condition)
-    if found is None:
+    resolved = context.references.resolve(condition)
+    if resolved is None:
         return False
-    return evaluate_rule(found, context, depth + 1) if found.tag == "rule" else _CHECKS[found.tag](found, context)
+    return (
+        evaluate_rule(resolved, context, depth + 1)
+        if resolved.tag == "rule"
+        else _CHECKS[resolved.tag](resolved, context)
+    )
 
 
 def expand_groups(text: str, groups: tuple[str, ...]) -> str:
@@ -161,7 +158,7 @@ def _type_of(given: str | None, operation: str, actual: str | None, wanted: str 
 
 
 def _compare(actual: str | None, wanted: str | None, type_: str) -> int | None:
-    """Less than, equal to or greater than 0 as `actual` compares to `wanted`; None if just one is missing."""
+    """Three-way comparison of two values; None if exactly one is missing."""
     if actual is None or wanted is None:
         return 0 if actual is wanted else None
     parse = _PARSERS.get(type_)

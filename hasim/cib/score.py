@@ -1,7 +1,4 @@
-"""Scores: integers between -INFINITY and INFINITY, their arithmetic and their text.
-
-Source of the rules: Pacemaker Explained, "Infinity Math", and the scheduler's behaviour.
-"""
+"""Score arithmetic, parsing and formatting, after Pacemaker Explained, "Infinity Math"."""
 
 from __future__ import annotations
 
@@ -14,7 +11,7 @@ _TEXTS = {"INFINITY": INFINITY, "+INFINITY": INFINITY, "-INFINITY": -INFINITY}
 
 
 def clip(score: int) -> int:
-    """`score` held between -INFINITY and INFINITY."""
+    """Clamp a score to the range from -INFINITY to INFINITY."""
     return max(-INFINITY, min(INFINITY, score))
 
 
@@ -49,7 +46,7 @@ def parse_score(text: str | None, default: int = 0) -> int:
 def format_score(score: int) -> str:
     """The way tools print a score.
 
-    >>> score_text(INFINITY), score_text(-INFINITY), score_text(-3)
+    >>> format_score(INFINITY), format_score(-INFINITY), format_score(-3)
     ('INFINITY', '-INFINITY', '-3')
     """
     if score >= INFINITY:

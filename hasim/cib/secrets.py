@@ -1,8 +1,7 @@
-"""Finding passwords and other secrets in a configuration, and masking them with asterisks.
+"""Find and mask passwords and other secrets in a configuration.
 
-The metadata of resource and fence agents does not mark secret parameters: a password is a ``string`` like any other.
-So a secret is recognised by the name of the parameter or, if the name says nothing, by the form of the value:
-``username=b,password=...`` in a mount option, a password in a URL, a private key.
+Agent metadata does not mark secret parameters. They are recognized by their name or by the form of their value, such
+as ``password=...`` in mount options, credentials in a URL, or a private key.
 """
 
 from __future__ import annotations
@@ -48,7 +47,7 @@ _LOOKS: Final = tuple(
     )
 )
 _DRAWN: Final = re.compile(r"(?=.*[a-z])(?=.*[A-Z])(?=(?:.*?[A-Za-z]\d){3})(?!/)[\w+/=~-]{20,}", re.ASCII)
-"""A long word that mixes small letters, capitals and digits: probably generated, so it may be a secret."""
+"""A long mix of lowercase letters, uppercase letters and digits, which is probably a generated secret."""
 _TEXTS: Final = ("value", "options", "run-command", "path", "exit-reason")
 """XML attributes that hold free text."""
 
@@ -66,20 +65,20 @@ def is_secret(name: str) -> bool:
 def mask_text(text: str) -> str:
     """`text` with its secrets masked: the values of secret names in it, and whatever has the form of a secret.
 
-    >>> without_secrets("username=b,password=c,ro"), without_secrets("https://me:mine@host/x")
+    >>> mask_text("username=b,password=c,ro"), mask_text("https://me:mine@host/x")
     ('username=b,password=********,ro', 'https://me:********@host/x')
     """
-    parts, at = [], 0
-    for found in _ASSIGNED.finditer(text):
-        worth = _WORTH.match(text, found.end())
-        name = found[1] or found[2]
-        if found.start() >= at and worth is not None and is_secret(name) and not _is_harmless(name, worth[0]):
-            parts += [text[at : found.end()], MASK]
-            at = worth.end()
-    shown = "".join(parts) + text[at:]
+    parts, position = [], 0
+    for match in _ASSIGNED.finditer(text):
+        value = _WORTH.match(text, match.end())
+        name = match[1] or match[2]
+        if match.start() >= position and value is not None and is_secret(name) and not _is_harmless(name, value[0]):
+            parts += [text[position : match.end()], MASK]
+            position = value.end()
+    masked = "".join(parts) + text[position:]
     for pattern, mask in _LOOKS:
-        shown = pattern.sub(mask, shown)
-    return shown
+        masked = pattern.sub(mask, masked)
+    return masked
 
 
 def _is_harmless(name: str, value: str) -> bool:
@@ -87,23 +86,23 @@ def _is_harmless(name: str, value: str) -> bool:
 
 
 def _mask_value(name: str, value: str) -> str:
-    """The value of a parameter with its secrets masked."""
+    """Mask the secrets in a parameter value."""
     if _FUNCTIONAL.match(f"{name}={value}") or _is_harmless(name, value):
         return value
     if is_secret(name) or _DRAWN.fullmatch(value):
         return MASK
-    if name.endswith("_script") and re.search(r"\s", value):  # a whole command, which may print the password itself
+    if name.endswith("_script") and re.search(r"\s", value):  # A command line may contain the password.
         return MASK
     return mask_text(value)
 
 
 def mask_cib(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
-    """The CIB with secrets masked and comments removed, and the ids of the elements that held secrets.
+    """Return the CIB without secrets and comments, and the ids of the masked elements.
 
-    What decides where resources run is kept: scores, capacities, and attributes that a constraint refers to.
+    Values that affect placement are kept: scores, utilization, and attributes that constraints refer to.
     """
-    found: list[str] = []
-    judged = {one.get(name) for one in cib.configuration.walk() for name in _JUDGING}
+    masked_ids: list[str] = []
+    referenced = {node.get(name) for node in cib.configuration.walk() for name in _JUDGING}
 
     def hide(element: Element, parent: str) -> Element:
         children = tuple(hide(child, element.tag) for child in element.children if child.tag != COMMENT)
@@ -113,7 +112,7 @@ def mask_cib(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
                 name: new for name, old in element.attributes.items() if (new := show(element, name, old)) != old
             }
         if changes:
-            found.append(element.id or element.tag)
+            masked_ids.append(element.id or element.tag)
             element = element.with_attributes(changes)
         same = len(children) == len(element.children) and all(map(_is, children, element.children))
         return element if same else element.with_children(children)
@@ -123,15 +122,15 @@ def mask_cib(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
         if attribute == "description":
             return MASK if any(map(is_secret, re.findall(r"[\w-]+", value))) else mask_text(value)
         if attribute == "value" and element.tag == "nvpair":
-            return value if name in judged else _mask_value(name, value)
+            return value if name in referenced else _mask_value(name, value)
         return mask_text(value) if attribute in _TEXTS else value
 
-    return Cib(hide(cib.root, "")), tuple(found)
+    return Cib(hide(cib.root, "")), tuple(masked_ids)
 
 
 _JUDGING: Final = ("attribute", "score-attribute", "node-attribute")
 """XML attributes in which constraints and rules name the node attribute that they refer to."""
 
 
-def _is(one: Element, other: Element) -> bool:
-    return one is other
+def _is(first: Element, second: Element) -> bool:
+    return first is second

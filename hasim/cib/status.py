@@ -1,4 +1,4 @@
-"""Node states and operation histories, the two record types of the status section, as typed values."""
+"""Typed records for the node states and operation histories in the status section."""
 
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ from hasim.cib.element import Element
 
 @dataclass(frozen=True, slots=True)
 class HistoryEntry:
-    """One entry of a resource's history on a node (``lrm_rsc_op``).
+    """An entry in a resource's operation history (``lrm_rsc_op``).
 
-    Times are in epoch seconds, those called ``..._ms`` in milliseconds; -1 stands for an absent number. `other` holds
-    the attributes without a field of their own, such as digests and the ends of a migration.
+    Times are in epoch seconds unless the name ends in ``_ms``, and absent numbers are -1. `other` has the remaining
+    attributes, such as digests and migration endpoints.
     """
 
     id: str
@@ -34,9 +34,9 @@ class HistoryEntry:
 
     @classmethod
     def from_element(cls, element: Element) -> HistoryEntry:
-        """The entry that an ``lrm_rsc_op`` element holds; unreadable numbers become -1."""
-        given = element.attributes
-        get = given.get
+        """Parse an ``lrm_rsc_op`` element; invalid numbers become -1."""
+        attributes = element.attributes
+        get = attributes.get
         return cls(
             id=get("id", ""),
             operation_key=get("operation_key", ""),
@@ -52,7 +52,7 @@ class HistoryEntry:
             queue_ms=_number(get("queue-time")),
             transition_key=get("transition-key", ""),
             transition_magic=get("transition-magic", ""),
-            other={name: value for name, value in given.items() if name not in _NAMED},
+            other={name: value for name, value in attributes.items() if name not in _NAMED},
         )
 
 
@@ -73,7 +73,7 @@ def _number(text: str | None) -> int:
 
 @dataclass(frozen=True, slots=True)
 class NodeState:
-    """What the status section records of one node (``node_state``), without its histories and transient attributes."""
+    """The attributes of a ``node_state`` element."""
 
     id: str
     uname: str
@@ -85,13 +85,13 @@ class NodeState:
 
     @classmethod
     def from_element(cls, element: Element) -> NodeState:
-        """The state that a ``node_state`` element holds; absent texts are empty."""
+        """Parse a ``node_state`` element; absent attributes become ""."""
         values = dict(element.attributes)
         named = {name: values.pop(name, "") for name in ("id", "uname", "in_ccm", "crmd", "join", "expected")}
         return cls(**named, other=values)
 
     def attributes(self) -> dict[str, str]:
-        """The attributes of the element, empty ones left out."""
+        """Return the non-empty XML attributes."""
         named = {"id": self.id, "in_ccm": self.in_ccm, "crmd": self.crmd, "uname": self.uname}
         named |= self.other
         named |= {"join": self.join, "expected": self.expected}

@@ -1,4 +1,4 @@
-"""The time at which a CIB was taken."""
+"""Determine when a CIB was saved."""
 
 from __future__ import annotations
 
@@ -8,17 +8,15 @@ from hasim.cib.document import Cib
 from hasim.cib.values import parse_integer
 
 DEFAULT_NOW: Final = 1_777_798_800
-"""2026-05-03T09:00:00Z: the start of sessions for which no time is given."""
+"""2026-05-03T09:00:00Z, the default start time of a session."""
 
 
 def read_timestamp(cib: Cib) -> int:
-    """The time at which a CIB was taken, in epoch seconds.
-
-    This is its ``execution-date`` or else the time of the last recorded operation, so that failures are as old as they
-    were then; `DEFAULT_NOW` if the CIB records neither.
-    """
-    told = parse_integer(cib.root.get("execution-date"))
-    if told is not None:
-        return max(0, min(told, 253_402_300_799))
-    dates = (parse_integer(one.get("last-rc-change")) or 0 for one in cib.status.walk() if one.tag == "lrm_rsc_op")
+    """Return the ``execution-date``, else the time of the last operation, else `DEFAULT_NOW`, in epoch seconds."""
+    execution_date = parse_integer(cib.root.get("execution-date"))
+    if execution_date is not None:
+        return max(0, min(execution_date, 253_402_300_799))
+    dates = (
+        parse_integer(entry.get("last-rc-change")) or 0 for entry in cib.status.walk() if entry.tag == "lrm_rsc_op"
+    )
     return min(max(dates, default=0), 253_402_300_799) or DEFAULT_NOW

@@ -1,4 +1,4 @@
-"""Booleans, integers and node names as the configuration writes them."""
+"""Parse booleans and integers, and sort node names, as Pacemaker does."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def parse_boolean(text: str | None) -> bool | None:
 
 
 def is_true(text: str | None) -> bool:
-    """Whether `text` names the boolean true; False for a text that is no boolean."""
+    """Return whether the text is a true boolean."""
     return text is not None and text.lower() in _TRUE
 
 

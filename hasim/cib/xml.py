@@ -1,7 +1,6 @@
-"""Reading and writing XML text.
+"""Parse and serialize XML.
 
-Configurations may come from untrusted sources, so the reader accepts no document type declaration (and therefore no
-entities of its own) and limits the size and depth of a document.
+Input may be untrusted, so the parser rejects document type declarations and limits size and depth.
 """
 
 from __future__ import annotations
@@ -15,13 +14,13 @@ from hasim.cib.errors import CibError
 MAX_BYTES = 64 * 1024 * 1024
 MAX_DEPTH = 200
 COMMENT = "#comment"
-"""The tag under which a comment is kept; no element can have it."""
+"""The pseudo-tag of a comment."""
 CDATA = "#cdata"
 """The tag of a child whose text is written as a CDATA section; it is the only child of its element."""
 
 
 class _TreeBuilder:
-    """Builds elements from the events of the parser; each `Element` is made when its end tag is read."""
+    """Build elements from parser events."""
 
     def __init__(self) -> None:
         self.open: list[tuple[str, dict[str, str], list[Element], list[str]]] = []
@@ -53,11 +52,10 @@ class _TreeBuilder:
 
 
 def parse_xml(text: str | bytes) -> Element:
-    """The root element of an XML document.
+    """Parse an XML document and return its root element.
 
-    Raises CibError for text that is not well-formed, carries a document type, is larger than 64 MiB or nested
-    deeper than 200 elements. A comment becomes a child with the tag ``#comment``; white space between elements is
-    not kept.
+    Comments become children with the tag ``#comment``, and whitespace between elements is dropped. Raise CibError if
+    the text is malformed, has a document type, exceeds 64 MiB or is nested more than 200 deep.
     """
     data = text.encode() if isinstance(text, str) else text
     if len(data) > MAX_BYTES:
@@ -90,10 +88,9 @@ def _attribute(value: str) -> str:
 
 
 def write_xml(element: Element, indent: int = 2, *, own_writer: bool = False) -> str:
-    """The XML text of an element and its descendants, one element per line, with a final newline.
+    """Serialize an element with one tag per line and a final newline, preserving the order of attributes.
 
-    Attributes keep their order. An `indent` of 0 still breaks lines, without leading blanks. `own_writer` escapes
-    attributes as Pacemaker 2.1.5 does where it does not use the XML library (see `escape_like_pacemaker`).
+    An `indent` of 0 still breaks lines. With `own_writer`, attributes are escaped by `escape_like_pacemaker`.
     """
     lines: list[str] = []
     _write(element, 0, indent, lines, _pacemaker_attribute if own_writer else _attribute)
@@ -101,13 +98,13 @@ def write_xml(element: Element, indent: int = 2, *, own_writer: bool = False) ->
 
 
 def write_xml_line(element: Element) -> str:
-    """The XML text of an element and its descendants on one line, as it is typed as an argument."""
+    """Serialize an element on one line, for use as a command argument."""
     return "".join(line.strip() for line in write_xml(element, 0).split("\n"))
 
 
 def escape_non_ascii(text: str) -> str:
-    """XML text with non-ASCII characters as references, as the XML library writes a document without an encoding."""
-    return "".join(letter if letter.isascii() else f"&#x{ord(letter):X};" for letter in text)
+    """Replace non-ASCII characters with character references, as libxml2 does without an encoding."""
+    return "".join(character if character.isascii() else f"&#x{ord(character):X};" for character in text)
 
 
 _MARKUP = {"&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;", "'": "&apos;"}
@@ -115,19 +112,19 @@ _CONTROL = {"\t": "    ", "\n": "\\n", "\r": "\\r"}
 
 
 def escape_like_pacemaker(value: str) -> str:
-    """An attribute's value as the XML writer of Pacemaker 2.1.5 escapes it.
+    """Escape an attribute value like the XML writer of Pacemaker 2.1.5.
 
-    A tab becomes four blanks, a line end a backslash and a letter, another control character its octal number. Nothing
-    is escaped from the first non-ASCII character on, so the result may be invalid XML.
+    Tabs become four spaces, and other control characters backslash escapes. Escaping stops at the first non-ASCII
+    character, so the result may be invalid XML.
     """
     start, rest = _ascii_start(value)
-    return "".join(_MARKUP.get(letter) or _visible(letter) for letter in start) + rest
+    return "".join(_MARKUP.get(character) or _visible(character) for character in start) + rest
 
 
 def round_trip_value(value: str) -> str:
-    """The value that an XML parser reads from the output of `escape_like_pacemaker`, provided that this is valid XML."""
+    """Return what a parser reads back from the output of `escape_like_pacemaker`, assuming that it is valid."""
     start, rest = _ascii_start(value)
-    return "".join(map(_visible, start)) + "".join(" " if letter in _CONTROL else letter for letter in rest)
+    return "".join(map(_visible, start)) + "".join(" " if character in _CONTROL else character for character in rest)
 
 
 def _ascii_start(value: str) -> tuple[str, str]:

@@ -1,4 +1,4 @@
-"""Digests of a CIB, by which Pacemaker's tools tell whether two copies are equal."""
+"""The digests with which Pacemaker compares copies of a CIB."""
 
 from __future__ import annotations
 
@@ -9,16 +9,16 @@ from hasim.cib import Element, write_xml
 __all__ = ["on_disk_digest", "versioned_digest"]
 
 _IGNORED_ATTRIBUTES = ("crm-debug-origin", "cib-last-written", "update-origin", "update-client", "update-user")
-"""Attributes that say who changed the CIB, and when: copies that differ only there are the same."""
+"""Attributes that record only the author and time of the last change."""
 
 
 def on_disk_digest(root: Element) -> str:
-    """The digest stored beside the CIB's file: of its text on one line, with a leading blank and a final newline."""
+    """Compute the digest that is stored next to the CIB file."""
     return _md5(f" {_serialize(root)}\n")
 
 
 def versioned_digest(root: Element) -> str:
-    """The digest that is sent with a CIB; comments and attributes that describe its last change do not count."""
+    """Compute the digest that is sent with a CIB, ignoring comments and change metadata."""
     return _md5(_serialize(_filter_element(root)))
 
 

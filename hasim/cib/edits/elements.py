@@ -1,4 +1,4 @@
-"""Creating, modifying, replacing and deleting elements as Pacemaker's CIB manager does."""
+"""Create, modify, replace and delete elements as Pacemaker's CIB manager does."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ __all__ = ["EditError", "create_element", "delete_element", "expand_increment", 
 
 
 class EditError(Exception):
-    """The change is impossible. `reason` is the text of the system error, `failed` the element that caused it."""
+    """Raised if an edit is impossible. `reason` is the system error text, and `failed` the offending element."""
 
     def __init__(self, reason: str, failed: Element | None = None) -> None:
         super().__init__(reason)
@@ -25,9 +25,9 @@ def _section(cib: Cib, scope: str) -> Element:
     return cib.configuration if scope == "configuration" else cib.section(scope)
 
 
-def _list_fragments(piece: Element, section: Element) -> list[Element]:
-    """The elements to put into `section`: `piece`, or its children if `piece` is such a section itself."""
-    return list(piece.children) if piece.tag == section.tag else [piece]
+def _list_fragments(fragment: Element, section: Element) -> list[Element]:
+    """Return the children of the fragment if it is the section itself, else just the fragment."""
+    return list(fragment.children) if fragment.tag == section.tag else [fragment]
 
 
 def _with(cib: Cib, section: Element, changed: Element) -> Cib:
@@ -36,48 +36,45 @@ def _with(cib: Cib, section: Element, changed: Element) -> Cib:
     return cib.with_section(changed)
 
 
-def create_element(cib: Cib, scope: str, piece: Element) -> Cib:
-    """The CIB with `piece` added to the section `scope`. Raises EditError for an element that exists already."""
+def create_element(cib: Cib, scope: str, fragment: Element) -> Cib:
+    """Add a fragment to the section `scope`. Raise EditError if an element already exists."""
     section = _section(cib, scope)
     changed = section
-    if not scope and piece.tag != "cib":
-        raise EditError("No such device or address", piece)
-    for each in _list_fragments(piece, section):
-        if any(child.tag == each.tag and child.id == each.id for child in changed.children):
-            raise EditError("File exists", each)
-        changed = changed.with_child(each)
+    if not scope and fragment.tag != "cib":
+        raise EditError("No such device or address", fragment)
+    for element in _list_fragments(fragment, section):
+        if any(child.tag == element.tag and child.id == element.id for child in changed.children):
+            raise EditError("File exists", element)
+        changed = changed.with_child(element)
     return _with(cib, section, changed)
 
 
-def modify_element(cib: Cib, scope: str, piece: Element, *, create: bool) -> Cib:
-    """The CIB with `piece` merged into the existing element of the same tag and id.
-
-    An element that does not exist is added if `create`, else EditError is raised.
-    """
-    if piece.tag == "cib":
-        return _with_updates(Cib(_merge(cib.root, piece)), cib)
+def modify_element(cib: Cib, scope: str, fragment: Element, *, create: bool) -> Cib:
+    """Merge a fragment into the element with the same tag and id. If there is none, `create` it or raise EditError."""
+    if fragment.tag == "cib":
+        return _with_updates(Cib(_merge(cib.root, fragment)), cib)
     section = _section(cib, scope)
-    for each in _list_fragments(piece, section):
+    for element in _list_fragments(fragment, section):
         section = _section(cib, scope)
-        present = _find(section, each)
+        present = _find(section, element)
         if present is not None:
-            cib = Cib(_merge(present, each)) if present is cib.root else cib.edit(present, _merge(present, each))
+            cib = Cib(_merge(present, element)) if present is cib.root else cib.edit(present, _merge(present, element))
         elif create:
-            cib = _with(cib, section, section.with_child(each))
+            cib = _with(cib, section, section.with_child(element))
         else:
-            raise EditError("No such device or address", each)
+            raise EditError("No such device or address", element)
     return cib
 
 
-def _find(section: Element, piece: Element) -> Element | None:
-    for each in section.walk():
-        if each.tag == piece.tag and each.id == piece.id:
-            return each
+def _find(section: Element, fragment: Element) -> Element | None:
+    for element in section.walk():
+        if element.tag == fragment.tag and element.id == fragment.id:
+            return element
     return None
 
 
 def _with_updates(changed: Cib, cib: Cib) -> Cib:
-    """`changed` with num_updates increased by 1 if the change set the version of the CIB itself."""
+    """Increment num_updates if the edit itself changed the CIB version."""
     if changed.version == cib.version:
         return changed
     return changed.with_root_attributes({"num_updates": str(changed.version[2] + 1)})
@@ -87,56 +84,59 @@ _COUNT = re.compile(r"(?:\+\+|\+=(-?\d+))$")
 
 
 def expand_increment(present: Element, name: str, value: str) -> str:
-    """The new value of the attribute `name`; ``epoch++`` or ``value+=5`` add to its present value."""
-    more = _COUNT.match(value.removeprefix(name)) if value.startswith(name) else None
-    if more is None:
+    """Return the new value of an attribute, evaluating increments such as ``epoch++`` and ``value+=5``."""
+    increment = _COUNT.match(value.removeprefix(name)) if value.startswith(name) else None
+    if increment is None:
         return value
-    return str(parse_score(present.get(name) or "0") + int(more[1] or 1))
+    return str(parse_score(present.get(name) or "0") + int(increment[1] or 1))
 
 
-def _merge(present: Element, piece: Element) -> Element:
+def _merge(present: Element, fragment: Element) -> Element:
     changed = present.with_attributes(
-        {name: expand_increment(present, name, value) for name, value in piece.attributes.items()}
+        {name: expand_increment(present, name, value) for name, value in fragment.attributes.items()}
     )
-    for child in piece.children:
-        match = next((each for each in changed.children if each.tag == child.tag and each.id == child.id), None)
+    for child in fragment.children:
+        match = next(
+            (existing for existing in changed.children if existing.tag == child.tag and existing.id == child.id), None
+        )
         if match is None:
             changed = changed.with_child(child)
         else:
-            changed = changed.with_children(_merge(each, child) if each is match else each for each in changed.children)
+            changed = changed.with_children(
+                _merge(existing, child) if existing is match else existing for existing in changed.children
+            )
     return changed
 
 
-def replace_element(cib: Cib, scope: str, piece: Element) -> Cib:
-    """The CIB with an element in place of the one of the same tag and id; EditError if there is none.
-
-    A whole CIB that is older than the present one is refused.
-    """
-    if piece.tag == "cib":
-        if Cib(piece).version < cib.version:
-            raise EditError("Update was older than existing configuration", piece)
-        return Cib(piece)
+def replace_element(cib: Cib, scope: str, fragment: Element) -> Cib:
+    """Replace the element with the same tag and id. Raise EditError if there is none, or for an older CIB."""
+    if fragment.tag == "cib":
+        if Cib(fragment).version < cib.version:
+            raise EditError("Update was older than existing configuration", fragment)
+        return Cib(fragment)
     section = _section(cib, scope)
-    if piece.tag == section.tag:
-        return _with(cib, section, piece)
-    present = _find(section, piece)
+    if fragment.tag == section.tag:
+        return _with(cib, section, fragment)
+    present = _find(section, fragment)
     if present is None:
-        raise EditError("No such device or address", piece)
-    return cib.edit(present, piece)
+        raise EditError("No such device or address", fragment)
+    return cib.edit(present, fragment)
 
 
-def delete_element(cib: Cib, scope: str, piece: Element) -> Cib:
-    """The CIB without the first element that has the tag and all attributes of `piece`; unchanged if there is none.
+def delete_element(cib: Cib, scope: str, fragment: Element) -> Cib:
+    """Delete the first element, if any, with the tag and attributes of the fragment.
 
-    If `piece` is the section `scope` itself, this is done for each of its children. ``cibadmin --delete`` does so, and
-    ``cibadmin --delete-all`` as well: it deletes all matches only of an XPath.
+    If the fragment is the section itself, this applies to each of its children. ``cibadmin --delete-all`` behaves the
+    same, as it deletes all matches only for an XPath.
     """
     section = _section(cib, scope)
-    if scope and piece.tag == section.tag:
-        for child in piece.children:
+    if scope and fragment.tag == section.tag:
+        for child in fragment.children:
             cib = delete_element(cib, scope, child)
         return cib
-    for each in section.walk():
-        if each.tag == piece.tag and all(each.get(name) == value for name, value in piece.attributes.items()):
-            return cib.edit(each, None)
+    for element in section.walk():
+        if element.tag == fragment.tag and all(
+            element.get(name) == value for name, value in fragment.attributes.items()
+        ):
+            return cib.edit(element, None)
     return cib

@@ -1,7 +1,6 @@
-"""Patches between two CIBs in the XML format of Pacemaker's tools (version 2): computing and applying them.
+"""Create and apply patchsets in Pacemaker's XML format, version 2.
 
-Elements with the same tag and id are taken for the same one. A patch lists deletions first, then modified, created and
-moved elements in the order of the new document.
+Elements are identified by tag and id. Deletions come first, followed by the other changes in document order.
 """
 
 from __future__ import annotations
@@ -21,9 +20,11 @@ class PatchError(Exception):
 
 
 def create_patchset(old: Element, new: Element, *, versions: bool = True) -> Element | None:
-    """The patch that turns `old` into `new`; None if they are equal. Without `versions`, the versions are ignored."""
+    """Return the patch from `old` to `new`, or None if they are equal. Versions are ignored unless `versions` is
+    true.
+    """
     if not versions:
-        old, new = (each.with_attributes(dict.fromkeys(_VERSION)) for each in (old, new))
+        old, new = (root.with_attributes(dict.fromkeys(_VERSION)) for root in (old, new))
     changes = [*_deletions(old, new, f"/{new.tag}"), *_changes(old, new, f"/{new.tag}")]
     if not changes:
         return None
@@ -40,7 +41,9 @@ def _path(parent: str, element: Element) -> str:
 
 
 def _match(element: Element, others: tuple[Element, ...]) -> Element | None:
-    return next((each for each in others if each.tag == element.tag and each.id == element.id), None)
+    return next(
+        (candidate for candidate in others if candidate.tag == element.tag and candidate.id == element.id), None
+    )
 
 
 def _deletions(old: Element, new: Element, path: str) -> Iterator[Element]:
@@ -70,10 +73,10 @@ def _changes(old: Element, new: Element, path: str) -> Iterator[Element]:
 
 
 def _attribute_changes(old: Element, new: Element) -> Iterator[Element]:
-    """The changes of attributes: those with a new value or a new position first, then the removed ones."""
-    places = {name: index for index, name in enumerate(old.attributes)}
+    """Yield the changed or reordered attributes, then the removed ones."""
+    positions = {name: index for index, name in enumerate(old.attributes)}
     for index, (name, value) in enumerate(new.attributes.items()):
-        if old.get(name) != value or places[name] != index:
+        if old.get(name) != value or positions[name] != index:
             yield Element("change-attr", {"name": name, "operation": "set", "value": value})
     for name in old.attributes:
         if name not in new.attributes:
@@ -81,14 +84,16 @@ def _attribute_changes(old: Element, new: Element) -> Iterator[Element]:
 
 
 def _find_moved(old: Element, new: Element) -> set[int]:
-    """The indexes in `new` of the children that have to be moved, counting only children that both elements have."""
+    """Return the indices in `new` of the children that moved relative to the others."""
     skipped_old = {index for index, child in enumerate(old.children) if _match(child, new.children) is None}
     skipped_new = {index for index, child in enumerate(new.children) if _match(child, old.children) is None}
     moved = set()
     for index, child in enumerate(new.children):
         if index in skipped_new:
             continue
-        before = next(n for n, each in enumerate(old.children) if (each.tag, each.id) == (child.tag, child.id))
+        before = next(
+            n for n, candidate in enumerate(old.children) if (candidate.tag, candidate.id) == (child.tag, child.id)
+        )
         old_place = sum(n not in skipped_old for n in range(before))
         new_place = sum(n not in skipped_new for n in range(index))
         if old_place == new_place:
@@ -102,7 +107,7 @@ def _find_moved(old: Element, new: Element) -> set[int]:
 
 
 def source_version(patch: Element) -> tuple[int, int, int] | None:
-    """The version of the CIB that a patch is for; None if it does not say."""
+    """Return the CIB version that a patch applies to, or None if it has none."""
     source = patch.find("version", "source")
     if source is None:
         return None
@@ -111,7 +116,7 @@ def source_version(patch: Element) -> tuple[int, int, int] | None:
 
 
 def apply_patchset(root: Element, patch: Element) -> Element:
-    """The document with a patch applied. Raises PatchError if that is impossible."""
+    """Apply a patch to a document. Raise PatchError if it does not fit."""
     moves = []
     for change in patch.all("change"):
         if change.get("operation") in ("create", "move"):
@@ -127,7 +132,7 @@ _STEP = re.compile(r"/([\w-]+)(?:\[@id=(?:'([^']*)'|\"([^\"]*)\")\])?")
 
 
 def _apply(root: Element, change: Element) -> Element:
-    steps = [(each[1], each[2] or each[3] or "") for each in _STEP.finditer(change.get("path") or "")]
+    steps = [(match[1], match[2] or match[3] or "") for match in _STEP.finditer(change.get("path") or "")]
     operation = change.get("operation")
     if not steps or steps[0][0] != root.tag:
         raise PatchError(change.get("path") or "")
@@ -138,12 +143,12 @@ def _apply(root: Element, change: Element) -> Element:
 
 
 def _at(element: Element, steps: list[tuple[str, str]], change: Element, operation: str) -> Element | None:
-    """`element` with `change` applied to its descendant at the path `steps`; None if it is itself deleted."""
+    """Apply a change to the descendant at the path `steps`. Return None if the element itself is deleted."""
     if not steps:
         return _apply_change(element, change, operation)
     tag, id = steps[0]
     children = list(element.children)
-    index = next((n for n, each in enumerate(children) if each.tag == tag and each.id == id), None)
+    index = next((n for n, candidate in enumerate(children) if candidate.tag == tag and candidate.id == id), None)
     if index is None:
         if operation == "delete":
             return element

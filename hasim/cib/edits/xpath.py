@@ -1,4 +1,4 @@
-"""Selecting elements of a CIB by XPath 1.0."""
+"""Select elements by XPath 1.0."""
 
 from __future__ import annotations
 
@@ -19,43 +19,42 @@ class XPathError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class XPathMatch:
-    """An element that was found, with its ancestors from the root down."""
+    """A selected element and its ancestors, starting at the root."""
 
     element: Element
     ancestors: tuple[Element, ...] = ()
 
     @property
     def path(self) -> str:
-        """The path from the root to the element: tags, with ids where there are any."""
-        way = (*self.ancestors, self.element)
-        return "".join(f"/{each.tag}" + (f"[@id='{each.id}']" if each.id else "") for each in way)
+        """The absolute path of the element, with ids where available."""
+        chain = (*self.ancestors, self.element)
+        return "".join(f"/{element.tag}" + (f"[@id='{element.id}']" if element.id else "") for element in chain)
 
 
 def select(root: Element, expression: str) -> list[XPathMatch]:
-    """The elements that `expression` selects, in document order. Raises XPathError if it is not valid.
+    """Return the selected elements in document order. Raise XPathError for an invalid expression.
 
-    An expression that ends with an attribute selects the elements that have it, as in Pacemaker's tools. One that
-    yields a number or a boolean selects nothing.
+    As in Pacemaker, selecting an attribute returns its element, and a number or boolean returns nothing.
     """
-    import elementpath  # not at the top: takes tenths of a second, and few commands need it
+    import elementpath  # Slow to import and rarely needed.
     from elementpath.xpath1 import XPath1Parser
 
-    known: dict[ElementTree.Element, XPathMatch] = {}
-    tree = ElementTree.ElementTree(_copy_to_etree(root, (), known))
+    matches: dict[ElementTree.Element, XPathMatch] = {}
+    tree = ElementTree.ElementTree(_copy_to_etree(root, (), matches))
     try:
-        found = elementpath.select(tree, _LAST_ATTRIBUTE.sub(r"[@\1]", expression), parser=XPath1Parser)
+        result = elementpath.select(tree, _LAST_ATTRIBUTE.sub(r"[@\1]", expression), parser=XPath1Parser)
     except (elementpath.ElementPathError, ArithmeticError, ValueError, TypeError) as error:
         raise XPathError(expression) from error
-    return [known[each] for each in found if each in known] if isinstance(found, list) else []
+    return [matches[item] for item in result if item in matches] if isinstance(result, list) else []
 
 
 def _copy_to_etree(
-    element: Element, ancestors: tuple[Element, ...], known: dict[ElementTree.Element, XPathMatch]
+    element: Element, ancestors: tuple[Element, ...], matches: dict[ElementTree.Element, XPathMatch]
 ) -> ElementTree.Element:
-    """A copy of the element for ``elementpath``; `known` maps each copy to its original."""
+    """Copy an element for ``elementpath``, recording the original of each copy in `matches`."""
     copy = ElementTree.Element(element.tag, dict(element.attributes))
     copy.text = element.text
-    known[copy] = XPathMatch(element, ancestors)
-    below = (child for child in element.children if not child.tag.startswith("#"))
-    copy.extend(_copy_to_etree(child, (*ancestors, element), known) for child in below)
+    matches[copy] = XPathMatch(element, ancestors)
+    children = (child for child in element.children if not child.tag.startswith("#"))
+    copy.extend(_copy_to_etree(child, (*ancestors, element), matches) for child in children)
     return copy

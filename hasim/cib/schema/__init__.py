@@ -1,1 +1,1 @@
-"""Checking a configuration against the rules of the CIB's schema."""
+"""Validate a configuration against the CIB schema."""

@@ -1,7 +1,4 @@
-"""Checks of a configuration against the schema, as far as commands can violate it: ids, references, attributes.
-
-The messages are those of the XML library that checks the real schema.
-"""
+"""Check ids, references and required attributes, with the error messages of libxml2."""
 
 from __future__ import annotations
 
@@ -59,11 +56,8 @@ _SHARED_IDS = (
 
 
 def find_schema_violations(cib: Cib, *, shape: bool = True) -> list[str]:
-    """The violations of the schema in the configuration, one line each; empty if it is valid.
-
-    Without `shape`, wrong children, attributes and values are not looked for: the caller has reported them itself.
-    """
-    found = [
+    """Return one message per schema violation. Structural checks are skipped unless `shape` is true."""
+    violations = [
         *_check_id_syntax(cib),
         *_check_required(cib),
         *_check_duplicates(cib),
@@ -71,13 +65,13 @@ def find_schema_violations(cib: Cib, *, shape: bool = True) -> list[str]:
         *_check_contradictions(cib),
     ]
     checked = (cib.root.get("validate-with") or "").startswith("pacemaker-3.")
-    return found or (list(find_structure_violations(cib.root)) if checked and shape else [])
+    return violations or (list(find_structure_violations(cib.root)) if checked and shape else [])
 
 
 def _check_id_syntax(cib: Cib) -> Iterator[str]:
     if (cib.root.get("validate-with") or "").startswith("pacemaker-"):
-        for one in find_invalid_ids(cib.configuration):
-            yield f"element {one.tag}: Relax-NG validity error : Type ID doesn't allow value '{one.id}'"
+        for element in find_invalid_ids(cib.configuration):
+            yield f"element {element.tag}: Relax-NG validity error : Type ID doesn't allow value '{element.id}'"
 
 
 def _check_required(cib: Cib) -> Iterator[str]:
@@ -110,8 +104,8 @@ def _check_references(cib: Cib) -> Iterator[str]:
         for name in _REFERENCES.get(element.tag, ()):
             wanted = element.get(name)
             if wanted is not None and wanted not in known:
-                readings = 2 ** sum(each in element.attributes for each in _DOUBLING.get(element.tag, ()))
-                yield from [f"element {element.tag}: {_UNKNOWN.format(name, wanted)}"] * readings
+                repetitions = 2 ** sum(attribute in element.attributes for attribute in _DOUBLING.get(element.tag, ()))
+                yield from [f"element {element.tag}: {_UNKNOWN.format(name, wanted)}"] * repetitions
         if element.tag == "resource_ref" and element.id not in known:
             yield f"element resource_ref: {_UNKNOWN.format('id', element.id)}"
 

@@ -1,7 +1,6 @@
-"""The structure that the schema demands: which elements contain which others, with which attributes and values.
+"""Check which children, attributes and values each element has.
 
-The rules are those of the schemas ``pacemaker-3.*``. Only what violates all of them is reported: an unknown element or
-attribute, a missing one, a value that is not among those listed.
+Only what violates every ``pacemaker-3.*`` schema is reported.
 """
 
 from __future__ import annotations
@@ -38,7 +37,7 @@ _kind = _one_of("Optional", "Mandatory", "Serialize")
 
 @dataclass(frozen=True, slots=True)
 class _ElementRule:
-    """What the schema allows for one element: attributes with checks of their values, and the tags of its children."""
+    """The attributes, with their value checks, and the child tags that an element may have."""
 
     required: dict[str, ValueCheck] = field(default_factory=dict)
     optional: dict[str, ValueCheck] = field(default_factory=dict)
@@ -211,7 +210,7 @@ _CONFIGURATION = _ElementRule(children=(*_SECTIONS, "rsc_defaults", "op_defaults
 
 
 def find_structure_violations(root: Element) -> Iterator[str]:
-    """The violations of the schema's structure, one line each, in the words of the XML library's checker."""
+    """Yield one message per structural violation, worded as by libxml2."""
     for child in root.children:
         if child.tag not in ("configuration", "status") and not child.tag.startswith("#"):
             yield f"element {child.tag}: Relax-NG validity error : Element cib has extra content: {child.tag}"
@@ -223,33 +222,33 @@ def find_structure_violations(root: Element) -> Iterator[str]:
 
 @cache_by_identity(50)
 def _check_section(section: Element) -> tuple[str, ...]:
-    """The violations in one section; cached, since a command leaves most sections as they are."""
+    """Check one section. Cached, because most commands leave most sections unchanged."""
     return tuple(_check_element(section))
 
 
 def _check_element(element: Element) -> Iterator[str]:
-    shape = _ELEMENT_RULES.get(element.tag)
-    if shape is not None:
-        yield from _check_attributes(element, shape)
-        yield from _check_children(element, shape)
+    rule = _ELEMENT_RULES.get(element.tag)
+    if rule is not None:
+        yield from _check_attributes(element, rule)
+        yield from _check_children(element, rule)
         yield from _check_choices(element)
         yield from (line for child in element.children for line in _check_element(child))
 
 
-def _check_attributes(element: Element, shape: _ElementRule) -> Iterator[str]:
-    known = shape.required | shape.optional
+def _check_attributes(element: Element, rule: _ElementRule) -> Iterator[str]:
+    known = rule.required | rule.optional
     for name, value in element.attributes.items():
         if name not in known:
             yield _line(element, f"Invalid attribute {name} for element {element.tag}")
         elif not known[name](value):
             yield _line(element, f"Element {element.tag} failed to validate attributes")
-    if any(name not in element.attributes for name in shape.required):
+    if any(name not in element.attributes for name in rule.required):
         yield _line(element, f"Element {element.tag} failed to validate attributes")
 
 
-def _check_children(element: Element, shape: _ElementRule) -> Iterator[str]:
+def _check_children(element: Element, rule: _ElementRule) -> Iterator[str]:
     for child in element.children:
-        if child.tag not in shape.children and not child.tag.startswith("#"):
+        if child.tag not in rule.children and not child.tag.startswith("#"):
             yield _line(element, f"Element {element.tag} has extra content: {child.tag}")
 
 
@@ -265,7 +264,7 @@ _SIDES = {
 def _check_choices(element: Element) -> Iterator[str]:
     """Check the rules that involve several attributes or children of an element."""
     has = element.attributes.__contains__
-    wrong = {
+    violations = {
         "primitive": not has("template") and not _has_agent(element),
         "template": not _has_agent(element),
         "nvpair": not has("id-ref") and not (has("id") and has("name")),
@@ -279,8 +278,8 @@ def _check_choices(element: Element) -> Iterator[str]:
         "resource_set": not has("id-ref") and not element.all("resource_ref"),
     }
     sides = _SIDES.get(element.tag, ())
-    lonely = bool(sides) and not element.all("resource_set") and not any(all(map(has, side)) for side in sides)
-    if wrong.get(element.tag, False) or lonely:
+    lacks_resources = bool(sides) and not element.all("resource_set") and not any(all(map(has, side)) for side in sides)
+    if violations.get(element.tag, False) or lacks_resources:
         yield _line(element, f"Element {element.tag} failed to validate attributes")
 
 
