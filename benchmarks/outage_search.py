@@ -1,16 +1,13 @@
-"""Worlds that `hasim check` tries a second on one core, and how soon the first findings come.
+"""Measure the throughput of the outage search.
 
     python benchmarks/outage_search.py [SECONDS [FILE...]]
     python benchmarks/outage_search.py workers [WORLDS [FILE]]
     python benchmarks/outage_search.py large [NODES [RESOURCES]]
 
-A world is what one event makes of another, left to settle. Seconds are of processor time. Without a file it is the
-tutorial's cluster. Events differ in what they cost: a resource that fails up to its threshold is recovered from several
-times. So the figure is also given for the worlds of the four basic events alone: power, cable, link and standby.
+The first form reports injected events ("worlds") per CPU second, by default for the tutorial cluster. Repeated resource
+failures are expensive, so the rate is also given for power, cable, link and standby events alone.
 
-The second form makes the same search with one and with two processes, by the clock on the wall.
-
-The third form says how long somebody waits for the whole answer about a made-up large cluster, with all processors.
+The second compares the wall-clock time of one and two processes. The third times ``hasim check`` on a large cluster.
 """
 
 from __future__ import annotations
@@ -50,13 +47,13 @@ def workers(worlds: int = 2000, name: str = "") -> None:
     seconds, traces = [], []
     for count in (1, 2):
         with ProcessPoolExecutor(count, initializer=gc.set_threshold, initargs=GC_THRESHOLDS) as executor:
-            check = OutageSearch(session(name), executor)
+            search = OutageSearch(session(name), executor)
             start = time.perf_counter()
-            for _ in check.run(lambda check=check: check.search.tried < worlds):  # type: ignore[misc]
+            for _ in search.run(lambda search=search: search.trace_search.injection_count < worlds):  # type: ignore[misc]
                 pass
             seconds.append(time.perf_counter() - start)
-        traces.append(check.trace_search.traces)
-        tried = len(check.failover_table) + check.trace_search.injection_count
+        traces.append(search.trace_search.traces)
+        tried = len(search.failover_table) + search.trace_search.injection_count
         print(f"processes: {count}, {tried / seconds[-1]:.0f} worlds a second, {len(traces[-1])} ways to an outage")
     if traces[0] != traces[1]:
         sys.exit("one process and two have found different ways")
@@ -80,25 +77,25 @@ def main() -> None:
     gc.set_threshold(*GC_THRESHOLDS)  # as the command does
     for name in sys.argv[2:] or [""]:
         start = time.process_time()
-        check = OutageSearch(session(name))
+        search = OutageSearch(session(name))
         ready, faults = time.process_time(), 0.0
         last, played, basic = ready, 0, []
-        for step in check.run(lambda ready=ready: time.process_time() - ready < seconds):  # type: ignore[misc]
-            if not faults and len(check.failover_table) == check.fault_count:
+        for step in search.run(lambda ready=ready: time.process_time() - ready < seconds):  # type: ignore[misc]
+            if not faults and len(search.failover_table) == search.fault_count:
                 faults = time.process_time()
             if (
                 isinstance(step, InjectionSummary)
                 and step.event.kind in BASIC
-                and check.trace_search.injection_count > played
+                and search.trace_search.injection_count > played
             ):
                 basic.append(time.process_time() - last)
-            last, played = time.process_time(), check.trace_search.injection_count
+            last, played = time.process_time(), search.trace_search.injection_count
         spent = time.process_time() - ready
-        tried = len(check.failover_table) + check.trace_search.injection_count
+        tried = len(search.failover_table) + search.trace_search.injection_count
         print(
             f"{name or 'tutorial'}: {tried / spent:.0f} worlds a second ({tried} in {spent:.1f} s); "
-            f"ready after {ready - start:.1f} s, all {check.fault_count} single faults after {faults - ready:.1f} s; "
-            f"{len(check.trace_search.traces)} ways to an outage"
+            f"ready after {ready - start:.1f} s, all {search.fault_count} single faults after {faults - ready:.1f} s; "
+            f"{len(search.trace_search.traces)} ways to an outage"
         )
         if basic:
             print(f"  power, cable, link and standby alone: {len(basic) / sum(basic):.0f} worlds a second")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property, partial
+from itertools import permutations
 from typing import Final
 
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict, inject_disturbance
@@ -186,8 +187,11 @@ def _explain_multiple_active(outcome: ServiceOutcome, world: World, lang: str) -
     """Explain a service that is active twice, distinguishing split brain with and without fencing."""
     statuses = read_statuses(world)
     names = format_list(list(outcome.nodes), lang)
-    isolated = [node for node in outcome.nodes for peer in outcome.nodes if node != peer
-             if node in statuses and statuses[node].nodes.get(peer) not in ("online", "standby", "maintenance")]  # fmt: skip
+    isolated = [
+        node
+        for node, peer in permutations(outcome.nodes, 2)
+        if node in statuses and statuses[node].nodes.get(peer) not in ("online", "standby", "maintenance")
+    ]
     if not isolated:
         return translate("check.why.twice", lang, nodes=names)
     key = "check.why.unfenced" if not has_fencing(world) else "check.why.blind"

@@ -100,9 +100,8 @@ class DowntimeMeter:
         self.initial = self.current = watcher.assess(world.machines, world.network)
         self.downtime_ms = [0] * len(self.current)
         self.last_down_ms = [0] * len(self.current)
-        """When each of them was not served last (ms)."""
         self.concurrent_writes: dict[int, ServiceState] = {}
-        """What two machines wrote, if only for a moment: that harm stays."""
+        """By service index, the first state with two writers; even a brief one corrupts data."""
 
     def observe(self, stage: MutableCluster) -> bool:
         """Account for the time since the last call; always returns False, so the simulation continues."""

@@ -22,7 +22,7 @@ class LivelockDetector:
 
     def __init__(self) -> None:
         self.start_ms: int | None = None
-        """When the circle began (ms since the start); None where there is none."""
+        """The start of the detected livelock, if any."""
         self._record_count = 0
         self._transition_count = 0
         self._visited: dict[Hashable, tuple[int, frozenset[int]]] = {}

@@ -171,9 +171,9 @@ def build_report(
         for index, cause in zip(selected, search.diagnose((findings[index] for index in selected), lang), strict=True):
             diagnoses[index] = cause
             yield
-        for some in search.iter_advisories():
-            for each in some:
-                advisories.setdefault(each.key, each)
+        for batch in search.iter_advisories():
+            for advisory in batch:
+                advisories.setdefault(advisory.key, advisory)
             yield
 
     def go_on() -> None:
@@ -208,7 +208,7 @@ def build_report(
     trace_search = search.trace_search
     return OutageReport(
         nodes=search.nodes,
-        services=tuple(each.name for each in search.services),
+        services=tuple(service.name for service in search.services),
         inactive=search.inactive,
         table=search.failover_table,
         findings=tuple(explained_findings),

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import Executor
 from dataclasses import dataclass, replace
+from itertools import chain
 from typing import Final
 
 from hasim.analysis.advisories import ConfigAdvisory, find_advisories
@@ -97,12 +98,9 @@ class OutageSearch:
         self.nodes = session.nodes
         self.services = self._runner.state_space.services
         self.inactive = find_unserved(session.world)
-        """What is configured and runs nowhere: nothing can be said of it."""
         self.trace_search = TraceSearch(self._runner)
         self.max_depth = 1
-        """Events in the longest series that is to be tried."""
         self.fault_count = 0
-        """How many single faults there are."""
         self._single_faults: dict[Disturbance, InjectionSummary] = {}
 
     @property
@@ -219,9 +217,8 @@ class OutageSearch:
         str
             JSON Lines for `Session.loads` or ``hasim play``, including the history before the search.
         """
-        inputs = [each.input for each in self.session.history]
-        inputs += [each for event in trace.inputs for each in event]
-        return format_session_file(self.session.header, [SessionInput(each.action) for each in inputs])
+        inputs = [*(step.input for step in self.session.history), *chain.from_iterable(trace.inputs)]
+        return format_session_file(self.session.header, [SessionInput(entry.action) for entry in inputs])
 
 
 HARMLESS_CONFLICTS: Final = (PartKind.PROGRAM,)

@@ -72,7 +72,7 @@ class StateSpace:
         self.services: tuple[Service, ...] = find_services(start)
         self._cache: OrderedDict[EventPath, World] = OrderedDict()
         self._visited: set[str] = set()
-        """The essences of all worlds that were reached, also of those that are no longer kept."""
+        """The keys of all states seen, including evicted ones."""
 
     def compute_initial_key(self) -> str:
         """Return the state key of the initial world."""
@@ -153,9 +153,9 @@ class InjectionRunner:
     def __init__(self, session: Session, executor: Executor | None = None) -> None:
         self.state_space = StateSpace(session.world)
         self.injection_count = 0
-        """How many events were played of which somebody has had the result."""
+        """The number of results delivered."""
         self.on_wait: Callable[[], None] = lambda: None
-        """Called every second in which another process is waited for; what it raises ends the work."""
+        """Called once a second while waiting for a worker; may raise to abort."""
         self._text = session.dumps()
         self._executor = executor
         self._results: dict[tuple[EventPath, Disturbance], InjectionSummary | None] = {}

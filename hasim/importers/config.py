@@ -87,7 +87,6 @@ class ImportedConfig:
     dialect: Dialect
     notes: tuple[ImportNote, ...]
     sanitized: Cib | None = None
-    """The configuration without secrets, comments and surrounding text; None if the given text had none of these."""
 
     @property
     def nodes(self) -> tuple[str, ...]:

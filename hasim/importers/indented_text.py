@@ -67,9 +67,9 @@ def parse_outline(text: str) -> list[IndentedLine]:
 
 
 def parse_pairs(text: str) -> dict[str, str]:
-    r"""The pairs in a text; a value with spaces may have quotation marks.
+    r"""Parse name-value pairs, whose values may be quoted or contain spaces.
 
-    >>> pairs('ip=10.0.0.1 options="a b=c" note=one or two')
+    >>> parse_pairs('ip=10.0.0.1 options="a b=c" note=one or two')
     {'ip': '10.0.0.1', 'options': 'a b=c', 'note': 'one or two'}
     """
     return dict(_iter_pairs(text))

@@ -39,9 +39,9 @@ class ExtractedStatements:
 
 
 def extract_statements(text: str) -> ExtractedStatements:
-    r"""Extract the statements from a text; the result has no lines if the text is not in the configure language.
+    r"""Extract the statements from a text; none if it is not in the crm configure language.
 
-    >>> statements("[root@n1 ~]# crm configure show\nprimitive a Dummy\n[root@n1 ~]# ").lines
+    >>> extract_statements("[root@n1 ~]# crm configure show\nprimitive a Dummy\n[root@n1 ~]# ").lines
     ('primitive a Dummy',)
     """
     kept: list[str] = []

@@ -48,10 +48,10 @@ def collect_advisories(text: str) -> list[ConfigAdvisory]:
 
 
 def test_failback_without_stickiness() -> None:
-    (one,) = collect_advisories(MOVED)
-    assert (one.kind, one.service, one.nodes) == ("moves-back", "app", ("a",))
-    assert [event.key for event in one.trace.events] == ["standby:a", "online:a"]
-    assert "resource-stickiness=100" in one.command
+    (advisory,) = collect_advisories(MOVED)
+    assert (advisory.kind, advisory.service, advisory.nodes) == ("moves-back", "app", ("a",))
+    assert [event.key for event in advisory.trace.events] == ["standby:a", "online:a"]
+    assert "resource-stickiness=100" in advisory.command
     assert not collect_advisories(MOVED + "rsc_defaults resource-stickiness=100\n")
 
 
@@ -64,25 +64,25 @@ def test_unavoidable_failback_is_not_reported() -> None:
 
 
 def test_clone_restart_without_interleave() -> None:
-    (one,) = collect_advisories(CLONES)
-    assert (one.kind, one.service, one.nodes) == ("restarts-everywhere", "c-high", ("a", "b"))
+    (advisory,) = collect_advisories(CLONES)
+    assert (advisory.kind, advisory.service, advisory.nodes) == ("restarts-everywhere", "c-high", ("a", "b"))
     assert not collect_advisories(CLONES.replace("clone c-high high", "clone c-high high meta interleave=true"))
 
 
 def test_address_leaves_promoted_instance() -> None:
-    (one,) = collect_advisories(WRITERS)
-    address, clone = one.trace.outcomes
-    assert (one.kind, one.service, clone.service) == ("astray", "vip", "ms-db")
+    (advisory,) = collect_advisories(WRITERS)
+    address, clone = advisory.trace.outcomes
+    assert (advisory.kind, advisory.service, clone.service) == ("astray", "vip", "ms-db")
     assert set(address.nodes).isdisjoint(clone.nodes)
-    assert one.command.endswith("inf: vip ms-db:Master") or one.command.endswith("inf: vip ms-db:Promoted")
+    assert advisory.command.endswith("inf: vip ms-db:Master") or advisory.command.endswith("inf: vip ms-db:Promoted")
     assert not collect_advisories(WRITERS.replace("vip ms-db", "vip ms-db:Master"))
 
 
 def test_address_is_misplaced_initially() -> None:
     homes = "location home vip 200: a\nlocation main ms-db rule $role=Master 2000: #uname eq b\n"
-    (one,) = collect_advisories(WRITERS + homes)
-    assert not one.trace.events
-    assert "Without any fault: vip is on a while ms-db is promoted on b" in one.describe("en")
+    (advisory,) = collect_advisories(WRITERS + homes)
+    assert not advisory.trace.events
+    assert "Without any fault: vip is on a while ms-db is promoted on b" in advisory.describe("en")
 
 
 def test_read_only_address_is_not_reported() -> None:

@@ -66,11 +66,11 @@ def test_cached_states_match_full_simulation(monkeypatch: pytest.MonkeyPatch) ->
 
 @pytest.mark.slow
 def test_seed_makes_estimate_reproducible() -> None:
-    one, other = (estimate_availability(Session("tutorial"), 5, BUSY, seed=7) for _ in range(2))
-    assert one == other
-    assert one.years == 5
-    assert list(one.to_frame()["service"]) == ["web"]
-    assert sum(one.causes_to_frame()["share"]) == pytest.approx(1)
+    first, second = (estimate_availability(Session("tutorial"), 5, BUSY, seed=7) for _ in range(2))
+    assert first == second
+    assert first.years == 5
+    assert list(first.to_frame()["service"]) == ["web"]
+    assert sum(first.causes_to_frame()["share"]) == pytest.approx(1)
 
 
 def test_interrupt_keeps_completed_years() -> None:
@@ -102,14 +102,14 @@ def test_parse_rates_rejects_invalid_text(text: str) -> None:
 
 
 def test_apply_setting() -> None:
-    given = parse_config(ALONE.replace("interval=10s", "interval=10s meta migration-threshold=5")).cib
-    found = apply_setting(given, "migration-threshold", "1").text()
-    assert 'value="5"' not in found
-    assert 'name="migration-threshold" value="1"' in found
-    assert 'interval="30000ms"' in apply_setting(given, "monitor-interval", "30s").text()
-    names = [element.get("uname") for element in apply_setting(given, "nodes", "3").nodes.children]
+    cib = parse_config(ALONE.replace("interval=10s", "interval=10s meta migration-threshold=5")).cib
+    text = apply_setting(cib, "migration-threshold", "1").text()
+    assert 'value="5"' not in text
+    assert 'name="migration-threshold" value="1"' in text
+    assert 'interval="30000ms"' in apply_setting(cib, "monitor-interval", "30s").text()
+    names = [element.get("uname") for element in apply_setting(cib, "nodes", "3").nodes.children]
     assert names == ["a", "a1", "a2"]
-    assert parse_config(apply_setting(given, "nodes", "3").text()).nodes == ("a", "a1", "a2")
+    assert parse_config(apply_setting(cib, "nodes", "3").text()).nodes == ("a", "a1", "a2")
     for setting, value in (("colour", "red"), ("nodes", "0"), ("monitor-interval", "often")):
         with pytest.raises(ValueError, match=setting if setting == "colour" else value):
-            apply_setting(given, setting, value)
+            apply_setting(cib, setting, value)

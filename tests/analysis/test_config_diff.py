@@ -38,8 +38,8 @@ def compare_texts(old: str, new: str) -> ConfigComparison:
     return compare_configs(*create_evaluators(parse_config(old), parse_config(new), "en"), lambda done, of: None)
 
 
-def collect_keys(found: ConfigComparison, kind: ChangeKind) -> set[str]:
-    return {event.key for change in found.select(kind) for event in change.events}
+def collect_keys(comparison: ConfigComparison, kind: ChangeKind) -> set[str]:
+    return {event.key for change in comparison.select(kind) for event in change.events}
 
 
 def test_equivalent_configs_have_no_changes() -> None:

@@ -157,11 +157,11 @@ def test_disabled_logs_do_not_change_state(text: str) -> None:
 
 
 def test_all_single_faults_are_enumerated(world: World) -> None:
-    found = [*iter_major_faults(world), *iter_minor_faults(world)]
-    assert len(found) == len(set(found))
-    kinds = {item.kind for item in found}
+    faults = [*iter_major_faults(world), *iter_minor_faults(world)]
+    assert len(faults) == len(set(faults))
+    kinds = {item.kind for item in faults}
     assert kinds == {"power-off", "unplug", "cut", "host-down", "unreachable", "fails", "reboot", "killed"}
-    assert {item.other for item in found if item.kind == "killed"} == set(list_daemons(world, "node1"))
+    assert {item.other for item in faults if item.kind == "killed"} == set(list_daemons(world, "node1"))
 
 
 def test_faults_have_repair_actions(world: World) -> None:

@@ -32,7 +32,7 @@ def test_similar_faults_share_diagnosis_but_not_baseline_key() -> None:
     search = OutageSearch(parse_config(UNFENCED).create_session())
     assert list(search.run(lambda: False, 1))
     report = build_report(search, "en", lambda: True, lambda words: None)
-    pairs = {f"cut:{one}:{other}" for one, other in combinations(NODES, 2)}
+    pairs = {f"cut:{node}:{peer}" for node, peer in combinations(NODES, 2)}
     cuts = [item for item in report.findings if item.finding.trace.events[0].kind == "cut"]
     assert len(cuts) > MAX_UNGROUPED_FINDINGS
     explained = [item for item in cuts if item.cause]

@@ -39,8 +39,8 @@ def test_data_corruption_ranks_first() -> None:
 
 
 def test_single_faults_are_merged_and_precede_sequences() -> None:
-    found = summarize_ranking(ALONE, 2)
-    kinds = [kind for kind, _ in found]
+    ranking = summarize_ranking(ALONE, 2)
+    kinds = [kind for kind, _ in ranking]
     assert len(set(kinds)) >= 2
     assert len([kind for kind in kinds if "+" not in kind]) == len({kind for kind in kinds if "+" not in kind})
     assert kinds == sorted(kinds, key=lambda kind: kind.count("+"))

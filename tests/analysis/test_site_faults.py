@@ -46,9 +46,9 @@ def test_location_attributes_define_sites() -> None:
 
 
 def test_site_faults_are_enumerated_once() -> None:
-    found = list(iter_major_faults(build_world()))
-    assert list_site_nodes(found, "site-off") == [("t1", "t2"), ("o1", "o2")]
-    assert list_site_nodes(found, "site-cut") == [("t1", "t2")]
+    faults = list(iter_major_faults(build_world()))
+    assert list_site_nodes(faults, "site-off") == [("t1", "t2"), ("o1", "o2")]
+    assert list_site_nodes(faults, "site-cut") == [("t1", "t2")]
 
 
 def test_site_nodes_fail_simultaneously() -> None:

@@ -84,12 +84,12 @@ def test_search_matches_brute_force(text: str, same: list[str]) -> None:
     traces = list(search.run(2, lambda: True))
     start = search.runner.state_space.start
     assert [sorted(group) for group in group_symmetric_nodes(start) if len(group) > 1] == ([same] if same else [])
-    known = dict(search_exhaustively(search, 2))
-    assert {trace.events for trace in traces} <= known.keys()
-    found = {normalize_world(known[trace.events]) for trace in traces}
-    for path, world in known.items():
+    expected = dict(search_exhaustively(search, 2))
+    assert {trace.events for trace in traces} <= expected.keys()
+    states = {normalize_world(expected[trace.events]) for trace in traces}
+    for path, world in expected.items():
         state = normalize_world(world)
-        assert state in found or (same and swap_nodes(world, state, *same) in found), path
+        assert state in states or (same and swap_nodes(world, state, *same) in states), path
     assert max(len(trace.events) for trace in traces) == 2
 
 

@@ -270,8 +270,8 @@ def test_generated_configs_are_live(chosen: list[tuple[str, bool]], nodes: int, 
     for number, (agent, cloned) in enumerate(chosen):
         parameters = {"ip": f"10.{number}.0.9"} if agent.endswith(("IPaddr2", "aws")) else {}
         parameters |= {"host_list": "10.0.0.1"} if agent.endswith("ping") else {}
-        one = primitive(f"r{number}", agent, **parameters)
-        parts.append(promotable(one, f"c{number}") if cloned and agent.startswith("ocf") else one)
+        resource = primitive(f"r{number}", agent, **parameters)
+        parts.append(promotable(resource, f"c{number}") if cloned and agent.startswith("ocf") else resource)
     text = cib("".join(parts), [f"n{n}" for n in range(nodes)], **{"stonith-enabled": str(fencing).lower()})
     config = parse_config(text)
     assert config.mode is ImportMode.LIVE

@@ -39,24 +39,24 @@ def normalize_element(element: Element) -> NormalizedElement | None:
     chosen = frozenset((name, value) for name, value in given.items() if DEFAULTS.get(name) != value)
     firsts = [element.first(tag) for tag in SETS]
     inner = (normalize_element(element) for element in element.children if element.tag not in SETS or element in firsts)
-    found = frozenset(element for element in inner if element is not None)
+    children = frozenset(element for element in inner if element is not None)
     own = frozenset(pair for pair in chosen if shows_id or pair[0] != "id")
-    return (element.tag, own, found) if own or found else None
+    return (element.tag, own, children) if own or children else None
 
 
 def normalize_cib(cib: Cib) -> dict[str, frozenset[object]]:
     """Normalize all sections that ``pcs config`` shows."""
     sections = ("resources", "constraints", "rsc_defaults", "op_defaults", "fencing-topology", "tags")
-    found = {name: frozenset(map(normalize_element, cib.section(name).children)) - {None} for name in sections}
+    normalized = {name: frozenset(map(normalize_element, cib.section(name).children)) - {None} for name in sections}
     properties = [pair for block in cib.crm_config.all("cluster_property_set") for pair in block.all("nvpair")]
-    return found | {"properties": frozenset((item.get("name"), item.get("value")) for item in properties)}
+    return normalized | {"properties": frozenset((item.get("name"), item.get("value")) for item in properties)}
 
 
 def assert_equivalent(shown: str, cib: Cib) -> None:
-    found, unparsed = parse_pcs_config(shown)
+    imported, unparsed = parse_pcs_config(shown)
     assert unparsed == ()
-    assert normalize_cib(found) == normalize_cib(cib)
-    names = {element.get("uname") for element in found.nodes.all("node")}
+    assert normalize_cib(imported) == normalize_cib(cib)
+    names = {element.get("uname") for element in imported.nodes.all("node")}
     assert names == {element.get("uname") for element in cib.nodes.all("node")}
 
 
@@ -209,8 +209,8 @@ Cluster Properties: cib-bootstrap-options
 
 
 def get_attributes(cib: Cib, id: str) -> dict[str, str]:
-    (found,) = (element for element in cib.configuration.walk() if element.id == id and element.tag != "resource_ref")
-    return {name: value for name, value in found.attributes.items() if name != "id"}
+    (match,) = (element for element in cib.configuration.walk() if element.id == id and element.tag != "resource_ref")
+    return {name: value for name, value in match.attributes.items() if name != "id"}
 
 
 def test_pcs_0_9_format() -> None:

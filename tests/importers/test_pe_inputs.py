@@ -42,8 +42,10 @@ def test_transitions_match_recordings(shared: Callable[..., Path]) -> None:
 def test_transitions_are_sorted_and_deduplicated(failover: RecordedIncident) -> None:
     times = [transition.now for transition in failover.transitions]
     assert times == sorted(times)
-    one = failover.transitions[0]
-    again = read_incident([("a/pe-input-1.xml", one.cib.text().encode), ("b/pe-input-1.xml", one.cib.text().encode)])
+    first = failover.transitions[0]
+    again = read_incident(
+        [("a/pe-input-1.xml", first.cib.text().encode), ("b/pe-input-1.xml", first.cib.text().encode)]
+    )
     assert 1 == len(again.transitions)
 
 

@@ -89,7 +89,7 @@ def test_session_file_contains_no_secrets() -> None:
 
 
 def test_pasted_text_is_sanitized() -> None:
-    box = ConfigUpload("en", lambda taken: None)
+    box = ConfigUpload("en", lambda config: None)
     box._text.value = STATEMENTS
     box._on_paste()
     assert "S3CRET" not in box._text.value
@@ -148,7 +148,7 @@ RECORDED = [path for path in list_recordings("pacemaker-cts/xml", "*.xml") if b"
 def test_masking_does_not_change_scheduling() -> None:
     for path in RECORDED:
         given = Cib.parse(path.read_bytes())
-        clean, found = mask_cib(given)
-        if found:
+        clean, masked_ids = mask_cib(given)
+        if masked_ids:
             was, now = forecast_transition(given), forecast_transition(recompute_digests(given, clean))
             assert (was.before, was.summary, was.after) == (now.before, now.summary, now.after), path.name

@@ -64,17 +64,10 @@ class FailureRates:
     """
 
     machine: FailureModel = FailureModel(2 * YEAR, 4 * HOUR)
-    """A machine stops. Every second year a part, the kernel or the power fails; service contracts promise hands within
-    four hours."""
     program: FailureModel = FailureModel(180 * DAY, DAY)
-    """A resource fails on the machine where it runs. The cluster starts it again; what stays is its fail count, until
-    somebody who looks once a day cleans it up."""
     link: FailureModel = FailureModel(5 * YEAR, HOUR)
-    """A machine's cable or port fails, or the path between two machines: rarer than machines, and soon plugged in."""
     host: FailureModel = FailureModel(YEAR, 10 * 60.0)
-    """A pinged host or a fence device does not answer: once a year it gets new firmware, and boots."""
     call: FailureModel = FailureModel(0, HOUR)
-    """Nobody is served, and the cluster does not mend it: somebody is called, and has mended it within the hour."""
 
 
 def parse_rates(text: str) -> FailureRates:

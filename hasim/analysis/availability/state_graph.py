@@ -64,7 +64,7 @@ class SteadyStateGraph:
         leaves = unpack_cached(cib, int(start.now), start.timezone).leaves() if cib is not None else []
         timeout = max((leaf.failure_timeout for leaf in leaves), default=0)
         self.failure_expiry = timeout + 60 if timeout else 0
-        """Seconds after which the cluster has forgotten every failure by itself; 0 where it never does."""
+        """Seconds until all failures have expired; 0 if they never do."""
         self.initial = self._intern_state(start, ())
 
     def inject(self, state: SteadyState, event: Disturbance, phase: int) -> StateChange | None:

@@ -121,9 +121,7 @@ class ConfigComparison:
     changes: tuple[OutcomeChange, ...]
     relocations: tuple[ServiceRelocation, ...]
     faults: tuple[Disturbance, ...]
-    """The faults that were played on both."""
     skipped_count: int = 0
-    """How many were not, because it was interrupted."""
 
     def select(self, kind: ChangeKind) -> tuple[OutcomeChange, ...]:
         """Return the changes of the given `ChangeKind`."""
@@ -256,7 +254,7 @@ def _bind_evaluation(
     evaluator: ConfigEvaluator, event: Disturbance, service: str
 ) -> Callable[[bool], WorstOutcome | None]:
     """Return a function that evaluates an event for one service, at one phase or at all of them."""
-    return lambda often: evaluator.evaluate(event, often=often).get(service)
+    return lambda all_phases: evaluator.evaluate(event, all_phases=all_phases).get(service)
 
 
 def _evaluate_absent(_: bool) -> None:
@@ -270,9 +268,9 @@ def _compare_outcomes(
     new: Callable[[bool], WorstOutcome | None],
 ) -> OutcomeChange | None:
     """Compare one service after one fault. A difference counts only if it persists across monitor phases."""
-    often = event.kind in MONITORED_KINDS
-    pair = old(often), new(often)
-    if not often and _classify(*pair) is not None:
+    all_phases = event.kind in MONITORED_KINDS
+    pair = old(all_phases), new(all_phases)
+    if not all_phases and _classify(*pair) is not None:
         pair = old(True), new(True)
     kind = _classify(*pair)
     return OutcomeChange(kind, (service,), (event,), *pair) if kind is not None else None

@@ -68,8 +68,8 @@ class ConfigEvaluator(Protocol):
     """The initial node of each service that runs on exactly one."""
     events: tuple[Disturbance, ...]
 
-    def evaluate(self, event: Disturbance, *, often: bool) -> Mapping[str, WorstOutcome]:
-        """Return the worst outcome for each service; empty if the fault does not apply."""
+    def evaluate(self, event: Disturbance, *, all_phases: bool) -> Mapping[str, WorstOutcome]:
+        """Return the worst outcome per service, at one monitor phase or all; empty if the fault does not apply."""
 
     def evaluate_inactive(self, service: str) -> WorstOutcome:
         """Return the outcome for a service that never starts."""
@@ -95,22 +95,22 @@ class SimulatedEvaluator:
         )
         self._cache: dict[tuple[Disturbance, bool], Mapping[str, WorstOutcome]] = {}
 
-    def evaluate(self, event: Disturbance, *, often: bool) -> Mapping[str, WorstOutcome]:
+    def evaluate(self, event: Disturbance, *, all_phases: bool) -> Mapping[str, WorstOutcome]:
         applies = event.node in ("", *self.nodes) and (event.kind != "cut" or event.other in self.nodes)
         applies &= set(event.site_nodes) <= set(self.nodes)
-        if applies and (event, often) not in self._cache:
-            self._cache[event, often] = self._evaluate(event, often)
-        return self._cache.get((event, often), {})
+        if applies and (event, all_phases) not in self._cache:
+            self._cache[event, all_phases] = self._evaluate(event, all_phases)
+        return self._cache.get((event, all_phases), {})
 
     def evaluate_inactive(self, service: str) -> WorstOutcome:
         outcome = ServiceOutcome(service, ServiceVerdict.DOWN)
         return WorstOutcome(outcome, FaultTrace((STARTUP,), (outcome,), ((),)), (self._start, self._start))
 
-    def _evaluate(self, event: Disturbance, often: bool) -> Mapping[str, WorstOutcome]:
+    def _evaluate(self, event: Disturbance, all_phases: bool) -> Mapping[str, WorstOutcome]:
         if event.kind == "returns":
             return self._evaluate_rejoin(event.node)
         worst: dict[str, WorstOutcome] = {}
-        for waited in self._phases if often else self._phases[:1]:
+        for waited in self._phases if all_phases else self._phases[:1]:
             result = inject_disturbance(waited.world, event, self.search.services)
             for outcome in result.outcomes if result is not None else ():
                 previous = worst.get(outcome.service)
@@ -159,7 +159,7 @@ class SchedulerEvaluator:
         self.homes: Mapping[str, str] = {}
         self.events = tuple(self._rows)
 
-    def evaluate(self, event: Disturbance, *, often: bool) -> Mapping[str, WorstOutcome]:
+    def evaluate(self, event: Disturbance, *, all_phases: bool) -> Mapping[str, WorstOutcome]:
         return {outcome.service: WorstOutcome(outcome) for outcome in self._rows.get(event, ())}
 
     def evaluate_inactive(self, service: str) -> WorstOutcome:

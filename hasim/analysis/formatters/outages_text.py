@@ -48,19 +48,20 @@ def _iter_lines(report: OutageReport, lang: str) -> Iterator[str]:
         yield from wrap_text(translate("check.why", lang, words=report.inactive_diagnosis.cause), 4)
     if report.inactive_diagnosis.prevention:
         yield from wrap_text(translate("check.helps", lang, words=report.inactive_diagnosis.prevention), 4)
-    shown = [each for each in report.findings if not each.grouped_under]
-    single = [each for each in shown if each.finding.is_single_fault]
-    sequences = [each for each in shown if not each.finding.is_single_fault]
+    shown = [entry for entry in report.findings if not entry.grouped_under]
+    single = [entry for entry in shown if entry.finding.is_single_fault]
+    sequences = [entry for entry in shown if not entry.finding.is_single_fault]
     complete = len(report.table) == report.fault_count and report.unexpanded >= 0
     if complete and report.services and not report.single_fault_keys and not report.inactive:
         yield from wrap_text(translate("check.safe", lang))
     for title, findings in (("single", single), ("series", sequences[:MAX_SEQUENCE_FINDINGS])):
         if findings:
             yield from ["", translate(f"check.title.{title}", lang)]
-            for each in findings:
-                yield from _format_finding(each, report, lang)
-    kinds = {each.kind: [one for one in report.advisories if one.kind == each.kind] for each in report.advisories}
-    advisories = [each for some in kinds.values() for each in some[:MAX_ADVISORIES]]
+            for entry in findings:
+                yield from _format_finding(entry, report, lang)
+    kinds = dict.fromkeys(advisory.kind for advisory in report.advisories)
+    by_kind = ([advisory for advisory in report.advisories if advisory.kind == kind] for kind in kinds)
+    advisories = [advisory for group in by_kind for advisory in group[:MAX_ADVISORIES]]
     if advisories:
         yield from ["", translate("check.title.bites", lang)]
     for number, advisory in enumerate(advisories, len(shown) + 1):
