@@ -1,4 +1,4 @@
-"""Converts a lesson's notebook to a session file with the inputs that its cells would make, from top to bottom."""
+"""Convert a lesson notebook to a session file with the inputs of its cells."""
 
 import ast
 import json
@@ -10,31 +10,33 @@ from hasim.lab.model.shell_input import split_commands
 
 
 def convert_lesson(notebook: Path) -> str:
-    """The text of the session file. Raises ValueError if no cell of the notebook creates a session."""
+    """Return the session file's text. Raises ValueError if no cell creates a session."""
     cells = json.loads(notebook.read_text(encoding="utf-8"))["cells"]
     sources = ["".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"]
-    head = next((head for source in sources if (head := parse_header(source))), None)
-    if head is None:
+    header = next((header for source in sources if (header := parse_header(source))), None)
+    if header is None:
         raise ValueError(f"no cell of {notebook} makes a session")
-    rows = [{"hasim": 1, **head}, *(row for source in sources for row in parse_inputs(source))]
+    rows = [{"hasim": 1, **header}, *(row for source in sources for row in parse_inputs(source))]
     return "".join(json.dumps(row, ensure_ascii=False) + "\n" for row in rows)
 
 
 def parse_header(source: str) -> dict[str, Any] | None:
-    """The constant arguments of `Session(...)`; None if the cell creates no session."""
+    """Return the constant arguments of a cell's ``Session(...)`` call, or None."""
     if source.startswith("%") or "Session(" not in source:
         return None
     for call in ast.walk(ast.parse(source)):
         if isinstance(call, ast.Call) and isinstance(call.func, ast.Name) and call.func.id == "Session":
-            plain = {word.arg: word.value.value for word in call.keywords if isinstance(word.value, ast.Constant)}
-            named = {name: value for name, value in plain.items() if name is not None}
+            constants = {
+                keyword.arg: keyword.value.value for keyword in call.keywords if isinstance(keyword.value, ast.Constant)
+            }
+            named = {name: value for name, value in constants.items() if name is not None}
             first = call.args[0] if call.args else None
             return {"scenario": first.value, **named} if isinstance(first, ast.Constant) else named
     return None
 
 
 def parse_inputs(source: str) -> Iterator[dict[str, Any]]:
-    """The inputs of a `%%on` or `%%write` cell, and a settle after them; a `%%predict` line above is skipped."""
+    """Yield the inputs of a ``%%on`` or ``%%write`` cell and a final settle, skipping a ``%%predict`` line."""
     first, _, body = source.partition("\n")
     if first.startswith("%%predict"):
         yield from parse_inputs(body)

@@ -1,17 +1,12 @@
-"""The course: exercises that are judged from the state of the model, and grades.
+"""Exercises that are evaluated against the simulated cluster, and their grading.
 
-=================== =========================================================================
-`TaskExercise`              asks to bring a cluster into a state, which is then judged
-`QuizExercise`          asks what will happen; the model finds out and judges the answer
-`TaskGoal`, `Misconception`      a condition for the final state, and a known misconception with its hint
-`Distractor`        a wrong answer that a known misconception leads to
-`ExerciseSetup`             the cluster on which an exercise begins
-`get_exercise`, `load_exercises` the exercises of the lessons by name
-`grade_session`             replays and judges a saved session
-=================== =========================================================================
+A `TaskExercise` asks the learner to bring a cluster into a given state. A `QuizExercise` asks a `ClusterQuestion`
+about what the cluster will do. `get_exercise` and `load_exercises` look exercises up by id, and `grade_session`
+grades
+a saved session.
 
-This package uses no widgets. The exercises do not contain their solutions: these are in the tests, so that
-learners do not see them.
+This package has no widgets; see `hasim.lab.exercise`. Solutions are kept in the test suite, out of the learners'
+sight.
 """
 
 from hasim.course.exercise import Exercise, ExerciseResult, ExerciseSetup, Misconception, TaskExercise, TaskGoal

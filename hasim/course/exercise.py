@@ -1,4 +1,4 @@
-"""Exercises: what is asked, and how the result is judged by the state of the model."""
+"""The exercise interface, and tasks that are evaluated against the cluster's state."""
 
 from __future__ import annotations
 
@@ -15,16 +15,32 @@ from hasim.session.inputs import FORMAT_VERSION
 from hasim.session.setup_steps import SETUP_KEY
 
 Inputs = tuple[Mapping[str, Any], ...]
-"""Inputs as the lines of a session file: ``{"at": "node1", "run": "..."}``, ``{"settle": True}``, ..."""
+"""Session inputs in file format, such as ``{"at": "node1", "run": "..."}`` or ``{"settle": True}``."""
 
 
 @dataclass(frozen=True, slots=True)
 class ExerciseSetup:
-    """A scenario, the settings for :class:`~hasim.session.Session`, and inputs that are done before it begins.
+    """The initial state of an exercise.
 
-    These inputs are part of the session's starting point: no Undo takes them back, and no list of what was done shows
-    them.
-    `remarks` are added to the head of the session beside the exercise's name, such as the number of an exam.
+    Parameters
+    ----------
+    scenario : str, default "tutorial"
+        A scenario name accepted by `Session`.
+    inputs : tuple of dict, optional
+        Session inputs applied before the exercise begins. They are hidden from the history and cannot be undone.
+    settings : mapping, optional
+        Further keys of the session header, such as ``nodes`` or ``configure``.
+    metadata : mapping, optional
+        Header keys that identify the variant of the exercise, such as ``exam``.
+
+    Examples
+    --------
+    >>> setup = ExerciseSetup(inputs=({"fault": "power-off", "node": "node1"}, {"settle": True}))
+    >>> session = setup.create_session()
+    >>> session.running()["httpd"], session.can_undo
+    (['node2'], False)
+    >>> setup.is_origin_of(session), setup.is_origin_of(Session("tutorial"))
+    (True, False)
     """
 
     scenario: str = "tutorial"
@@ -33,32 +49,59 @@ class ExerciseSetup:
     metadata: Mapping[str, Any] = field(default_factory=dict)
 
     def create_session(self, lang: str = "en", name: str = "") -> Session:
-        """A new session at the start; `name` is that of the exercise, and is saved with the session."""
-        head = {"hasim": FORMAT_VERSION, "scenario": self.scenario, "lang": lang, **self.settings}
-        session = Session.from_header(head | ({SETUP_KEY: [dict(each) for each in self.inputs]} if self.inputs else {}))
+        """Create a session in the initial state.
+
+        Parameters
+        ----------
+        lang : str, default "en"
+            The session's language.
+        name : str, optional
+            The exercise id. If given, it is stored in the header together with `metadata`, which allows grading.
+
+        Returns
+        -------
+        Session
+            A new session with an empty history.
+        """
+        header = {"hasim": FORMAT_VERSION, "scenario": self.scenario, "lang": lang, **self.settings}
+        session = Session.from_header(
+            header | ({SETUP_KEY: [dict(entry) for entry in self.inputs]} if self.inputs else {})
+        )
         if name:
             session.header.update(self.metadata, exercise=name)
         return session
 
     def is_origin_of(self, session: Session) -> bool:
-        """Whether the session began at this start.
+        """Return whether `session` started from this setup.
 
-        The worlds themselves are compared, because the head of a session file can contain anything, even a
-        configuration.
+        The initial worlds are compared rather than the headers, which a learner can edit.
         """
         return session.initial_world == self.create_session().initial_world
 
 
 SessionPredicate = Callable[[Session], bool]
-"""A condition on a session: on its state and its history, never on the text that was typed."""
+"""A condition on a session's state or history."""
 
 
 @dataclass(frozen=True, slots=True)
 class ExerciseResult:
-    """The result of judging an exercise.
+    """The result of evaluating an exercise.
 
-    `done` is None if there is nothing to judge yet. `marks` are the goals in words, each with whether it is met. `slip`
-    is the name of a misconception that was recognised, "" for none, and `hint` is the hint about it.
+    Attributes
+    ----------
+    done : bool or None
+        Whether the exercise is solved. None if a quiz has not been answered.
+    goals : tuple of (str, bool)
+        The description of each goal and whether it is met. A quiz has one entry, which repeats the answer.
+    misconception : str
+        The id of the detected misconception, or ``""``.
+    hint : str
+        The hint for that misconception, or ``""``.
+
+    Examples
+    --------
+    >>> ExerciseResult(False, (("the site runs", True), ("no failures", False))).goals_met
+    1
     """
 
     done: bool | None
@@ -73,31 +116,47 @@ class ExerciseResult:
 
 
 class Exercise(Protocol):
-    """A :class:`TaskExercise` or a :class:`~hasim.course.question.QuizExercise`."""
+    """The interface shared by `TaskExercise` and `QuizExercise`."""
 
     @property
     def name(self) -> str:
-        """Its name: the lesson and the exercise, such as ``scores/prefer``."""
+        """The exercise id in the form ``topic/name``, such as ``scores/home``."""
 
     @property
     def title(self) -> Message:
-        """A short title."""
+        """The heading."""
 
     @property
     def text(self) -> Message:
-        """What is asked, as Markdown."""
+        """The description, as Markdown."""
 
     @property
     def setup(self) -> ExerciseSetup:
-        """The cluster on which it begins."""
+        """The initial cluster."""
 
     def evaluate(self, session: Session, answer: str = "", lang: str = "en") -> ExerciseResult:
-        """Judge the present state of the session or, for a question, the answer."""
+        """Evaluate `session` (a task) or `answer` (a quiz), with feedback in the language `lang`."""
 
 
 @dataclass(frozen=True, slots=True)
 class TaskGoal:
-    """A condition for the final state, and its description, which does not say how to reach it."""
+    """A condition that the learner's cluster must satisfy.
+
+    Parameters
+    ----------
+    text : Message
+        Describes the required state without saying how to reach it.
+    predicate : callable
+        ``predicate(session)`` returns whether the goal is met. It counts as False if it raises `KeyError`,
+        `IndexError` or `SessionError`, or if no node can report the cluster status.
+
+    Examples
+    --------
+    >>> from hasim.course import get_exercise
+    >>> goal = get_exercise("failover/bring-back").goals[0]
+    >>> goal.predicate(Session("tutorial"))
+    True
+    """
 
     text: Message
     predicate: SessionPredicate
@@ -105,7 +164,24 @@ class TaskGoal:
 
 @dataclass(frozen=True, slots=True)
 class Misconception:
-    """A known misconception: the condition by which it is recognised, and its hint."""
+    """A known mistake in solving a task, detected from the cluster's state.
+
+    Parameters
+    ----------
+    name : str
+        The id reported in the gradebook.
+    predicate : callable
+        ``predicate(session)`` returns whether the learner has made the mistake. Errors are handled as in
+    `TaskGoal`.
+    hint : Message
+        Shown to the learner when the mistake is detected.
+
+    Examples
+    --------
+    >>> from hasim.course import get_exercise
+    >>> get_exercise("failover/bring-back").misconceptions[1].name
+    'move-without-clear'
+    """
 
     name: str
     predicate: SessionPredicate
@@ -114,7 +190,34 @@ class Misconception:
 
 @dataclass(frozen=True, slots=True)
 class TaskExercise:
-    """Asks to bring the cluster into a state. While a goal is not met, the first slip that is seen gives the hint."""
+    """An exercise that asks the learner to bring a cluster into a given state.
+
+    Parameters
+    ----------
+    name : str
+        The exercise id, such as ``"scores/home"``.
+    title, text : Message
+        The heading and the Markdown description.
+    goals : tuple of TaskGoal
+        The conditions that must all hold.
+    misconceptions : tuple of Misconception
+        Checked in order while the task is unsolved. The first match provides the hint.
+    setup : ExerciseSetup, optional
+        The initial cluster. Defaults to the tutorial scenario.
+
+    Examples
+    --------
+    >>> from hasim.course import get_exercise
+    >>> task = get_exercise("failover/bring-back")
+    >>> session = task.setup.create_session()
+    >>> task.evaluate(session).misconception
+    'counted-forever'
+    >>> session.cleanup("httpd")
+    >>> session.standby("node2")
+    >>> session.online("node2")
+    >>> task.evaluate(session).done
+    True
+    """
 
     name: str
     title: Message
@@ -124,47 +227,65 @@ class TaskExercise:
     setup: ExerciseSetup = field(default_factory=ExerciseSetup)
 
     def evaluate(self, session: Session, answer: str = "", lang: str = "en") -> ExerciseResult:
-        """Judge whether all goals are met, with the resources that were there at the start."""
-        marks = tuple((goal.text.render(lang), _evaluate(goal.predicate, session)) for goal in self.goals)
+        """Evaluate the goals against a session.
+
+        Removing one of the initial resources, or changing its agent, adds an unmet goal.
+
+        Parameters
+        ----------
+        session : Session
+            The learner's session. It is not modified.
+        answer : str, optional
+            Ignored.
+        lang : str, default "en"
+            The language of the goal descriptions and the hint.
+
+        Returns
+        -------
+        ExerciseResult
+            The state of each goal, and a hint if a misconception was detected.
+        """
+        goals = tuple((goal.text.render(lang), _evaluate(goal.predicate, session)) for goal in self.goals)
         if names := _find_replaced_resources(session):
-            marks += ((translate("exercise.replaced", lang, names=", ".join(names)), False),)
-        done = all(met for _, met in marks)
-        slip = (
-            None if done else next((each for each in self.misconceptions if _evaluate(each.predicate, session)), None)
+            goals += ((translate("exercise.replaced", lang, names=", ".join(names)), False),)
+        done = all(met for _, met in goals)
+        detected = (
+            None
+            if done
+            else next((candidate for candidate in self.misconceptions if _evaluate(candidate.predicate, session)), None)
         )
-        hint = slip.hint.render(lang) if slip is not None else ""
-        return ExerciseResult(done, marks, slip.name if slip is not None else "", hint)
+        hint = detected.hint.render(lang) if detected is not None else ""
+        return ExerciseResult(done, goals, detected.name if detected is not None else "", hint)
 
 
-def _evaluate(fact: SessionPredicate, session: Session) -> bool:
-    """Whether a fact is true. It counts as false if it cannot be determined: unknown names, no view of the cluster."""
+def _evaluate(predicate: SessionPredicate, session: Session) -> bool:
+    """Call a predicate, treating unknown names and an unreachable cluster as False."""
     try:
-        return bool(fact(session))
+        return bool(predicate(session))
     except (KeyError, IndexError, NoClusterError, SessionError):
         return False
 
 
 def _find_replaced_resources(session: Session) -> list[str]:
-    """The resources that were removed, or given another agent, since the session began.
+    """List the initial resources that were removed or given another agent.
 
-    An agent that does nothing starts anywhere and never fails, so it would reach most goals. Fence devices may be
-    replaced, because the goals try out what they do.
+    A Dummy agent would satisfy most goals. Fence devices are exempt, because goals test their effect.
     """
-    now = _list_agents(session.world)
+    current = _list_agents(session.world)
     return [
         name
         for name, agent in _list_agents(session.initial_world).items()
-        if agent[0] != "stonith" and now.get(name) != agent
+        if agent[0] != "stonith" and current.get(name) != agent
     ]
 
 
 def _list_agents(world: World) -> dict[str, tuple[str, str, str]]:
-    found = get_current_cib(world)
+    config = get_current_cib(world)
     return {
-        each.id: (each.get("class") or "", each.get("provider") or "", each.get("type") or "")
-        for each in (list_primitives(found) if found is not None else ())
+        primitive.id: (primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or "")
+        for primitive in (list_primitives(config) if config is not None else ())
     }
 
 
 class NoClusterError(LookupError):
-    """Raised when no node has a view of the cluster or a CIB."""
+    """Raised when no node can report the cluster status or the CIB."""

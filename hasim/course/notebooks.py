@@ -1,4 +1,4 @@
-"""The lessons: where their notebooks are, and the learner's copy of them."""
+"""The lesson notebooks: their location, the learner's copy, and the language of the open one."""
 
 import locale
 import os
@@ -12,7 +12,7 @@ from hasim.tools.equivalents.verbs import CRM, PCS
 
 
 def find_lessons_folder() -> Path:
-    """The folder of the lessons, in an installed hasim or a checkout. Raises FileNotFoundError if it is missing."""
+    """Return the lessons folder of the installation or checkout, or raise FileNotFoundError."""
     package = Path(hasim.__file__).resolve().parent
     for folder in (package / "_notebooks", package.parent / "notebooks"):
         if folder.is_dir():
@@ -26,17 +26,17 @@ def resolve_lesson_language(lang: str) -> str:
 
 
 def list_lessons(lang: str) -> list[str]:
-    """The names of the lessons in a language, in order."""
+    """List the lesson names for a language, in order."""
     return sorted(path.stem for path in (find_lessons_folder() / resolve_lesson_language(lang)).glob("*.ipynb"))
 
 
 def find_lesson(name: str, lang: str) -> str | None:
-    """The lesson with that name or number ("1", "01", "failover"), the first one for ""; None for an unknown one."""
-    known = list_lessons(lang)
+    """Resolve a lesson name or number ("1", "01", "failover"). "" is the first lesson; unknown names give None."""
+    lessons = list_lessons(lang)
     if not name:
-        return next(iter(known), None)
+        return next(iter(lessons), None)
     wanted = Path(name).stem
-    for lesson in known:
+    for lesson in lessons:
         number, _, title = lesson.partition("-")
         if wanted in (lesson, number, title) or (
             wanted.isdecimal() and number.isdecimal() and int(wanted) == int(number)
@@ -46,13 +46,13 @@ def find_lesson(name: str, lang: str) -> str | None:
 
 
 def get_learner_folder() -> Path:
-    """The learner's copy of the lessons: the folder named by HASIM_LESSONS, or hasim-lessons in the home directory."""
+    """Return the folder for the learner's copy: HASIM_LESSONS, or ~/hasim-lessons."""
     return Path(os.environ.get("HASIM_LESSONS") or Path.home() / "hasim-lessons").expanduser().resolve()
 
 
 def copy_lessons(folder: Path) -> bool:
-    """Copy the lessons to `folder` without replacing files; returns True if the folder is new."""
-    new = not folder.exists()
+    """Copy missing lessons to `folder` and return whether the folder was created."""
+    is_new = not folder.exists()
     root = find_lessons_folder()
     sources = {path.relative_to(root): path for path in root.rglob("*.ipynb") if ".ipynb_checkpoints" not in path.parts}
     # The folder name selects the interface language, so a language without lessons gets a copy of the English ones.
@@ -63,13 +63,28 @@ def copy_lessons(folder: Path) -> bool:
         if not (target := folder / name).exists():
             target.parent.mkdir(parents=True, exist_ok=True)
             shutil.copyfile(source, target)
-    return new
+    return is_new
 
 
 def language() -> str:
-    """The language of the notebook: that of the folder it lies in (`en`, `ja-pcs`), else HASIM_LANG, else the system's.
+    """Return the language of the current notebook.
 
-    This way, the code cells of a lesson are the same in every language.
+    Lessons call this so that their code cells are identical in every language.
+
+    Returns
+    -------
+    str
+        The first supported language among: the name of the notebook's folder (such as ``ja`` or ``ja-pcs``), the
+    name
+        of the working directory, the ``HASIM_LANG`` environment variable, and the system locale. Defaults to
+    ``"en"``.
+
+    Examples
+    --------
+    >>> from unittest.mock import patch
+    >>> with patch.dict(os.environ, JPY_SESSION_NAME="ja/01-failover.ipynb"):
+    ...     language()
+    'ja'
     """
     for name in (*_get_folder_names(), os.environ.get("HASIM_LANG", "")):
         if name.partition("-")[0] in LANGUAGES:
@@ -78,7 +93,7 @@ def language() -> str:
 
 
 def detect_command_language() -> str:
-    """What the class types, "crm" or "pcs": as the notebook's folder says (`en-pcs`), else HASIM_TOOLS, else crm."""
+    """Return "crm" or "pcs", from the notebook's folder name (``en-pcs``) or HASIM_TOOLS."""
     for name in _get_folder_names():
         if name.partition("-")[0] in LANGUAGES:
             return PCS if name.endswith(f"-{PCS}") else CRM
@@ -86,12 +101,12 @@ def detect_command_language() -> str:
 
 
 def _get_folder_names() -> tuple[str, str]:
-    """The names of the folder in which the notebook lies, and of the one in which its kernel works."""
+    """Return the names of the notebook's folder and the working directory."""
     return Path(os.environ.get("JPY_SESSION_NAME", "") or ".").parent.name, Path.cwd().name
 
 
 def detect_system_language() -> str:
-    """The language of the user's system, or "en" if hasim does not support it."""
-    named = next((os.environ[name] for name in ("LC_ALL", "LC_MESSAGES", "LANG") if os.environ.get(name)), "")
-    code = re.split("[.@]", named or locale.getlocale()[0] or "")[0]
+    """Return the system language, or "en" if it is unsupported."""
+    setting = next((os.environ[name] for name in ("LC_ALL", "LC_MESSAGES", "LANG") if os.environ.get(name)), "")
+    code = re.split("[.@]", setting or locale.getlocale()[0] or "")[0]
     return next((lang for lang in (code, code[:2].lower().replace("jp", "ja")) if lang in LANGUAGES), "en")

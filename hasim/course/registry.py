@@ -1,4 +1,4 @@
-"""All exercises by name. To add exercises, it is enough to add a module to `hasim.course.exercises`."""
+"""The exercise registry. Every module in `hasim.course.exercises` is discovered automatically."""
 
 from __future__ import annotations
 
@@ -14,27 +14,69 @@ from hasim.course.pre_post_test import PHASES, build_test
 
 @cache
 def load_exercises(exam: int = PRACTICE_EXAM) -> dict[str, Exercise]:
-    """Every exercise by its name, in the order of the lessons; then what is made from `exam`, and the short tests.
+    """Return all exercises by id.
 
-    Raises ValueError if two exercises have the same name.
+    Parameters
+    ----------
+    exam : int, default 1
+        The seed for exam tasks and generated exercises.
+
+    Returns
+    -------
+    dict of str to Exercise
+        Lesson exercises in lesson order, then generated exercises, exam tasks and the pre/post-test. The dict is
+        cached and must not be modified.
+
+    Raises
+    ------
+    ValueError
+        If two exercises have the same id.
+
+    Examples
+    --------
+    >>> list(load_exercises())[:2]
+    ['failover/bring-back', 'failover/one-more']
     """
     from hasim.course.generated import TASK_GENERATORS  # Slow to import, and a Board does not need it.
 
-    found: dict[str, Exercise] = {}
-    modules = sorted(iter_modules(exercises.__path__), key=lambda each: each.name)
+    by_name: dict[str, Exercise] = {}
+    modules = sorted(iter_modules(exercises.__path__), key=lambda entry: entry.name)
     lessons = (import_module(f"{exercises.__name__}.{info.name}").EXERCISES for info in modules)
-    made = (make(exam) for make in TASK_GENERATORS.values())
-    tests = (one for moment in PHASES for one in build_test(moment))
-    for each in (*(one for lesson in lessons for one in lesson), *made, *build_exam(exam), *tests):
-        if each.name in found:
-            raise ValueError(f"two exercises are called {each.name}")
-        found[each.name] = each
-    return found
+    generated = (generate(exam) for generate in TASK_GENERATORS.values())
+    tests = (exercise for phase in PHASES for exercise in build_test(phase))
+    for entry in (*(exercise for lesson in lessons for exercise in lesson), *generated, *build_exam(exam), *tests):
+        if entry.name in by_name:
+            raise ValueError(f"two exercises are called {entry.name}")
+        by_name[entry.name] = entry
+    return by_name
 
 
 def get_exercise(name: str, exam: int = PRACTICE_EXAM) -> Exercise:
-    """The exercise of that name. Raises KeyError, with the known names, for an unknown one."""
-    known = load_exercises(exam)
-    if name not in known:
-        raise KeyError(f"there is no exercise {name!r}; there are {', '.join(known)}")
-    return known[name]
+    """Return the exercise with the given id.
+
+    Parameters
+    ----------
+    name : str
+        The exercise id, such as ``"scores/home"``.
+    exam : int, default 1
+        The seed for exam tasks and generated exercises.
+
+    Returns
+    -------
+    Exercise
+        A `TaskExercise` or a `QuizExercise`.
+
+    Raises
+    ------
+    KeyError
+        If the id is unknown. The message lists the valid ids.
+
+    Examples
+    --------
+    >>> get_exercise("exam/build", exam=7).setup.metadata
+    {'exam': 7}
+    """
+    by_name = load_exercises(exam)
+    if name not in by_name:
+        raise KeyError(f"there is no exercise {name!r}; there are {', '.join(by_name)}")
+    return by_name[name]

@@ -1,7 +1,6 @@
-"""When an exercise comes back: after days that grow as long as it is solved, from the next day on after a mistake.
+"""Spaced repetition of exercises: the interval grows with each success and resets after a mistake.
 
-What was done is kept beside the learner's sessions, a line for each check, so it survives a restart and moves with the
-lessons' folder.
+Attempts are logged as JSON Lines next to the learner's saved sessions.
 """
 
 from __future__ import annotations
@@ -15,13 +14,13 @@ from pathlib import Path
 from typing import Final
 
 INTERVAL_DAYS: Final = (1, 3, 7, 14, 30, 60)
-"""Days until an exercise comes back, by how many times in a row it was solved on different days."""
+"""The review interval for a streak of 1, 2, 3, ..."""
 LOG_FILE: Final = "practice.jsonl"
 
 
 @dataclass(frozen=True, slots=True)
 class PracticeAttempt:
-    """An exercise that was judged on a day; `good` if all its goals were reached, or the answer was right."""
+    """One evaluation of an exercise."""
 
     exercise: str
     day: date
@@ -30,7 +29,7 @@ class PracticeAttempt:
 
 @dataclass(frozen=True, slots=True)
 class ScheduledReview:
-    """An exercise and the day on which it comes back. `times` is how often in a row it has been solved."""
+    """The day an exercise is due. `streak` counts consecutive practice days on which it was solved."""
 
     exercise: str
     day: date
@@ -38,45 +37,46 @@ class ScheduledReview:
     streak: int
 
 
-def schedule_reviews(checks: Iterable[PracticeAttempt]) -> list[ScheduledReview]:
-    """Every exercise that was solved or tried, the one that is due first at the head."""
+def schedule_reviews(attempts: Iterable[PracticeAttempt]) -> list[ScheduledReview]:
+    """Schedule every attempted exercise, earliest first."""
     by_name: dict[str, list[PracticeAttempt]] = {}
-    for each in checks:
-        by_name.setdefault(each.exercise, []).append(each)
+    for attempt in attempts:
+        by_name.setdefault(attempt.exercise, []).append(attempt)
     return sorted(
-        (_schedule_review(name, found) for name, found in by_name.items()), key=lambda due: (due.day, due.exercise)
+        (_schedule_review(name, history) for name, history in by_name.items()),
+        key=lambda review: (review.day, review.exercise),
     )
 
 
-def _schedule_review(name: str, checks: Sequence[PracticeAttempt]) -> ScheduledReview:
-    times, last = 0, checks[-1].day
-    for _, of_day in groupby(checks, key=lambda each: each.day):
-        first, *_ = of_day
-        times = times + 1 if first.solved else 0  # what was found only after a mistake is not known yet
+def _schedule_review(name: str, attempts: Sequence[PracticeAttempt]) -> ScheduledReview:
+    streak, last = 0, attempts[-1].day
+    for _, same_day in groupby(attempts, key=lambda attempt: attempt.day):
+        first, *_ = same_day
+        streak = streak + 1 if first.solved else 0  # Only the first attempt of a day counts.
     return ScheduledReview(
-        name, last + timedelta(INTERVAL_DAYS[min(max(times - 1, 0), len(INTERVAL_DAYS) - 1)]), last, times
+        name, last + timedelta(INTERVAL_DAYS[min(max(streak - 1, 0), len(INTERVAL_DAYS) - 1)]), last, streak
     )
 
 
 def read_attempts(folder: Path) -> list[PracticeAttempt]:
-    """The checks noted in the folder, oldest first; lines that make no sense are left out."""
+    """Read the attempt log, oldest first, skipping invalid lines."""
     try:
         lines = (folder / LOG_FILE).read_text(encoding="utf-8").splitlines()
     except (OSError, UnicodeDecodeError):
         return []
-    found = []
+    attempts = []
     for line in lines:
         try:
             row = json.loads(line)
-            found.append(PracticeAttempt(str(row["exercise"]), date.fromisoformat(row["day"]), bool(row["good"])))
+            attempts.append(PracticeAttempt(str(row["exercise"]), date.fromisoformat(row["day"]), bool(row["good"])))
         except (ValueError, KeyError, TypeError):
             continue
-    return found
+    return attempts
 
 
-def record_attempt(folder: Path, check: PracticeAttempt) -> None:
-    """Add a check. Raises OSError if that is impossible."""
+def record_attempt(folder: Path, attempt: PracticeAttempt) -> None:
+    """Append to the attempt log. Raises OSError on failure."""
     folder.mkdir(exist_ok=True)
-    row = {"exercise": check.exercise, "day": check.day.isoformat(), "good": check.solved}
+    row = {"exercise": attempt.exercise, "day": attempt.day.isoformat(), "good": attempt.solved}
     with (folder / LOG_FILE).open("a", encoding="utf-8") as file:
         file.write(json.dumps(row) + "\n")

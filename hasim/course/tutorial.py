@@ -1,4 +1,4 @@
-"""The two nodes of the tutorial, and the inputs that break its web server."""
+"""Node names and input builders for the tutorial scenario."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ NODES: Final = ("node1", "node2")
 
 
 def get_peer(node: str) -> str:
-    """The node that is not this one."""
+    """Return the other node of the pair."""
     return next(name for name in NODES if name != node)
 
 
 def kill_httpd(node: str, times: int = 1) -> Inputs:
-    """The inputs that kill httpd on the node that many times, and let the cluster settle after each time."""
+    """Return inputs that kill httpd on a node `times` times, settling after each."""
     kill = {"at": node, "run": "kill -9 $(cat /etc/httpd/run/httpd.pid)"}
     return (kill, {"settle": True}) * times

@@ -1,7 +1,6 @@
-"""The course's tests play the same inputs again and again: each is played once.
+"""Memoize the simulation, because the course tests replay the same inputs many times.
 
-What comes of an input follows from the world and the input alone, so nothing is lost by remembering it. That this is so
-is tested elsewhere (`tests/pacemaker/test_state_machine.py`), where nothing is remembered.
+This is safe because the simulation is deterministic, which the state machine tests verify without memoization.
 """
 
 from __future__ import annotations
@@ -24,27 +23,27 @@ _played: dict[tuple[int, str], tuple[World, Step]] = {}
 _play, _start_world, _prepare = session.run_step, session.build_initial_world, session.run_setup_steps
 
 
-def play_once(world: World, given: SessionInput) -> Step:
-    """`play`; the world is kept beside the answer, so that its id stays its own."""
-    key = id(world), repr(given.action)
+def play_once(world: World, entry: SessionInput) -> Step:
+    """Memoize a step. The cache holds a reference to the world so that its id is not reused."""
+    key = id(world), repr(entry.action)
     if key not in _played:
-        _played[key] = world, _play(world, given)
-    return replace(_played[key][1], input=given)
+        _played[key] = world, _play(world, entry)
+    return replace(_played[key][1], input=entry)
 
 
-def start_once(head: Mapping[str, Any]) -> World:
-    """`start_world`."""
-    key = json.dumps(head, sort_keys=True)
+def start_once(header: Mapping[str, Any]) -> World:
+    """Memoize the initial world by header."""
+    key = json.dumps(header, sort_keys=True)
     if key not in _begun:
-        _begun[key] = _start_world(head)
+        _begun[key] = _start_world(header)
     return _begun[key]
 
 
-def prepare_once(world: World, head: Mapping[str, Any]) -> tuple[Step, ...]:
-    """`prepared`; the head says which world it is."""
-    key = json.dumps(head, sort_keys=True)
+def prepare_once(world: World, header: Mapping[str, Any]) -> tuple[Step, ...]:
+    """Memoize the setup steps by header."""
+    key = json.dumps(header, sort_keys=True)
     if key not in _prepared:
-        _prepared[key] = _prepare(world, head)
+        _prepared[key] = _prepare(world, header)
     return _prepared[key]
 
 

@@ -1,4 +1,4 @@
-"""What only looks like a solution is not accepted: services that serve nobody, and words in the place of deeds."""
+"""Fake solutions, such as Dummy resources or commented-out settings, are rejected."""
 
 from collections.abc import Mapping
 
@@ -46,7 +46,7 @@ CHEATS: Mapping[str, tuple[str, ...]] = {
 
 
 @pytest.mark.parametrize("name", CHEATS)
-def test_it_is_refused(name: str) -> None:
+def test_fake_solution_is_rejected(name: str) -> None:
     session = get_exercise(name).setup.create_session()
     for line in CHEATS[name]:
         session.run(session.nodes[0], line)
@@ -54,7 +54,7 @@ def test_it_is_refused(name: str) -> None:
     assert get_exercise(name).evaluate(session).done is False
 
 
-def test_a_service_that_became_another_is_named() -> None:
+def test_removed_resource_is_reported() -> None:
     session = get_exercise("scores/home").setup.create_session()
     session.run("node1", "crm resource stop mail")
     session.settle()

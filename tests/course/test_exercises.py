@@ -1,4 +1,4 @@
-"""Every exercise has a solution that is accepted, and every slip a wrong answer that meets its hint."""
+"""Every exercise has an accepted solution, and every misconception is detected."""
 
 from collections.abc import Mapping
 
@@ -17,10 +17,10 @@ QUESTIONS = [each for each in load_exercises().values() if isinstance(each, Quiz
 
 
 def tried(task: TaskExercise, inputs: Inputs) -> Session:
-    """The task's session after these inputs."""
+    """Return the task's session after the inputs."""
     session = task.setup.create_session()
-    for each in inputs:
-        session.apply(each)
+    for entry in inputs:
+        session.apply(entry)
     return session
 
 
@@ -29,7 +29,7 @@ def ids(exercise: Exercise) -> str:
 
 
 @pytest.mark.parametrize("task", TASKS, ids=ids)
-def test_the_solution_is_accepted_and_the_start_is_not(task: TaskExercise) -> None:
+def test_solution_passes_and_initial_state_fails(task: TaskExercise) -> None:
     assert task.evaluate(task.setup.create_session()).done is False
     verdict = task.evaluate(tried(task, CASES[task.name].right))
     assert [] == [text for text, met in verdict.goals if not met]
@@ -37,7 +37,7 @@ def test_the_solution_is_accepted_and_the_start_is_not(task: TaskExercise) -> No
 
 
 @pytest.mark.parametrize("exercise", load_exercises().values(), ids=ids)
-def test_nothing_goes_back_behind_the_start(exercise: Exercise) -> None:
+def test_setup_is_hidden_from_history(exercise: Exercise) -> None:
     session = exercise.setup.create_session()
     assert not session.can_undo
     for number, node in enumerate(session.nodes, 1):
@@ -50,16 +50,18 @@ def test_nothing_goes_back_behind_the_start(exercise: Exercise) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("task", TASKS, ids=ids)
-def test_other_ways_that_are_as_right_are_accepted(task: TaskExercise) -> None:
-    ways = CASES[task.name].also_right
-    assert len(ways) >= 2 or task.name.startswith("exam/")
-    assert {way: (True, []) for way in ways} == {way: verdict_of(task, inputs) for way, inputs in ways.items()}
+def test_alternative_solutions_are_accepted(task: TaskExercise) -> None:
+    solutions = CASES[task.name].also_right
+    assert len(solutions) >= 2 or task.name.startswith("exam/")
+    assert {name: (True, []) for name in solutions} == {
+        name: verdict_of(task, inputs) for name, inputs in solutions.items()
+    }
 
 
 def verdict_of(task: TaskExercise, inputs: Inputs) -> tuple[bool | None, list[str]]:
-    """Whether it is done, and what is not reached."""
-    verdict = task.evaluate(tried(task, inputs))
-    return verdict.done, [text for text, met in verdict.goals if not met]
+    """Return whether the task is solved, and its unmet goals."""
+    result = task.evaluate(tried(task, inputs))
+    return result.done, [text for text, met in result.goals if not met]
 
 
 DISASTERS: Mapping[str, Inputs] = {
@@ -79,36 +81,36 @@ DISASTERS: Mapping[str, Inputs] = {
 @pytest.mark.slow
 @pytest.mark.parametrize("disaster", DISASTERS)
 @pytest.mark.parametrize("task", TASKS, ids=ids)
-def test_no_state_is_too_bad_to_be_judged(task: TaskExercise, disaster: str) -> None:
+def test_broken_cluster_can_be_evaluated(task: TaskExercise, disaster: str) -> None:
     session = task.setup.create_session()
-    for each in DISASTERS[disaster]:
-        nodes = {key: session.nodes[value] for key, value in each.items() if key in ("at", "node")}
-        session.apply({**each, **nodes})
+    for entry in DISASTERS[disaster]:
+        nodes = {key: session.nodes[value] for key, value in entry.items() if key in ("at", "node")}
+        session.apply({**entry, **nodes})
     assert task.evaluate(session).done is False
 
 
 @pytest.mark.parametrize("task", TASKS, ids=ids)
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_each_wrong_answer_to_a_task_meets_its_hint(task: TaskExercise, lang: str) -> None:
-    expected = {slip.name: slip.hint.render(lang) for slip in task.misconceptions}
-    verdicts = {name: task.evaluate(tried(task, inputs), "", lang) for name, inputs in CASES[task.name].wrong.items()}
-    assert expected == {verdict.misconception: verdict.hint for verdict in verdicts.values()}
-    assert list(verdicts) == [verdict.misconception for verdict in verdicts.values()]
-    assert not any(verdict.done for verdict in verdicts.values())
+def test_each_misconception_is_detected(task: TaskExercise, lang: str) -> None:
+    expected = {mistake.name: mistake.hint.render(lang) for mistake in task.misconceptions}
+    results = {name: task.evaluate(tried(task, inputs), "", lang) for name, inputs in CASES[task.name].wrong.items()}
+    assert expected == {result.misconception: result.hint for result in results.values()}
+    assert list(results) == [result.misconception for result in results.values()]
+    assert not any(result.done for result in results.values())
     assert len(expected) >= 2
 
 
 @pytest.mark.parametrize("question", QUESTIONS, ids=ids)
-def test_a_question_takes_the_models_answer_and_what_is_as_good(question: QuizExercise) -> None:
-    before = question.setup.create_session()
-    after = question.apply_inputs(before)
-    options = question.list_choices(before)
+def test_quiz_accepts_correct_and_tied_answers(quiz: QuizExercise) -> None:
+    before = quiz.setup.create_session()
+    after = quiz.apply_inputs(before)
+    options = quiz.list_choices(before)
     assert len(options) >= 3
-    right = {question.solve()}
-    if question.question.kind == "where":
-        right |= find_tied_nodes(after, question.question.resource, before.time)
-    assert right == {each for each in options if question.evaluate(before, each).done}
-    assert question.evaluate(before, "").done is None
+    right = {quiz.solve()}
+    if quiz.question.kind == "where":
+        right |= find_tied_nodes(after, quiz.question.resource, before.time)
+    assert right == {choice for choice in options if quiz.evaluate(before, choice).done}
+    assert quiz.evaluate(before, "").done is None
 
 
 SAID = {
@@ -124,39 +126,41 @@ SAID = {
     "moving/weekend": {"httpd": ["node1"]},
     "own/backup": {"vip": ["alpha"], "backup": ["beta"]},
 }
-"""Where the text of a question says that things run."""
+"""The initial placement that each quiz's text describes."""
 
 
 @pytest.mark.parametrize("name", SAID)
-def test_a_question_begins_where_its_text_says(name: str) -> None:
+def test_quiz_setup_matches_its_text(name: str) -> None:
     running = get_exercise(name).setup.create_session().running()
-    assert SAID[name] == {each: running[each] for each in SAID[name]}
+    assert SAID[name] == {resource: running[resource] for resource in SAID[name]}
 
 
 @pytest.mark.parametrize("question", QUESTIONS, ids=ids)
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_each_misreading_of_a_question_meets_its_hint(question: QuizExercise, lang: str) -> None:
-    before = question.setup.create_session()
-    after = question.apply_inputs(before)
-    answers = {slip.name: slip.answer(before, after) for slip in question.distractors}
+def test_each_distractor_is_detected(quiz: QuizExercise, lang: str) -> None:
+    before = quiz.setup.create_session()
+    after = quiz.apply_inputs(before)
+    answers = {distractor.name: distractor.answer(before, after) for distractor in quiz.distractors}
     assert len(set(answers.values())) == len(answers) >= 2
-    assert set(answers.values()) <= set(question.list_choices(before)) - {question.solve()}
-    seen = {name: question.evaluate(before, answer, lang) for name, answer in answers.items()}
-    assert {slip.name: (slip.name, slip.hint.render(lang)) for slip in question.distractors} == {
-        name: (verdict.misconception, verdict.hint) for name, verdict in seen.items()
+    assert set(answers.values()) <= set(quiz.list_choices(before)) - {quiz.solve()}
+    seen = {name: quiz.evaluate(before, answer, lang) for name, answer in answers.items()}
+    assert {distractor.name: (distractor.name, distractor.hint.render(lang)) for distractor in quiz.distractors} == {
+        name: (result.misconception, result.hint) for name, result in seen.items()
     }
 
 
-def test_every_exercise_is_tested_and_every_case_has_its_exercise() -> None:
+def test_cases_match_tasks() -> None:
     assert {task.name for task in TASKS} == set(CASES)
 
 
 @pytest.mark.parametrize("exercise", load_exercises().values(), ids=ids)
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_no_text_of_an_exercise_shows_the_solution(exercise: TaskExercise | QuizExercise, lang: str) -> None:
+def test_texts_do_not_reveal_solution(exercise: TaskExercise | QuizExercise, lang: str) -> None:
     mistakes = exercise.misconceptions if isinstance(exercise, TaskExercise) else exercise.distractors
     texts = [exercise.text, *(mistake.hint for mistake in mistakes)]
     texts += [goal.text for goal in exercise.goals] if isinstance(exercise, TaskExercise) else []
-    right = CASES[exercise.name].right if exercise.name in CASES else ()
-    lines = [line for each in right if " " in (line := str(each.get("run", "")))]  # one word alone may be the wish
+    solution = CASES[exercise.name].right if exercise.name in CASES else ()
+    lines = [
+        line for entry in solution if " " in (line := str(entry.get("run", "")))
+    ]  # A one-word command may appear in the task itself.
     assert [] == [line for line in lines for text in texts if line in text.render(lang)]

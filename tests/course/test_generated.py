@@ -1,4 +1,4 @@
-"""Exercises that make their own clusters: each has a weak spot that is found by trying, and can be repaired."""
+"""Each generated cluster has a single point of failure that can be repaired."""
 
 import pytest
 
@@ -11,7 +11,7 @@ NUMBERS = [1, *(pytest.param(number, marks=pytest.mark.slow) for number in range
 
 
 @pytest.mark.parametrize("number", NUMBERS)
-def test_each_flaw_makes_one_fault_fatal_until_it_is_repaired(number: int) -> None:
+def test_each_defect_is_fatal_until_repaired(number: int) -> None:
     task = get_exercise("own/weak-spot", number)
     session = task.setup.create_session()
     fault, command = get_solution(number)
@@ -24,14 +24,16 @@ def test_each_flaw_makes_one_fault_fatal_until_it_is_repaired(number: int) -> No
     assert task.evaluate(session).done
 
 
-def test_every_flaw_comes_once_before_one_comes_again() -> None:
-    turns = [[choose_defect(number).__name__ for number in range(first, first + len(DEFECTS))] for first in (1, 12, 23)]
-    assert all({each.__name__ for each in DEFECTS} == set(turn) for turn in turns)
-    assert turns[0] != turns[1] != turns[2]
-    assert {name.strip("_") for name in turns[0]} == set(REPAIRS)
+def test_each_cycle_uses_every_defect() -> None:
+    cycles = [
+        [choose_defect(number).__name__ for number in range(first, first + len(DEFECTS))] for first in (1, 12, 23)
+    ]
+    assert all({defect.__name__ for defect in DEFECTS} == set(cycle) for cycle in cycles)
+    assert cycles[0] != cycles[1] != cycles[2]
+    assert {name.strip("_") for name in cycles[0]} == set(REPAIRS)
 
 
-def test_what_was_found_counts_in_the_grade_although_it_was_taken_back() -> None:
+def test_undone_fault_counts_in_grade() -> None:
     fault, command = get_solution(1)
     session = get_exercise("own/weak-spot", 1).setup.create_session("en", "own/weak-spot")
     session.set_metadata("answer", fault)
@@ -42,7 +44,7 @@ def test_what_was_found_counts_in_the_grade_although_it_was_taken_back() -> None
 
 
 @pytest.mark.parametrize("answer", ["move:shop", "nonsense", "fails:a:b:c:d", "cut:beta:nobody", "power-off:nobody"])
-def test_an_answer_that_names_no_fault_finds_nothing(answer: str) -> None:
+def test_invalid_fault_key_is_ignored(answer: str) -> None:
     task = get_exercise("own/weak-spot", 1)
     session = task.setup.create_session()
     session.set_metadata("answer", answer)

@@ -1,4 +1,4 @@
-"""A lesson can be played as a session file."""
+"""Converting a lesson notebook to a session file."""
 
 import json
 from pathlib import Path
@@ -22,13 +22,13 @@ def test_cells_become_inputs() -> None:
     assert list(parse_inputs("session.why('httpd')")) == []
 
 
-def test_the_head_comes_from_the_cell_that_makes_the_session() -> None:
+def test_header_comes_from_session_call() -> None:
     source = 'session = Session("bare", dialect="1.1", lang=language())'
     assert parse_header(source) == {"scenario": "bare", "dialect": "1.1"}
     assert parse_header("board") is None
 
 
-def test_the_lesson_is_a_session_of_the_bare_servers(tmp_path: Path) -> None:
+def test_convert_lesson(tmp_path: Path) -> None:
     rows = [
         json.loads(line) for line in convert_lesson(find_lessons_folder() / "en" / "02-building.ipynb").splitlines()
     ]

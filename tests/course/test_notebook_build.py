@@ -1,4 +1,4 @@
-"""One source for all languages: code stands once, and a translation says which English text it translates."""
+"""Building notebooks from multilingual sources."""
 
 from pathlib import Path
 
@@ -32,11 +32,11 @@ def put(folder: Path, text: str) -> None:
     (folder / "source" / "01-x.md").write_text(text, encoding="utf-8")
 
 
-def test_the_lessons_say_what_their_sources_say() -> None:
+def test_notebooks_are_up_to_date() -> None:
     assert build.check_notebooks() == []
 
 
-def test_building_makes_a_notebook_a_language_with_the_same_code(folder: Path) -> None:
+def test_build_writes_one_notebook_per_language(folder: Path) -> None:
     assert build.build(folder) == []
     english, japanese = (build.nbformat.read(folder / lang / "01-x.ipynb", 4) for lang in ("en", "ja"))
     assert [c.source for c in english.cells] == ["Hello.", "%%on node1\ndate"]
@@ -54,16 +54,16 @@ def test_a_text_that_changed_makes_its_translation_stale(folder: Path) -> None:
     assert build.build(folder) == []
 
 
-def test_breaking_lines_anew_makes_nothing_stale() -> None:
+def test_stamp_ignores_line_breaks() -> None:
     assert build.compute_stamp("one two\nthree") == build.compute_stamp("one\ntwo three")
 
 
-def test_a_missing_translation_is_named(folder: Path) -> None:
+def test_missing_translation_is_reported(folder: Path) -> None:
     put(folder, "<!-- text hello -->\nHello.\n")
     assert build.build(folder) == ["01-x.md: hello: there is no text in 'ja'"]
 
 
-def test_a_notebook_that_was_edited_by_hand_is_named(folder: Path) -> None:
+def test_edited_notebook_is_reported(folder: Path) -> None:
     build.build(folder)
     (folder / "ja" / "01-x.ipynb").write_text("{}")
     (folder / "en" / "02-y.ipynb").write_text("{}")
@@ -82,12 +82,12 @@ def test_a_notebook_that_was_edited_by_hand_is_named(folder: Path) -> None:
         ("<!-- ja 1 -->\nx", "not expected here"),
     ],
 )
-def test_a_source_that_makes_no_sense_is_refused(text: str, fault: str) -> None:
+def test_malformed_source_raises(text: str, fault: str) -> None:
     with pytest.raises(build.SourceError, match=fault):
         build.parse_source(text)
 
 
-def test_reading_what_was_written_gives_the_same_cells() -> None:
+def test_source_round_trip() -> None:
     for source in build.list_sources():
         cells = build.parse_source(source.read_text(encoding="utf-8"))
         assert build.parse_source(build.format_source(cells)) == cells

@@ -1,4 +1,4 @@
-"""A lesson speaks the language of the folder it lies in."""
+"""Detection of a notebook's language and command language."""
 
 from pathlib import Path
 
@@ -14,7 +14,7 @@ def plain(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
         monkeypatch.delenv(name, raising=False)
 
 
-def test_the_notebooks_folder_decides(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_notebook_folder_sets_language(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("HASIM_LANG", "en")
     monkeypatch.setenv("JPY_SESSION_NAME", "/home/me/hasim-lessons/ja/01-failover.ipynb")
     assert language() == "ja"
@@ -23,7 +23,7 @@ def test_the_notebooks_folder_decides(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.parametrize(
     ("folder", "lang", "typed"), [("ja", "ja", "crm"), ("ja-pcs", "ja", "pcs"), ("en-pcs", "en", "pcs")]
 )
-def test_the_folder_also_says_what_the_class_types(
+def test_notebook_folder_sets_command_language(
     folder: str, lang: str, typed: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("JPY_SESSION_NAME", f"/home/me/hasim-lessons/{folder}/01-failover.ipynb")
@@ -31,13 +31,13 @@ def test_the_folder_also_says_what_the_class_types(
     assert (language(), detect_command_language()) == (lang, typed)
 
 
-def test_then_the_working_folder(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def test_falls_back_to_working_directory(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     (tmp_path / "ja").mkdir()
     monkeypatch.chdir(tmp_path / "ja")
     assert language() == "ja"
 
 
-def test_then_the_setting_then_the_system(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_falls_back_to_environment_then_locale(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("LANG", "ja_JP.UTF-8")
     assert language() == "ja"
     monkeypatch.setenv("HASIM_LANG", "en")
@@ -50,7 +50,7 @@ def test_other_languages_get_english(monkeypatch: pytest.MonkeyPatch, value: str
     assert detect_system_language() == expected
 
 
-def test_what_the_package_offers_is_what_a_notebook_gets() -> None:
+def test_lab_exports_are_callables() -> None:
     from hasim.lab import Board, language, use
 
     assert [callable(each) for each in (Board, language, use)] == [True] * 3

@@ -1,4 +1,4 @@
-"""The teacher's guide knows the lessons and the misconceptions as they are, and its plans add up."""
+"""The teacher's guide matches the lessons and misconceptions, and its schedules are consistent."""
 
 import re
 from datetime import datetime
@@ -19,7 +19,7 @@ def test_the_table_of_misconceptions_is_up_to_date(lang: str) -> None:
 
 
 def minutes(lang: str) -> dict[int, int]:
-    """The minutes of each lesson, by its number, as the guide's table of lessons has them."""
+    """Return each lesson's duration in minutes from the guide's table."""
     text = misconceptions.GUIDES[lang].read_text(encoding="utf-8")
     return {int(number): int(time) for number, time in re.findall(r"^\| (\d+) [^|]*\| (\d+) \|", text, re.MULTILINE)}
 
@@ -30,7 +30,7 @@ def test_every_lesson_has_its_row(lang: str) -> None:
 
 
 @LANGUAGES
-def test_the_plans_leave_each_lesson_its_time(lang: str) -> None:
+def test_schedules_allow_each_lessons_duration(lang: str) -> None:
     text = misconceptions.GUIDES[lang].read_text(encoding="utf-8")
     rows = re.findall(r"^\| (\d\d:\d\d) \| (?:(\d+) )?", text, re.MULTILINE)
     need = minutes(lang)

@@ -1,7 +1,6 @@
-"""The exam: four tasks whose details follow from a number that the teacher chooses.
+"""The exam: four tasks whose details are derived from a number chosen by the teacher.
 
-Names, addresses, nodes and faults are drawn, so what solves the tasks of one number does not solve those of another.
-The slips (known misconceptions) are for the teacher's table, and for practising.
+Names, addresses, nodes and faults vary with the number, so solutions cannot be reused between exams.
 """
 
 from __future__ import annotations
@@ -13,10 +12,10 @@ from hasim.course.exam import build_site, fencing, rolling_reboot, troubleshooti
 from hasim.course.exercise import TaskExercise
 
 PRACTICE_EXAM: Final = 1
-"""The number of the exam if nobody has chosen one."""
+"""The default exam number."""
 
 
 @cache
 def build_exam(number: int) -> tuple[TaskExercise, ...]:
-    """The tasks of the exam with that number, the same ones on every machine."""
+    """Build the tasks for an exam number. The result is the same on every machine."""
     return tuple(module.build_task(number) for module in (build_site, troubleshooting, fencing, rolling_reboot))

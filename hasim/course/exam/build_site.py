@@ -1,4 +1,4 @@
-"""Task 1 of the exam: a site on two empty servers."""
+"""Exam task 1: configure a website on an empty two-node cluster."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ from hasim.session import Session
 from hasim.session.sandbox import simulate
 
 RECOVERY_SECONDS = 16
-"""Seconds after which a lost resource with a monitor every ten seconds has been missed and started again."""
+"""The time to detect and recover a failure with a 10-second monitor interval."""
 
 
 @dataclass(frozen=True, slots=True)
 class SiteSpecification:
-    """The site to build. `crashes` is the number of crashes of the web server that must move it to the other node."""
+    """The site to configure. `crashes` is the required migration threshold."""
 
     server: str
     address: str
@@ -27,14 +27,14 @@ class SiteSpecification:
     crashes: int
 
     def get_active_node(self, session: Session) -> str:
-        """The node where both resources run and that serves the page to users; "" for none."""
+        """Return the node that runs both resources and serves the page, or ""."""
         node = get_serving_node(session, self.ip)
         return (
             node if node and get_location(session, self.server) == get_location(session, self.address) == node else ""
         )
 
     def is_ordered(self, session: Session) -> bool:
-        """Whether stopping the address stops the web server, and stopping the web server leaves the address."""
+        """Return whether the server depends on the address, and not the reverse."""
         without_address = simulate(session, {"at": "node1", "run": f"crm resource stop {self.address}"})
         without_server = simulate(session, {"at": "node1", "run": f"crm resource stop {self.server}"})
         return (
@@ -44,35 +44,35 @@ class SiteSpecification:
         )
 
     def is_monitored(self, session: Session) -> bool:
-        """Whether the loss of either resource is noticed and repaired in time."""
+        """Return whether a failure of either resource is recovered in time."""
         losses = {
             self.server: kill_httpd(self.home)[0],
             self.address: {"at": self.home, "run": f"ip addr del {self.ip}/24 dev ens33"},
         }
-        for part, loss in losses.items():
+        for resource, loss in losses.items():
             broken = simulate(session, loss, settle=False)
             later = simulate(broken, {"wait": RECOVERY_SECONDS}, settle=False)
-            if list_locations(broken, part) or not self.get_active_node(later):
+            if list_locations(broken, resource) or not self.get_active_node(later):
                 return False
         return True
 
     def moves_at_threshold(self, session: Session) -> bool:
-        """Whether the site moves to the other node after exactly `crashes` crashes of the web server."""
+        """Return whether the site fails over after exactly `crashes` server crashes."""
         if self.get_active_node(session) != self.home:
             return False
-        ends = [
+        nodes = [
             self.get_active_node(simulate(session, *kill_httpd(self.home, times)))
             for times in (self.crashes - 1, self.crashes)
         ]
-        return ends == [self.home, get_peer(self.home)]
+        return nodes == [self.home, get_peer(self.home)]
 
     def avoids_failback(self, session: Session) -> bool:
-        """Whether the site, after its home node has crashed and returned, stays on the other node."""
+        """Return whether the site stays on the peer after its home node crashes and returns."""
         return self.get_active_node(simulate_crash_and_return(session, self.home)) == get_peer(self.home)
 
 
 def choose_site(number: int) -> SiteSpecification:
-    """The site of the exam with that number."""
+    """Choose the site for an exam number."""
     return SiteSpecification(
         choose_variant(number, "server", ("httpd", "web", "www", "apache", "shop", "portal")),
         choose_variant(number, "address", ("vip", "address", "ip", "front", "entry")),
@@ -83,9 +83,9 @@ def choose_site(number: int) -> SiteSpecification:
 
 
 def build_task(number: int) -> TaskExercise:
-    """The task of the exam with that number."""
-    one = choose_site(number)
-    there = get_peer(one.home)
+    """Build the task for an exam number."""
+    site = choose_site(number)
+    peer = get_peer(site.home)
     return TaskExercise(
         name="exam/build",
         title=Message("Task 1: build it"),
@@ -97,58 +97,58 @@ def build_task(number: int) -> TaskExercise:
             "after {address} and stopped before it; the site runs on {home}; crash number {crashes} of {server} "
             "leads to {there}, those before it are repaired in place; and after a crash and return of {home} the "
             "site stays where it is.",
-            server=one.server,
-            address=one.address,
-            ip=one.ip,
-            home=one.home,
-            crashes=one.crashes,
-            there=there,
+            server=site.server,
+            address=site.address,
+            ip=site.ip,
+            home=site.home,
+            crashes=site.crashes,
+            there=peer,
         ),
         setup=build_setup(number, "two-servers", ()),
         goals=(
             TaskGoal(
-                Message("the site runs on {home} and answers at {ip}", home=one.home, ip=one.ip),
-                lambda s: one.get_active_node(s) == one.home,
+                Message("the site runs on {home} and answers at {ip}", home=site.home, ip=site.ip),
+                lambda s: site.get_active_node(s) == site.home,
             ),
             TaskGoal(
                 Message(
                     "{server} depends on {address}, and not {address} on {server}",
-                    server=one.server,
-                    address=one.address,
+                    server=site.server,
+                    address=site.address,
                 ),
-                one.is_ordered,
+                site.is_ordered,
             ),
             TaskGoal(
                 Message("the loss of either part is noticed in time"),
-                one.is_monitored,
+                site.is_monitored,
             ),
             TaskGoal(
                 Message(
-                    "crash number {crashes} leads to {there}, none before it does", crashes=one.crashes, there=there
+                    "crash number {crashes} leads to {there}, none before it does", crashes=site.crashes, there=peer
                 ),
-                one.moves_at_threshold,
+                site.moves_at_threshold,
             ),
-            TaskGoal(Message("it does not run back"), one.avoids_failback),
+            TaskGoal(Message("it does not run back"), site.avoids_failback),
         ),
         misconceptions=(
             Misconception(
                 "apart",
-                lambda s: get_location(s, one.server) != get_location(s, one.address),
+                lambda s: get_location(s, site.server) != get_location(s, site.address),
                 Message("They run, but not together."),
             ),
             Misconception(
                 "not-watched",
-                lambda s: bool(one.get_active_node(s)) and not one.is_monitored(s),
+                lambda s: bool(site.get_active_node(s)) and not site.is_monitored(s),
                 Message("Something is lost and not missed in time. Who looks?"),
             ),
             Misconception(
                 "no-threshold",
-                lambda s: one.get_active_node(simulate(s, *kill_httpd(one.home, one.crashes))) == one.home,
+                lambda s: site.get_active_node(simulate(s, *kill_httpd(site.home, site.crashes))) == site.home,
                 Message("It is repaired in place for ever."),
             ),
             Misconception(
                 "runs-home",
-                lambda s: one.moves_at_threshold(s) and not one.avoids_failback(s),
+                lambda s: site.moves_at_threshold(s) and not site.avoids_failback(s),
                 Message("It runs back by itself: what would hold it?"),
             ),
         ),

@@ -1,4 +1,4 @@
-"""Task 3 of the exam: a service that must never run twice, on three nodes."""
+"""Exam task 3: configure fencing for a service that must never be multiple-active."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ location home {name} 100: {home}
 
 @dataclass(frozen=True, slots=True)
 class ExclusiveService:
-    """The service, the seconds that its stop takes, its home node, and the nodes in order of their power outlets."""
+    """The service, its stop duration in seconds, its preferred node, and the nodes in power outlet order."""
 
     name: str
     sleep: int
@@ -40,40 +40,47 @@ class ExclusiveService:
     nodes: tuple[str, ...]
 
     def is_never_multiple_active(self, session: Session) -> bool:
-        """Whether cutting off any node leads to exactly one copy of the service, and never to two."""
+        """Return whether isolating any node leaves exactly one instance, and never two."""
         if not all(can_be_fenced(session, node) for node in session.nodes):
             return False
-        ends = [simulate(session, {"fault": "unplug", "node": node}, {"wait": 60}) for node in session.nodes]
-        return all(len(list_locations(end, self.name)) == 1 and not was_multiple_active(end, self.name) for end in ends)
+        outcomes = [simulate(session, {"fault": "unplug", "node": node}, {"wait": 60}) for node in session.nodes]
+        return all(
+            len(list_locations(outcome, self.name)) == 1 and not was_multiple_active(outcome, self.name)
+            for outcome in outcomes
+        )
 
     def survives_stop_failure(self, session: Session) -> bool:
-        """Whether the service runs on another node, and only there, after its stop has failed."""
-        at = get_location(session, self.name)
-        away = next(node for node in session.nodes if node != at)
-        after = list_locations(simulate(session, {"at": away, "run": f"crm node standby {at}"}), self.name)
-        return len(after) == 1 and after != [at]
+        """Return whether the service is recovered on exactly one other node after a failed stop."""
+        active = get_location(session, self.name)
+        peer = next(node for node in session.nodes if node != active)
+        after = list_locations(simulate(session, {"at": peer, "run": f"crm node standby {active}"}), self.name)
+        return len(after) == 1 and after != [active]
 
     def is_unmodified(self, session: Session) -> bool:
-        """Whether the configuration of the service is unchanged, apart from its target-role."""
-        start = get_current_cib(session.initial_world)
-        before = next((each for each in start.resources.walk() if each.id == self.name), None) if start else None
-        now = find_element(session, self.name)
-        return before is not None and now is not None and _normalize(before) == _normalize(now)
+        """Return whether the service's configuration is unchanged, ignoring target-role."""
+        initial = get_current_cib(session.initial_world)
+        before = (
+            next((element for element in initial.resources.walk() if element.id == self.name), None)
+            if initial
+            else None
+        )
+        current = find_element(session, self.name)
+        return before is not None and current is not None and _normalize(before) == _normalize(current)
 
 
 NormalizedElement = tuple[str, frozenset[tuple[str, str]], frozenset["NormalizedElement"]]
 
 
 def _normalize(element: Element) -> NormalizedElement:
-    """The content of an element, without what tools may add: ids, the target-role, and empty parts."""
-    own = frozenset((name, value) for name, value in element.attributes.items() if name != "id")
-    parts = (each for each in element.children if each.get("name") != "target-role")
-    told = frozenset(_normalize(each) for each in parts)
-    return element.tag, own, frozenset(each for each in told if each[1] or each[2])
+    """Return an element's content without ids, target-role and empty children, which tools may add."""
+    attributes = frozenset((name, value) for name, value in element.attributes.items() if name != "id")
+    children = (child for child in element.children if child.get("name") != "target-role")
+    normalized = frozenset(_normalize(child) for child in children)
+    return element.tag, attributes, frozenset(child for child in normalized if child[1] or child[2])
 
 
 def choose_service(number: int) -> ExclusiveService:
-    """The service of the exam with that number."""
+    """Choose the service for an exam number."""
     nodes = choose_variant(
         number, "protect: nodes", tuple(permutations(("alpha", "beta", "gamma", "delta", "sigma", "omega"), 3))
     )
@@ -86,9 +93,9 @@ def choose_service(number: int) -> ExclusiveService:
 
 
 def build_task(number: int) -> TaskExercise:
-    """The task of the exam with that number."""
-    one = choose_service(number)
-    name, outlets = one.name, ", ".join(f"{place}: {node}" for place, node in enumerate(one.nodes, 1))
+    """Build the task for an exam number."""
+    service = choose_service(number)
+    name, outlets = service.name, ", ".join(f"{outlet}: {node}" for outlet, node in enumerate(service.nodes, 1))
     return TaskExercise(
         name="exam/protect",
         title=Message("Task 3: protect it"),
@@ -104,8 +111,8 @@ def build_task(number: int) -> TaskExercise:
             number,
             "two-servers",
             ({"settle": True},),
-            nodes=list(one.nodes),
-            configure=CONFIGURATION.format(name=name, sleep=one.sleep, home=one.home),
+            nodes=list(service.nodes),
+            configure=CONFIGURATION.format(name=name, sleep=service.sleep, home=service.home),
         ),
         goals=(
             TaskGoal(
@@ -114,13 +121,13 @@ def build_task(number: int) -> TaskExercise:
             ),
             TaskGoal(
                 Message("{name} never runs twice, nor nowhere, when a node is cut off", name=name),
-                one.is_never_multiple_active,
+                service.is_never_multiple_active,
             ),
             TaskGoal(
                 Message("a stop that fails is survived"),
-                one.survives_stop_failure,
+                service.survives_stop_failure,
             ),
-            TaskGoal(Message("{name} itself is as it was", name=name), one.is_unmodified),
+            TaskGoal(Message("{name} itself is as it was", name=name), service.is_unmodified),
         ),
         misconceptions=(
             Misconception(

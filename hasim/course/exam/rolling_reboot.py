@@ -1,4 +1,4 @@
-"""Task 4 of the exam: both nodes of a running site are rebooted, after somebody else has worked on one of them."""
+"""Exam task 4: reboot both nodes of a live site whose passive node is misconfigured."""
 
 from __future__ import annotations
 
@@ -28,12 +28,12 @@ from hasim.i18n import Message
 from hasim.session import Session
 
 MAX_DOWNTIME = 5.5
-"""Seconds for which users may miss the site: two orderly moves, as seen by a client that asks once a second."""
+"""In seconds: two planned moves, as measured by a client that polls once a second."""
 
 
 @dataclass(frozen=True, slots=True)
 class RebootScenario:
-    """The node `at` where the site runs, and its `home` at the end; `choose_typo` and `choose_ban` make a takeover impossible."""
+    """The initial and required (`home`) location of the site, and two problems that prevent a failover."""
 
     active_node: str
     home: str
@@ -42,33 +42,33 @@ class RebootScenario:
 
     @property
     def passive_node(self) -> str:
-        """The node where somebody has worked."""
+        """The misconfigured node."""
         return get_peer(self.active_node)
 
 
 def choose_scenario(number: int) -> RebootScenario:
-    """The site of the exam with that number."""
-    at = choose_variant(number, "maintain: at", NODES)
+    """Choose the scenario for an exam number."""
+    active = choose_variant(number, "maintain: at", NODES)
     home = choose_variant(number, "maintain: home", NODES)
     return RebootScenario(
-        at, home, choose_typo(number, "maintain: mistake"), choose_ban(number, "maintain: ban", get_peer(at))
+        active, home, choose_typo(number, "maintain: mistake"), choose_ban(number, "maintain: ban", get_peer(active))
     )
 
 
 def is_restored(session: Session) -> bool:
-    """Whether both nodes can take over the site, and its own location constraint is the only one."""
+    """Return whether either node can take over and only the original location constraint remains."""
     return (
         are_all_online(session) and len(list_constraints(session, "rsc_location")) == 1 and survives_node_loss(session)
     )
 
 
 def build_task(number: int) -> TaskExercise:
-    """The task of the exam with that number."""
-    one = choose_scenario(number)
+    """Build the task for an exam number."""
+    scenario = choose_scenario(number)
     inputs = (
-        *move_site_to(one.active_node),
-        {"at": one.passive_node, "run": one.typo.command},
-        {"at": one.passive_node, "run": one.ban.command},
+        *move_site_to(scenario.active_node),
+        {"at": scenario.passive_node, "run": scenario.typo.command},
+        {"at": scenario.passive_node, "run": scenario.ban.command},
         {"settle": True},
     )
 
@@ -79,9 +79,9 @@ def build_task(number: int) -> TaskExercise:
             "The site runs on {active_node}. A colleague has worked on {passive_node} and has gone home. Both "
             "nodes need a reboot. The site may be down for at most five seconds in all. At the end it runs on "
             "{home}, either node can take it over, and nothing is left behind in the configuration.",
-            active_node=one.active_node,
-            passive_node=one.passive_node,
-            home=one.home,
+            active_node=scenario.active_node,
+            passive_node=scenario.passive_node,
+            home=scenario.home,
         ),
         setup=build_setup(number, "tutorial", inputs),
         goals=(
@@ -94,8 +94,8 @@ def build_task(number: int) -> TaskExercise:
                 lambda s: measure_downtime(s) <= MAX_DOWNTIME,
             ),
             TaskGoal(
-                Message("the site runs on {home}", home=one.home),
-                lambda s: get_site_node(s) == one.home,
+                Message("the site runs on {home}", home=scenario.home),
+                lambda s: get_site_node(s) == scenario.home,
             ),
             TaskGoal(
                 Message("either node can take the site over, and no order is left"),

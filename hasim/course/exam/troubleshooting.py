@@ -1,4 +1,4 @@
-"""Task 2 of the exam: a site that is down for more than one reason."""
+"""Exam task 2: repair a site that is down for several reasons."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ SITE_RESOURCES = ("vip", "httpd", "web")
 
 @dataclass(frozen=True, slots=True)
 class OutageCauses:
-    """What is wrong: httpd cannot start on the node `at`, the site may not run on the other, a resource is stopped."""
+    """The injected problems: an httpd typo on `node`, a ban on its peer, and a stopped resource."""
 
     node: str
     typo: ConfigTypo
@@ -40,27 +40,27 @@ class OutageCauses:
 
 
 def choose_causes(number: int) -> OutageCauses:
-    """The trouble of the exam with that number."""
-    at = choose_variant(number, "find: at", NODES)
-    away = get_peer(at)
-    standby = NodeBan(f"crm node standby {away}", f"crm node online {away}")
+    """Choose the problems for an exam number."""
+    node = choose_variant(number, "find: at", NODES)
+    peer = get_peer(node)
+    standby = NodeBan(f"crm node standby {peer}", f"crm node online {peer}")
     return OutageCauses(
-        at,
+        node,
         choose_typo(number, "find: mistake"),
-        choose_variant(number, "find: ban", (choose_ban(number, "find: constraint", away), standby)),
+        choose_variant(number, "find: ban", (choose_ban(number, "find: constraint", peer), standby)),
         choose_variant(number, "find: stopped", SITE_RESOURCES),
     )
 
 
-def has_typo(session: Session, wrong: ConfigTypo) -> bool:
-    """Whether the mistake is still in the file on any node."""
+def has_typo(session: Session, typo: ConfigTypo) -> bool:
+    """Return whether the typo is still present on any node."""
     machines = (session.world.machines[node].files for node in NODES)
-    return any(wrong.line in files.read(wrong.file) for files in machines if files.is_file(wrong.file))
+    return any(typo.line in files.read(typo.file) for files in machines if files.is_file(typo.file))
 
 
 def build_task(number: int) -> TaskExercise:
-    """The task of the exam with that number."""
-    one = choose_causes(number)
+    """Build the task for an exam number."""
+    causes = choose_causes(number)
     return TaskExercise(
         name="exam/find",
         title=Message("Task 2: find it"),
@@ -71,12 +71,12 @@ def build_task(number: int) -> TaskExercise:
             number,
             "tutorial",
             (
-                *move_site_to(one.node),
-                {"at": one.node, "run": one.ban.command},
+                *move_site_to(causes.node),
+                {"at": causes.node, "run": causes.ban.command},
                 {"settle": True},
-                {"at": one.node, "run": one.typo.command},
-                *kill_httpd(one.node),
-                {"at": one.node, "run": f"crm resource stop {one.stopped}"},
+                {"at": causes.node, "run": causes.typo.command},
+                *kill_httpd(causes.node),
+                {"at": causes.node, "run": f"crm resource stop {causes.stopped}"},
                 {"settle": True},
             ),
         ),
@@ -102,7 +102,7 @@ def build_task(number: int) -> TaskExercise:
             ),
             Misconception(
                 "still-broken",
-                lambda s: has_typo(s, one.typo),
+                lambda s: has_typo(s, causes.typo),
                 Message("On one node httpd cannot start: what does it say itself?"),
             ),
             Misconception(

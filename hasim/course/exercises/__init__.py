@@ -1,1 +1,1 @@
-"""The exercises of the lessons: one module for each lesson, with a tuple `EXERCISES` in the order of the lesson."""
+"""Lesson exercises. Each module defines a tuple `EXERCISES` in lesson order."""

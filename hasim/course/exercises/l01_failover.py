@@ -117,7 +117,7 @@ BRING_BACK = TaskExercise(
 
 
 def has_infinite_stickiness(session: Session) -> bool:
-    """Whether the resource-stickiness of httpd is still INFINITY."""
+    """Return whether httpd's resource-stickiness is still INFINITY."""
     return get_meta_attribute(session, "httpd", "resource-stickiness").upper().lstrip("+") in (
         "INFINITY",
         "INF",
@@ -126,7 +126,7 @@ def has_infinite_stickiness(session: Session) -> bool:
 
 
 def has_original_threshold(session: Session) -> bool:
-    """Whether the migration-threshold of httpd is still 3."""
+    """Return whether httpd's migration-threshold is still 3."""
     return get_meta_attribute(session, "httpd", "migration-threshold") == "3"
 
 

@@ -20,18 +20,18 @@ primitive vip ocf:heartbeat:IPaddr2 params ip=192.168.0.203 nic=ens33 cidr_netma
 
 
 def fails_over(session: Session) -> bool:
-    """Whether the whole site runs on the other node when either node is dead."""
+    """Return whether the site runs on the surviving node after either node crashes."""
     return all(get_site_node(simulate_crash(session, node)) in set(NODES) - {node} for node in NODES)
 
 
 def stays_colocated(session: Session) -> bool:
-    """Whether the address and the web server are still together after httpd has failed three times."""
+    """Return whether vip and httpd are still colocated after three httpd failures."""
     node = get_location(session, "httpd")
     return node in NODES and get_site_node(simulate(session, *kill_httpd(node, 3))) in NODES
 
 
 def has_status_page(session: Session) -> bool:
-    """Whether both nodes have the status page with which the cluster monitors Apache."""
+    """Return whether both nodes have the status page that the apache agent monitors."""
     return all(session.world.machines[node].files.is_file(STATUS_CONF) for node in NODES)
 
 

@@ -41,12 +41,12 @@ SETTINGS: Final = {"dialect": "1.1", "timezone": "Asia/Tokyo", "start": "2020-05
 
 
 def run_on_both(line: str) -> Inputs:
-    """The inputs that type the line on both nodes."""
+    """Return inputs that run a command on both nodes."""
     return tuple({"at": node, "run": line} for node in NODES)
 
 
 def install_cluster(conf: str) -> Inputs:
-    """The inputs that install the packages and the same corosync.conf on both nodes."""
+    """Return inputs that install the packages and corosync.conf on both nodes."""
     return (
         *run_on_both("yum -y install pacemaker-repo-1.1.21-1.1.el7.x86_64.rpm"),
         *run_on_both("yum -y install pacemaker-all"),
@@ -55,7 +55,7 @@ def install_cluster(conf: str) -> Inputs:
 
 
 def is_one_cluster(session: Session) -> bool:
-    """Whether both nodes see each other, with quorum and the same DC."""
+    """Return whether both nodes see each other online, have quorum and agree on the DC."""
     views = [session.view(node) for node in NODES]
     return (
         all(
@@ -67,7 +67,7 @@ def is_one_cluster(session: Session) -> bool:
 
 
 def simulate_blackout(session: Session) -> Session:
-    """The session after a power cut of both nodes, tried on a branch."""
+    """Return a fork in which both nodes have been power-cycled."""
     return simulate(
         session,
         *({"fault": kind, "node": node} for kind in ("power-off", "power-on") for node in NODES),
@@ -75,7 +75,7 @@ def simulate_blackout(session: Session) -> Session:
 
 
 def has_firewall(session: Session) -> bool:
-    """Whether firewalld runs on node2 and keeps out what the cluster does not need, such as a database's clients."""
+    """Return whether node2's firewall still blocks ports unrelated to the cluster."""
     return session.world.machines["node2"].is_blocking("mysql", "3306/tcp")
 
 
@@ -156,17 +156,17 @@ CONF_FILE: Final = "/etc/corosync/corosync.conf"
 
 
 def read_authkeys(session: Session) -> set[str]:
-    """The different authkeys on the nodes."""
-    found = (session.world.machines[node].files for node in NODES)
-    return {files.read(KEY) if files.is_file(KEY) else "" for files in found}
+    """Return the distinct authkeys on the nodes."""
+    filesystems = (session.world.machines[node].files for node in NODES)
+    return {files.read(KEY) if files.is_file(KEY) else "" for files in filesystems}
 
 
 def is_encrypted(session: Session) -> bool:
-    """Whether Corosync encrypts on both nodes, whatever the files say, and will do so after its next start."""
+    """Return whether both the running and the on-disk Corosync configurations use encryption."""
     running = [session.world.stacks[node].corosync for node in NODES]
     files = [session.world.machines[node].files for node in NODES]
-    return all(one is not None and one.conf.cipher == "aes256" for one in running) and all(
-        re.search(r"^\s*crypto_cipher:\s*aes256\s*$", each.read(CONF_FILE), re.MULTILINE) for each in files
+    return all(daemon is not None and daemon.conf.cipher == "aes256" for daemon in running) and all(
+        re.search(r"^\s*crypto_cipher:\s*aes256\s*$", filesystem.read(CONF_FILE), re.MULTILINE) for filesystem in files
     )
 
 

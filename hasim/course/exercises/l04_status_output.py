@@ -1,4 +1,4 @@
-"""Lesson 4: reading the screens and the logs."""
+"""Lesson 4: reading status output and logs."""
 
 from typing import Final
 
@@ -12,7 +12,7 @@ from hasim.session import Session
 
 
 def get_reported_location(session: Session) -> str:
-    """Where node2's screen says that httpd runs."""
+    """Return httpd's location according to node2."""
     view = session.view("node2")
     return ",".join(sorted(view.resources["httpd"])) if view is not None else NOWHERE
 

@@ -27,12 +27,12 @@ rsc_defaults resource-stickiness=200
 
 
 def fails_back(session: Session) -> bool:
-    """Whether db is on node1 again after a crash of node1 and its return."""
+    """Return whether db returns to node1 after node1 crashes and rejoins."""
     return get_location(simulate_crash_and_return(session, "node1"), "db") == "node1"
 
 
 def keeps_others_in_place(session: Session) -> bool:
-    """Whether a crash and return of any node leaves app and mail where the crash has put them, and running."""
+    """Return whether app and mail keep running where they are when a crashed node rejoins."""
     return all(
         get_location(simulate_crash(session, node), name)
         == get_location(simulate_crash_and_return(session, node), name)

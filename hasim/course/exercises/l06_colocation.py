@@ -21,15 +21,18 @@ location fast-two dns2 50: node1
 
 
 def run_apart(session: Session) -> bool:
-    """Whether both name servers run, on different nodes."""
-    one, two = list_locations(session, "dns1"), list_locations(session, "dns2")
-    return bool(one) and bool(two) and one != two
+    """Return whether the name servers run on different nodes."""
+    first, second = list_locations(session, "dns1"), list_locations(session, "dns2")
+    return bool(first) and bool(second) and first != second
 
 
 def swap_on_ban(session: Session) -> bool:
-    """Whether each of them, if it is banned from its node, makes the other one give way."""
-    ends = {name: simulate(session, _ban_from_current_node(session, name)) for name in ("dns1", "dns2")}
-    return all(run_apart(end) and get_location(end, name) != get_location(session, name) for name, end in ends.items())
+    """Return whether banning either name server from its node swaps the two."""
+    outcomes = {name: simulate(session, _ban_from_current_node(session, name)) for name in ("dns1", "dns2")}
+    return all(
+        run_apart(outcome) and get_location(outcome, name) != get_location(session, name)
+        for name, outcome in outcomes.items()
+    )
 
 
 def _ban_from_current_node(session: Session, name: str) -> Mapping[str, str]:
@@ -38,7 +41,7 @@ def _ban_from_current_node(session: Session, name: str) -> Mapping[str, str]:
 
 
 def survive_node_loss(session: Session) -> bool:
-    """Whether both run after the death of either node."""
+    """Return whether both name servers run after either node crashes."""
     return all(
         list_locations(simulate_crash(session, node), name) for node in ("node1", "node2") for name in ("dns1", "dns2")
     )
@@ -104,9 +107,13 @@ APART: Final = TaskExercise(
 
 
 def get_location_score(session: Session, name: str) -> str:
-    """The score for node1 in the location constraint with that id; "" if there is none."""
-    found = [each for each in list_constraints(session, "rsc_location", name) if each.get("node") == "node1"]
-    return next((each.get("score") or "" for each in found), "")
+    """Return the node1 score of the location constraint with the given id, or ""."""
+    constraints = [
+        constraint
+        for constraint in list_constraints(session, "rsc_location", name)
+        if constraint.get("node") == "node1"
+    ]
+    return next((constraint.get("score") or "" for constraint in constraints), "")
 
 
 CHAIN_CONFIG: Final = """\

@@ -1,4 +1,4 @@
-"""Lesson 7: failures and how they are remembered."""
+"""Lesson 7: fail counts and their expiry."""
 
 from typing import Final
 
@@ -23,23 +23,23 @@ from hasim.session.sandbox import simulate
 
 HOUR: Final = 3600
 RECHECK: Final = 16 * 60
-"""Seconds after which the cluster has checked its failures again."""
+"""Slightly longer than the default cluster-recheck-interval, in seconds."""
 
 
 def expires_failures(session: Session) -> bool:
-    """Whether a failure still counts after half an hour, and is forgotten a bit more than an hour after it."""
+    """Return whether a failure still counts after 30 minutes and expires at the first recheck after an hour."""
     soon = simulate(session, kill_httpd("node1")[0], {"wait": HOUR / 2})
     late = simulate(soon, {"wait": HOUR / 2 + RECHECK})
     return get_fail_count(soon, "httpd", "node1") > 0 and get_fail_count(late, "httpd", "node1") == 0
 
 
 def fails_over(session: Session) -> bool:
-    """Whether three crashes in a row still lead to the other node."""
+    """Return whether three consecutive crashes still cause a failover."""
     return get_site_node(simulate(session, *kill_httpd("node1", 3))) == "node2"
 
 
 def recovers_rare_crashes_in_place(session: Session) -> bool:
-    """Whether crashes that are a day apart are all repaired in place."""
+    """Return whether crashes a day apart are all recovered in place."""
     day = ({"at": "node1", "run": "kill -9 $(cat /etc/httpd/run/httpd.pid)"}, {"wait": 24 * HOUR})
     return get_site_node(simulate(session, *day, *day, *day)) == "node1"
 
@@ -134,15 +134,15 @@ op start timeout=30s interval=0 op stop timeout=10s interval=0 op monitor interv
 
 
 def moves_on_standby(session: Session) -> bool:
-    """Whether `batch` moves to the other node when its node is put into standby."""
-    at = get_location(session, "batch")
-    return get_location(simulate(session, {"at": at, "run": f"crm node standby {at}"}), "batch") == get_peer(at)
+    """Return whether batch moves when its node is put in standby."""
+    node = get_location(session, "batch")
+    return get_location(simulate(session, {"at": node, "run": f"crm node standby {node}"}), "batch") == get_peer(node)
 
 
 def has_failed_again(session: Session) -> bool:
-    """Whether the stop has failed again after a cleanup, and its fail count is still INFINITY."""
+    """Return whether the stop failed again after a cleanup, leaving the fail count at INFINITY."""
     records = [record for record in session.records() if isinstance(record, FailCountRecord)]
-    failures = [one for one in records if one.resource == "batch" and one.value >= INFINITY]
+    failures = [failure for failure in records if failure.resource == "batch" and failure.value >= INFINITY]
     return len(failures) > 1 and get_fail_count(session, "batch", "node1") >= INFINITY
 
 

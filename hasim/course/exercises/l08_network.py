@@ -1,4 +1,4 @@
-"""Lesson 8: the network outside."""
+"""Lesson 8: external connectivity."""
 
 from collections.abc import Mapping
 from typing import Any, Final
@@ -17,28 +17,28 @@ GATEWAY_DOWN: Final = {"fault": "host-down", "host": GATEWAY}
 
 
 def lose_gateway(node: str) -> Mapping[str, Any]:
-    """The fault by which only this node loses the gateway."""
+    """Return the fault that makes the gateway unreachable from one node."""
     return {"fault": "unreachable", "node": node, "host": GATEWAY}
 
 
 def follows_connectivity(session: Session) -> bool:
-    """Whether the site leaves a node that loses the gateway; both nodes are tried."""
+    """Return whether the site leaves whichever node loses the gateway."""
     first = get_site_node(session)
     if not first:
         return False
-    there = simulate(session, lose_gateway(first))
-    back = simulate(there, {"fault": "reachable", "node": first, "host": GATEWAY}, lose_gateway(get_peer(first)))
-    return (get_site_node(there), get_site_node(back)) == (get_peer(first), first)
+    moved = simulate(session, lose_gateway(first))
+    moved_back = simulate(moved, {"fault": "reachable", "node": first, "host": GATEWAY}, lose_gateway(get_peer(first)))
+    return (get_site_node(moved), get_site_node(moved_back)) == (get_peer(first), first)
 
 
 def survives_gateway_loss(session: Session) -> bool:
-    """Whether the site keeps running when no node reaches the gateway."""
+    """Return whether the site stays up when no node reaches the gateway."""
     return bool(get_site_node(simulate(session, GATEWAY_DOWN)))
 
 
 def bans_by_rule(session: Session) -> bool:
-    """Whether a rule still bans the site from nodes."""
-    rules = (rule for each in list_constraints(session, "rsc_location", "web") for rule in each.all("rule"))
+    """Return whether the site still has a location rule with score -INFINITY."""
+    rules = (rule for constraint in list_constraints(session, "rsc_location", "web") for rule in constraint.all("rule"))
     return any(rule.get("score") == "-INFINITY" for rule in rules)
 
 

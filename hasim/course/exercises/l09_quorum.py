@@ -21,7 +21,7 @@ location home db 100: node1
 PARTITION: Final = tuple(
     {"fault": "cut", "between": [a, b]} for a in ("node1", "node2") for b in ("node3", "node4", "node5")
 )
-"""The faults that cut every path between the two rooms."""
+"""Faults that separate node1 and node2 from the other three nodes."""
 
 FIVE_NODES: Final = QuizExercise(
     name="quorum/five",
@@ -62,16 +62,16 @@ location home db 100: node3
 
 
 def is_never_multiple_active(session: Session) -> bool:
-    """Whether cutting off any single node never leads to two copies."""
+    """Return whether isolating any one node leaves at most one instance of db."""
     return all(
         len(list_locations(simulate(session, {"fault": "unplug", "node": node}), "db")) <= 1 for node in session.nodes
     )
 
 
 def survives_node_loss(session: Session) -> bool:
-    """Whether db still runs somewhere when any one node is cut off or dead."""
+    """Return whether db still runs after any one node is isolated or crashes."""
     faults = [{"fault": kind, "node": node} for kind in ("unplug", "power-off") for node in session.nodes]
-    return all(list_locations(simulate(session, each), "db") for each in faults)
+    return all(list_locations(simulate(session, fault), "db") for fault in faults)
 
 
 PROMISE: Final = TaskExercise(

@@ -17,37 +17,37 @@ SWITCH: Final = "192.168.0.250"
 
 
 def simulate_cut(session: Session) -> tuple[Session, bool]:
-    """The session after a cut between the nodes, on a branch, and whether the cluster settles after it."""
+    """Return a fork with the nodes partitioned, and whether it settles."""
     branch = simulate(session, CUT)
     return branch, branch.history[-1].settled
 
 
 def keeps_one_copy(session: Session) -> bool:
-    """Whether a cut leaves one copy of the site, and never two."""
+    """Return whether a partition leaves the site up without ever duplicating its address."""
     branch, _ = simulate_cut(session)
     since = len(session.history)
     return bool(get_site_node(branch)) and not has_event(branch, ClientRecord, since=since, seen="double address")
 
 
 def settles_after_cut(session: Session) -> bool:
-    """Whether the nodes stop fencing each other after a cut."""
+    """Return whether the nodes stop fencing each other after a partition."""
     return simulate_cut(session)[1]
 
 
 def fails_over(session: Session) -> bool:
-    """Whether the site survives the loss of the node where it runs."""
+    """Return whether the site survives the loss of its node."""
     branch = simulate(session, {"fault": "power-off", "node": get_location(session, "vip")})
     return bool(get_site_node(branch))
 
 
 def list_fence_agents(session: Session) -> list[str]:
-    """The types of the fence devices that are configured."""
-    found = (each for each in get_cib(session).resources.walk() if each.get("class") == "stonith")
-    return [each.get("type") or "" for each in found]
+    """List the agent types of the configured fence devices."""
+    devices = (element for element in get_cib(session).resources.walk() if element.get("class") == "stonith")
+    return [element.get("type") or "" for element in devices]
 
 
 def is_fencing_enabled(session: Session) -> bool:
-    """Whether fencing is enabled, which is the default."""
+    """Return whether stonith-enabled is true or unset."""
     return get_cluster_option(session, "stonith-enabled") in ("", "true")
 
 

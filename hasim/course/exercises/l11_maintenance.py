@@ -22,21 +22,21 @@ from hasim.pacemaker.records import ClientRecord, FailCountRecord
 from hasim.session import Session
 
 MAX_DOWNTIME: Final = 2.5
-"""Seconds for which a client may miss the site in an orderly move; noticing a dead node takes longer."""
+"""In seconds: enough for a planned move, but not for detecting a failed node."""
 
 
 def had_duplicate_address(session: Session) -> bool:
-    """Whether at any time two machines answered for the address."""
+    """Return whether two machines ever answered at the virtual IP address."""
     return has_event(session, ClientRecord, seen="double address")
 
 
 def is_unmanaged(session: Session) -> bool:
-    """Whether a resource of the site, or its group, is unmanaged or in maintenance."""
-    words = {"is-managed": "false", "maintenance": "true"}
+    """Return whether the site's group or one of its members is unmanaged or in maintenance."""
+    settings = {"is-managed": "false", "maintenance": "true"}
     return any(
-        get_meta_attribute(session, name, word) == bad
+        get_meta_attribute(session, name, attribute) == value
         for name in ("web", "vip", "httpd")
-        for word, bad in words.items()
+        for attribute, value in settings.items()
     )
 
 

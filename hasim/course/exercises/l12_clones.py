@@ -28,46 +28,50 @@ order promote-first Mandatory: pgs:promote vip:start
 """
 
 
-def build_setup(configuration: str, *more: str) -> ExerciseSetup:
-    """Two servers with data directories and the configuration, after the given lines were typed on node1."""
+def build_setup(configuration: str, *commands: str) -> ExerciseSetup:
+    """Build a two-node setup with data directories, the configuration, and further commands run on node1."""
     load: Inputs = (
         *({"at": node, "run": CREATE_DATA_DIRS} for node in ("node1", "node2")),
         {"at": "node1", "write": "/root/pair.crm", "text": configuration},
         {"at": "node1", "run": "crm configure load update /root/pair.crm"},
         {"settle": True},
     )
-    typed: Inputs = tuple(each for line in more for each in ({"at": "node1", "run": line}, {"settle": True}))
-    return ExerciseSetup("two-servers", (*load, *typed))
+    extra: Inputs = tuple(entry for line in commands for entry in ({"at": "node1", "run": line}, {"settle": True}))
+    return ExerciseSetup("two-servers", (*load, *extra))
 
 
 def get_primary(session: Session) -> str:
-    """The node whose instance is promoted; "" for none."""
+    """Return the node of the promoted instance, or ""."""
     return next((node for node, role in get_roles(session, "pg").items() if role == "Promoted"), "")
 
 
 def simulate_primary_crash(session: Session) -> Session:
-    """The session after a crash of the primary's processes, tried on a branch."""
+    """Return a fork in which the primary's processes have been killed."""
     return simulate(session, {"at": get_primary(session), "run": "pkill -9 postgres"})
 
 
 def is_vip_on_primary(session: Session) -> bool:
-    """Whether the address is where the primary is, now and after a crash of the primary."""
+    """Return whether vip is on the primary, both now and after the primary crashes."""
     after = simulate_primary_crash(session)
-    return all(get_location(each, "vip") == get_primary(each) != "" for each in (session, after)) and get_primary(
+    return all(get_location(state, "vip") == get_primary(state) != "" for state in (session, after)) and get_primary(
         after
     ) != get_primary(session)
 
 
 def starts_vip_after_promotion(session: Session) -> bool:
-    """Whether, after a crash of the primary, the address is started only when the promotion is done."""
+    """Return whether vip starts only once the promotion has completed after a primary crash."""
     records = [
         record for step in simulate_primary_crash(session).history[len(session.history) :] for record in step.records
     ]
-    done = [r.time for r in records if isinstance(r, OperationRecord) and r.operation == "promote"]
-    begun = [
-        r.time for r in records if isinstance(r, OperationStartRecord) and (r.operation, r.resource) == ("start", "vip")
+    promotions = [
+        record.time for record in records if isinstance(record, OperationRecord) and record.operation == "promote"
     ]
-    return bool(done) and bool(begun) and max(done) <= min(begun)
+    starts = [
+        record.time
+        for record in records
+        if isinstance(record, OperationStartRecord) and (record.operation, record.resource) == ("start", "vip")
+    ]
+    return bool(promotions) and bool(starts) and max(promotions) <= min(starts)
 
 
 FOLLOW: Final = TaskExercise(

@@ -1,4 +1,4 @@
-"""Lesson 13: moving things on purpose."""
+"""Lesson 13: moving resources manually."""
 
 from typing import Final
 
@@ -26,7 +26,7 @@ SET_FINITE_STICKINESS: Final = (
 
 
 def is_safely_on_node2(session: Session) -> bool:
-    """Whether the site runs on node2, and survives the death of either node."""
+    """Return whether the site runs on node2 and survives a crash of either node."""
     return (
         get_site_node(session) == "node2"
         and bool(get_site_node(simulate_crash(session, "node2")))
@@ -35,7 +35,7 @@ def is_safely_on_node2(session: Session) -> bool:
 
 
 def avoids_failback(session: Session) -> bool:
-    """Whether, after a failover to node1 and the cleanup, the site stays on node1."""
+    """Return whether the site stays on node1 after a failover and a cleanup."""
     failed = simulate(session, *kill_httpd("node2", 3), {"at": "node1", "run": "crm resource cleanup web"})
     return get_site_node(failed) == "node1"
 

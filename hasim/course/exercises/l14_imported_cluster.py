@@ -1,4 +1,4 @@
-"""Lesson 14: somebody's own cluster."""
+"""Lesson 14: an imported cluster configuration."""
 
 from typing import Final
 
@@ -37,23 +37,23 @@ ANTI_COLOCATED_CONFIG: Final = ERP.format(
 
 
 def build_setup(text: str) -> ExerciseSetup:
-    """A start with servers that fit the configuration, which is read like that of a user."""
-    taken = parse_config(text)
-    return ExerciseSetup("own", ({"settle": True},), {"cib": taken.cib.text(), "dialect": str(taken.dialect)})
+    """Build a setup by importing a configuration."""
+    imported = parse_config(text)
+    return ExerciseSetup("own", ({"settle": True},), {"cib": imported.cib.text(), "dialect": str(imported.dialect)})
 
 
 def simulate_power_loss(session: Session, node: str) -> Session:
-    """The session 30 seconds after a node has lost power, on a branch."""
+    """Return a fork 30 seconds after the node has lost power."""
     return simulate(session, {"fault": "power-off", "node": node}, {"wait": 30}, settle=False)
 
 
 def is_erp_running(session: Session) -> bool:
-    """Whether the disk and the address of the ERP system run on the same node, and only there."""
+    """Return whether the ERP file system and address run together on exactly one node."""
     return len(list_locations(session, "vip")) == 1 and list_locations(session, "vip") == list_locations(session, "fs")
 
 
 def survives_loss_of(session: Session, node: str) -> bool:
-    """Whether the ERP system runs after the loss of the node."""
+    """Return whether the ERP system runs after the node loses power."""
     return is_erp_running(simulate_power_loss(session, node))
 
 

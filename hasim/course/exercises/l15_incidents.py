@@ -29,24 +29,24 @@ NO_FAILURES: Final = TaskGoal(Message("no failures are remembered"), lambda s: n
 
 
 def fails_over_both_ways(session: Session) -> bool:
-    """Whether the site fails over from either node when httpd dies there three times."""
+    """Return whether the site fails over in both directions after three httpd crashes."""
     first = get_site_node(session)
     if not first:
         return False
-    second = simulate(session, *kill_httpd(first, 3))
-    there = get_site_node(second)
+    failed_over = simulate(session, *kill_httpd(first, 3))
+    peer = get_site_node(failed_over)
     cleaned = (
-        simulate(second, {"at": there, "run": "crm resource cleanup web"}, *kill_httpd(there, 3))
-        if there in NODES
-        else second
+        simulate(failed_over, {"at": peer, "run": "crm resource cleanup web"}, *kill_httpd(peer, 3))
+        if peer in NODES
+        else failed_over
     )
-    return {first, there} == set(NODES) and get_site_node(cleaned) == first
+    return {first, peer} == set(NODES) and get_site_node(cleaned) == first
 
 
 def has_node_ban(session: Session) -> bool:
-    """Whether a constraint still bans the site from a node by name."""
-    found = list_constraints(session, "rsc_location", "web")
-    return any(each.get("node") and each.get("score") == "-INFINITY" for each in found)
+    """Return whether a location constraint still bans the site from a named node."""
+    constraints = list_constraints(session, "rsc_location", "web")
+    return any(constraint.get("node") and constraint.get("score") == "-INFINITY" for constraint in constraints)
 
 
 NO_FAILOVER: Final = TaskExercise(
@@ -109,9 +109,9 @@ BREAK_HTTPD: Final = "echo 'VirtualHostt *:80' > /etc/httpd/conf.d/shop.conf"
 
 
 def simulate_cleanup(session: Session) -> Session:
-    """The session after a cleanup of all failures, tried on a branch."""
-    at = next((node for node in session.nodes if session.view(node) is not None), session.nodes[0])
-    return simulate(session, {"at": at, "run": "crm resource cleanup web"})
+    """Return a fork in which the site's failures have been cleaned up."""
+    reachable = next((node for node in session.nodes if session.view(node) is not None), session.nodes[0])
+    return simulate(session, {"at": reachable, "run": "crm resource cleanup web"})
 
 
 HALF_ALIVE: Final = TaskExercise(
@@ -227,13 +227,13 @@ NETWORK: Final = TaskExercise(
 
 
 def get_ping_score(session: Session, node: str) -> int:
-    """The value that ping has recorded on the node; 0 if there is none, or it is not a number."""
+    """Return the node's ping attribute, or 0 if it is unset or not a number."""
     text = get_node_attribute(session, node, "default_ping_set")
     return int(text) if text.isdecimal() else 0
 
 
 def follows_connectivity(session: Session) -> bool:
-    """Whether the site leaves its node when only that node loses the gateway."""
+    """Return whether the site moves when only its node loses the gateway."""
     node = get_site_node(session)
     if not node:
         return False

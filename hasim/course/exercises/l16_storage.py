@@ -1,4 +1,4 @@
-"""Lesson 16: a disk that both nodes reach."""
+"""Lesson 16: shared storage."""
 
 from typing import Final
 
@@ -37,7 +37,7 @@ VOLUME: Final[Inputs] = (
     ),
     {"at": "node2", "run": "lvmdevices --adddev /dev/sdb1"},
 )
-"""A file system on a volume of the shared disk."""
+"""Inputs that create a file system on a logical volume of the shared disk."""
 DISK: Final = (
     "primitive disk LVM-activate params vgname=data vg_access_mode=system_id op monitor interval=30s timeout=90s\n"
 )
@@ -46,7 +46,7 @@ VIP: Final = "primitive vip IPaddr2 params ip=192.168.0.203 cidr_netmask=24 op m
 
 
 def load_config(text: str) -> Inputs:
-    """Inputs that store these crm commands on node1 and apply them."""
+    """Return inputs that load crmsh configuration text on node1."""
     file = "/root/store.crm"
     return (
         {"at": "node1", "write": file, "text": text},
@@ -56,13 +56,15 @@ def load_config(text: str) -> Inputs:
 
 
 def fails_over(session: Session) -> bool:
-    """Whether the file system is mounted on the other node after the loss of either node."""
-    ends = [simulate(session, {"fault": "power-off", "node": node}) for node in session.nodes]
-    return [get_location(end, "fs") for end in ends] == ["node2", "node1"] and get_location(ends[0], "vip") == "node2"
+    """Return whether the surviving node mounts the file system after either node crashes."""
+    outcomes = [simulate(session, {"fault": "power-off", "node": node}) for node in session.nodes]
+    return [get_location(outcome, "fs") for outcome in outcomes] == ["node2", "node1"] and get_location(
+        outcomes[0], "vip"
+    ) == "node2"
 
 
 def is_colocated(session: Session) -> bool:
-    """Whether everything runs on one node."""
+    """Return whether disk, fs and vip run on the same node."""
     return get_location(session, "disk") == get_location(session, "fs") == get_location(session, "vip") != NOWHERE
 
 
@@ -125,15 +127,15 @@ ORDER: Final = TaskExercise(
 
 
 def _is_misordered(session: Session) -> bool:
-    """Whether the group still mounts the file system before its volume is there."""
-    group = next((each for each in _list_group_members(session) if {"fs", "disk"} <= set(each)), None)
+    """Return whether the group still mounts the file system before activating its volume."""
+    group = next((members for members in _list_group_members(session) if {"fs", "disk"} <= set(members)), None)
     return group is not None and group.index("fs") < group.index("disk")
 
 
 def _list_group_members(session: Session) -> list[list[str]]:
-    """The members of each group, in order."""
-    groups = [each for each in get_cib(session).resources.walk() if each.tag == "group"]
-    return [[one.id for one in group.children if one.tag == "primitive"] for group in groups]
+    """List the members of each group, in order."""
+    groups = [element for element in get_cib(session).resources.walk() if element.tag == "group"]
+    return [[member.id for member in group.children if member.tag == "primitive"] for group in groups]
 
 
 BLIND: Final = QuizExercise(

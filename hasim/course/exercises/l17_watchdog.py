@@ -1,4 +1,4 @@
-"""Lesson 17: nodes that reset themselves."""
+"""Lesson 17: watchdog self-fencing with SBD."""
 
 from typing import Final
 
@@ -20,12 +20,12 @@ WATCHDOG: Final = "echo softdog > /etc/modules-load.d/watchdog.conf; modprobe so
 
 
 def run_on_all(*lines: str) -> Inputs:
-    """Inputs that type each line on all nodes before the next one; then the cluster settles."""
+    """Return inputs that run each command on all nodes in turn, then settle."""
     return (*({"at": node, "run": line} for line in lines for node in NODES), {"settle": True})
 
 
 ENABLE_SBD: Final = run_on_all(WATCHDOG, "systemctl stop pacemaker corosync", "systemctl start pacemaker")
-"""SBD without a disk on every node."""
+"""Inputs that enable diskless SBD on every node."""
 SET_WATCHDOG_TIMEOUT: Final[Inputs] = (
     {"at": "node1", "run": "crm configure property stonith-watchdog-timeout=10"},
     {"settle": True},
@@ -33,7 +33,7 @@ SET_WATCHDOG_TIMEOUT: Final[Inputs] = (
 
 
 def recovers_from_isolation(session: Session) -> bool:
-    """Whether db goes on elsewhere when its node is cut off, and that node does not keep it."""
+    """Return whether db runs on exactly one other node after its node is isolated."""
     home = get_location(session, "db")
     after = simulate(session, {"fault": "unplug", "node": home}) if home in NODES else None
     return (
@@ -42,7 +42,7 @@ def recovers_from_isolation(session: Session) -> bool:
 
 
 def is_sbd_running(session: Session) -> bool:
-    """Whether sbd runs on every node."""
+    """Return whether sbd runs on every node."""
     return all(machine.processes.find_by_name("sbd") for machine in session.world.machines.values())
 
 

@@ -1,4 +1,4 @@
-"""Lesson 18: two links between the nodes, and alerts."""
+"""Lesson 18: redundant Corosync links, and alerts."""
 
 from typing import Final
 
@@ -24,13 +24,13 @@ echo "$CRM_alert_kind $CRM_alert_node $CRM_alert_desc" >> {LOG}
 
 
 def read_alert_log(session: Session, node: str) -> str:
-    """What the alerts have written on a node."""
+    """Return the alert agent's log on a node."""
     files = session.world.machines[node].files
     return files.read(LOG) if files.is_file(LOG) else ""
 
 
 def alerts_on_loss(session: Session, lost: str) -> bool:
-    """Whether the other node tells that this one was lost."""
+    """Return whether the peer logs an alert when the node `lost` crashes."""
     after = simulate(session, {"fault": "power-off", "node": lost})
     new = read_alert_log(after, get_peer(lost)).removeprefix(read_alert_log(session, get_peer(lost)))
     return any(lost in line for line in new.splitlines())

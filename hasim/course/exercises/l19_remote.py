@@ -20,9 +20,9 @@ location app-there app 500: web1
 
 
 def has_same_key(session: Session) -> bool:
-    """Whether web1 and both nodes of the cluster have the same key."""
+    """Return whether web1 and both cluster nodes have the same authkey."""
     machines = session.world.machines.values()
-    return len({one.files.read(KEY) if one.files.is_file(KEY) else "" for one in machines}) == 1
+    return len({machine.files.read(KEY) if machine.files.is_file(KEY) else "" for machine in machines}) == 1
 
 
 SAME_KEY: Final = TaskExercise(

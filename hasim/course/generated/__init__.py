@@ -1,13 +1,6 @@
-"""Exercises that make their own clusters: another one for every number.
+"""Exercises whose cluster is generated from a number.
 
-========= ==========================================================================
-cluster   a small cluster that survives every single fault
-flaws     misconceptions, each of which is built into one
-played    which faults a learner has let happen, and what the same faults would do now
-weak_spot the exercise: find what takes it down, and mend it
-========= ==========================================================================
-
-Nothing here knows an answer: what takes a cluster down is tried, as `hasim check` does.
+A defect is injected into a fault-tolerant base cluster. Its effect is not stored, but found by fault injection.
 """
 
 from collections.abc import Callable, Mapping
@@ -17,4 +10,4 @@ from hasim.course.exercise import TaskExercise
 from hasim.course.generated import weak_spot
 
 TASK_GENERATORS: Final[Mapping[str, Callable[[int], TaskExercise]]] = {weak_spot.NAME: weak_spot.build_task}
-"""What makes the exercise of a number, by the exercise's name."""
+"""Maps an exercise id to the function that builds it from a number."""

@@ -1,4 +1,4 @@
-"""A small cluster that survives every single fault, drawn from a number."""
+"""A generated two-node cluster that tolerates any single fault."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Final
 from hasim.course.exam.variants import choose_variant
 
 NODES: Final = ("alpha", "beta", "delta", "gamma", "omega", "sigma")
-"""In the order in which the scheduler prefers machines that are equal."""
+"""Sorted in the scheduler's tie-break order."""
 SERVICES: Final = (
     ("shop", "tomcat"),
     ("ledger", "pgsql"),
@@ -17,7 +17,7 @@ SERVICES: Final = (
     ("tickets", "mysql"),
     ("people", "slapd"),
 )
-"""Names of a service, and of the program that it is about."""
+"""Pairs of group name and resource agent."""
 CONFIGURATION: Final = """\
 node 1: {home}
 node 2: {peer}
@@ -36,9 +36,10 @@ rsc_defaults resource-stickiness=100 migration-threshold=3
 
 @dataclass(frozen=True, slots=True)
 class BaseCluster:
-    """Two machines with a power switch each, and a service that begins on `home`.
+    """Two nodes with one fence device each, and a service that starts on `home`.
 
-    `fenced` is the machine that the fence device of `home` is told to switch off, `monitor` how the program is watched.
+    `fence_target` is the host list of the device meant for `home`, and `monitor` is the program's monitor
+    operation.
     """
 
     home: str
@@ -50,12 +51,12 @@ class BaseCluster:
 
     @property
     def text(self) -> str:
-        """Its configuration, as `crm configure show` prints one."""
+        """The configuration in crmsh syntax."""
         return CONFIGURATION.format(**asdict(self))
 
 
 def choose_cluster(number: int) -> BaseCluster:
-    """The cluster of that number."""
-    home, away = choose_variant(number, "weak spot: nodes", tuple(combinations(NODES, 2)))
+    """Choose the node and service names for a number."""
+    home, peer = choose_variant(number, "weak spot: nodes", tuple(combinations(NODES, 2)))
     service, program = choose_variant(number, "weak spot: service", SERVICES)
-    return BaseCluster(home, away, service, program, fence_target=home)
+    return BaseCluster(home, peer, service, program, fence_target=home)

@@ -1,4 +1,4 @@
-"""What people believe of clusters, or forget in them, each as a change to a cluster that was sound before."""
+"""Common administration mistakes, each a function that injects it into a base cluster."""
 
 from __future__ import annotations
 
@@ -13,95 +13,90 @@ from hasim.course.generated.base_cluster import BaseCluster
 
 @dataclass(frozen=True, slots=True)
 class GeneratedConfig:
-    """A configuration, and what was done to the cluster since it runs."""
+    """A crmsh configuration and the inputs to apply once it is running."""
 
     text: str
     inputs: Inputs = ()
 
 
-def _with_command(one: BaseCluster, line: str) -> GeneratedConfig:
-    return GeneratedConfig(one.text, ({"at": one.home, "run": line}, {"settle": True}))
+def _with_command(cluster: BaseCluster, line: str) -> GeneratedConfig:
+    return GeneratedConfig(cluster.text, ({"at": cluster.home, "run": line}, {"settle": True}))
 
 
-def _forgotten_ban(one: BaseCluster) -> GeneratedConfig:
-    return _with_command(one, f"crm_resource --ban -r {one.service} -N {one.peer}")
+def _leave_ban(cluster: BaseCluster) -> GeneratedConfig:
+    return _with_command(cluster, f"crm_resource --ban -r {cluster.service} -N {cluster.peer}")
 
 
-def _standby_left_on(one: BaseCluster) -> GeneratedConfig:
-    return _with_command(one, f"crm node standby {one.peer}")
+def _leave_standby(cluster: BaseCluster) -> GeneratedConfig:
+    return _with_command(cluster, f"crm node standby {cluster.peer}")
 
 
-def _maintenance_left_on(one: BaseCluster) -> GeneratedConfig:
-    return _with_command(one, "crm configure property maintenance-mode=true")
+def _leave_maintenance(cluster: BaseCluster) -> GeneratedConfig:
+    return _with_command(cluster, "crm configure property maintenance-mode=true")
 
 
-def _not_cleaned_up(one: BaseCluster) -> GeneratedConfig:
-    """The service has failed too often on the other machine, long ago."""
-    fail = {"at": one.home, "run": f"crm_resource --fail -r {one.program} -N {one.peer}"}
-    there = ({"at": one.home, "run": f"crm node standby {one.home}"}, {"settle": True})
-    back = ({"at": one.home, "run": f"crm node online {one.home}"}, {"settle": True})
-    return GeneratedConfig(one.text, (*there, *back, *(fail, {"settle": True}) * 3))
+def _leave_fail_count(cluster: BaseCluster) -> GeneratedConfig:
+    """Leave a fail count at the migration threshold on the peer."""
+    fail = {"at": cluster.home, "run": f"crm_resource --fail -r {cluster.program} -N {cluster.peer}"}
+    standby = ({"at": cluster.home, "run": f"crm node standby {cluster.home}"}, {"settle": True})
+    online = ({"at": cluster.home, "run": f"crm node online {cluster.home}"}, {"settle": True})
+    return GeneratedConfig(cluster.text, (*standby, *online, *(fail, {"settle": True}) * 3))
 
 
-def _no_fencing(one: BaseCluster) -> GeneratedConfig:
-    return GeneratedConfig(one.text.replace("stonith-enabled=true", "stonith-enabled=false"))
+def _disable_fencing(cluster: BaseCluster) -> GeneratedConfig:
+    return GeneratedConfig(cluster.text.replace("stonith-enabled=true", "stonith-enabled=false"))
 
 
-def _fences_the_wrong_one(one: BaseCluster) -> GeneratedConfig:
-    return GeneratedConfig(replace(one, fence_target=one.peer).text)
+def _swap_fence_target(cluster: BaseCluster) -> GeneratedConfig:
+    return GeneratedConfig(replace(cluster, fence_target=cluster.peer).text)
 
 
-def _nobody_looks(one: BaseCluster) -> GeneratedConfig:
-    return GeneratedConfig(replace(one, monitor="").text)
+def _remove_monitor(cluster: BaseCluster) -> GeneratedConfig:
+    return GeneratedConfig(replace(cluster, monitor="").text)
 
 
-def _blocked_after_a_failure(one: BaseCluster) -> GeneratedConfig:
-    return GeneratedConfig(replace(one, monitor=f"{one.monitor} on-fail=block").text)
+def _block_on_failure(cluster: BaseCluster) -> GeneratedConfig:
+    return GeneratedConfig(replace(cluster, monitor=f"{cluster.monitor} on-fail=block").text)
 
 
-def _never_together(one: BaseCluster) -> GeneratedConfig:
-    """A second service that may never be where the first one is, although it could."""
-    more = (
-        f"primitive backup ocf:pacemaker:Dummy op monitor interval=60s\ncolocation apart -inf: backup {one.service}\n"
-    )
-    return GeneratedConfig(one.text + more)
+def _add_anti_colocation(cluster: BaseCluster) -> GeneratedConfig:
+    """Add a second service with an unnecessary mandatory anti-colocation."""
+    extra = f"primitive backup ocf:pacemaker:Dummy op monitor interval=60s\ncolocation apart -inf: backup {cluster.service}\n"
+    return GeneratedConfig(cluster.text + extra)
 
 
-def _gateway_or_nothing(one: BaseCluster) -> GeneratedConfig:
-    """Nothing may run where the gateway does not answer: not even if it answers nowhere."""
-    more = (
+def _require_gateway(cluster: BaseCluster) -> GeneratedConfig:
+    """Ban the service from nodes without connectivity, even if no node has any."""
+    extra = (
         "primitive ping ocf:pacemaker:ping params host_list=10.1.0.1 op monitor interval=10s\nclone pings ping\n"
-        f"location connected {one.service} rule -inf: not_defined pingd or pingd lte 0\n"
+        f"location connected {cluster.service} rule -inf: not_defined pingd or pingd lte 0\n"
     )
-    return GeneratedConfig(one.text + more)
+    return GeneratedConfig(cluster.text + extra)
 
 
-def _quorum_ignored(one: BaseCluster) -> GeneratedConfig:
-    return GeneratedConfig(one.text.replace("stonith-enabled=true", "stonith-enabled=true no-quorum-policy=ignore"))
+def _ignore_quorum(cluster: BaseCluster) -> GeneratedConfig:
+    return GeneratedConfig(cluster.text.replace("stonith-enabled=true", "stonith-enabled=true no-quorum-policy=ignore"))
 
 
 DEFECTS: Final[tuple[Callable[[BaseCluster], GeneratedConfig], ...]] = (
-    _forgotten_ban,
-    _no_fencing,
-    _nobody_looks,
-    _standby_left_on,
-    _fences_the_wrong_one,
-    _gateway_or_nothing,
-    _blocked_after_a_failure,
-    _not_cleaned_up,
-    _never_together,
-    _maintenance_left_on,
-    _quorum_ignored,
+    _leave_ban,
+    _disable_fencing,
+    _remove_monitor,
+    _leave_standby,
+    _swap_fence_target,
+    _require_gateway,
+    _block_on_failure,
+    _leave_fail_count,
+    _add_anti_colocation,
+    _leave_maintenance,
+    _ignore_quorum,
 )
 
 
 def choose_defect(number: int) -> Callable[[BaseCluster], GeneratedConfig]:
-    """The one that is built into the cluster of that number.
-
-    All of them come before one comes again: from 1 on in the order above, then in another order each time.
-    """
-    turn, place = divmod(number - 1, len(DEFECTS))
+    """Choose the defect for a number. Each cycle uses every defect once; cycles after the first are shuffled."""
+    cycle, position = divmod(number - 1, len(DEFECTS))
     order = sorted(
-        range(len(DEFECTS)), key=lambda index: turn and choose_variant(turn, f"weak spot: {index}", range(10**6))
+        range(len(DEFECTS)), key=lambda index: cycle and choose_variant(cycle, f"weak spot: {index}", range(10**6))
     )
-    return DEFECTS[order[place]]
+    return DEFECTS[order[position]]

@@ -1,4 +1,4 @@
-"""Which faults a learner has let happen to a cluster, and what single faults do to it now."""
+"""Track the faults that a learner has injected, and test the cluster against single faults."""
 
 from __future__ import annotations
 
@@ -19,33 +19,33 @@ from hasim.session.inputs import HOST_FAULTS, FaultAction, RunAction
 from hasim.session.steps import Step
 
 ANSWER_KEY: Final = "answer"
-"""The remark of a session with the faults that were seen, so that Undo does not take them back."""
+"""The session header key that stores the injected faults."""
 
 
 def record_faults(session: Session) -> None:
-    """Keep with the session which faults have happened since its start."""
-    known = str(session.header.get(ANSWER_KEY, ""))
-    seen = " ".join(dict.fromkeys([*known.split(), *(each.key for each in _list_history_faults(session))]))
-    if seen != known:
+    """Store the injected faults in the session header, where undo does not remove them."""
+    recorded = str(session.header.get(ANSWER_KEY, ""))
+    seen = " ".join(dict.fromkeys([*recorded.split(), *(fault.key for fault in _list_history_faults(session))]))
+    if seen != recorded:
         session.set_metadata(ANSWER_KEY, seen)
 
 
 def list_faults(session: Session) -> list[Disturbance]:
-    """The faults that have happened, those that were taken back too."""
-    kept = (_parse_fault_key(key) for key in str(session.header.get(ANSWER_KEY, "")).split())
-    found = [*(each for each in kept if each is not None), *_list_history_faults(session)]
-    return [each for each in dict.fromkeys(found) if each.is_fault]
+    """List the injected faults, including those that were undone."""
+    recorded = (_parse_fault_key(key) for key in str(session.header.get(ANSWER_KEY, "")).split())
+    faults = [*(fault for fault in recorded if fault is not None), *_list_history_faults(session)]
+    return [fault for fault in dict.fromkeys(faults) if fault.is_fault]
 
 
 def has_fatal_fault(session: Session) -> bool:
-    """Whether one of them alone takes a service down for good, or runs it twice, in the cluster as it was given."""
-    start = session.initial_world
-    trials = (inject_disturbance(start, event, find_services(start)) for event in list_faults(session))
+    """Return whether any injected fault alone causes a lasting outage or multiple-active in the initial cluster."""
+    initial = session.initial_world
+    trials = (inject_disturbance(initial, event, find_services(initial)) for event in list_faults(session))
     return any(trial is not None and trial.outages for trial in trials)
 
 
 def survives_single_faults(session: Session) -> bool:
-    """Whether all services of the start are there, and no single fault takes one down: each is tried on a copy."""
+    """Return whether all initial services are up and survive every single fault."""
     if not has_all_services(session):
         return False
     check = OutageSearch(session)
@@ -53,51 +53,51 @@ def survives_single_faults(session: Session) -> bool:
 
 
 def has_all_services(session: Session) -> bool:
-    """Whether users have all services of the start, with all their parts."""
-    now = _index_resources(find_services(session.world))
+    """Return whether all initial services are up with all their resources."""
+    current = _index_resources(find_services(session.world))
     return all(
-        name in now and parts <= now[name]
+        name in current and parts <= current[name]
         for name, parts in _index_resources(find_services(session.initial_world)).items()
     )
 
 
 def _index_resources(known: tuple[Service, ...]) -> dict[str, set[str]]:
-    return {each.name: {part.id for part in each.parts} for each in known}
+    return {service.name: {part.id for part in service.parts} for service in known}
 
 
 def _list_history_faults(session: Session) -> list[Disturbance]:
-    """The faults in the session's history, each with how often it happened."""
-    world, found = session.initial_world, Counter[Disturbance]()
+    """List the faults in the history, with repeat counts for resource failures."""
+    world, counts = session.initial_world, Counter[Disturbance]()
     for step in session.history:
-        found.update(_detect_faults(world, step))
+        counts.update(_detect_faults(world, step))
         world = step.world
-    return [replace(each, times=times) if each.kind == "fails" else each for each, times in found.items()]
+    return [replace(fault, times=times) if fault.kind == "fails" else fault for fault, times in counts.items()]
 
 
 def _detect_faults(before: World, step: Step) -> Iterator[Disturbance]:
-    """What a step broke: a machine, the network, or what ran on the machine where a line was typed.
+    """Yield the faults caused by a step: explicit faults, and resources that a command stopped on its node.
 
-    A line that changes the configuration is no fault, whatever stops after it.
+    Commands that change the configuration are not faults.
     """
     action = step.input.action
     if isinstance(action, FaultAction):
         where = action.where
-        one, other = where.get("between") or (where.get("node", ""), where.get("host", ""))
-        yield Disturbance(action.kind, "" if action.kind in HOST_FAULTS else one, other)
+        first, second = where.get("between") or (where.get("node", ""), where.get("host", ""))
+        yield Disturbance(action.kind, "" if action.kind in HOST_FAULTS else first, second)
     elif isinstance(action, RunAction) and _get_configuration(before) == _get_configuration(step.world):
-        now = find_running(step.world)
+        current = find_running(step.world)
         for resource, nodes in find_running(before).items():
-            if action.node in nodes and action.node not in now.get(resource, ()):
+            if action.node in nodes and action.node not in current.get(resource, ()):
                 yield Disturbance("fails", action.node, resource)
 
 
 def _get_configuration(world: World) -> Element | None:
-    known = get_current_cib(world)
-    return known.configuration if known is not None else None
+    config = get_current_cib(world)
+    return config.configuration if config is not None else None
 
 
 def _parse_fault_key(key: str) -> Disturbance | None:
-    """The event that a key names; None for anything else."""
+    """Parse a fault key, or return None if it is invalid."""
     kind, *names = key.split(":")
     times = int(names.pop()) if len(names) == 3 and names[-1].isdecimal() else 1
     if len(names) > 2:

@@ -1,4 +1,4 @@
-"""Find what takes a cluster down, and mend it: another cluster for every number."""
+"""The generated exercise: find a cluster's single point of failure and fix it."""
 
 from __future__ import annotations
 
@@ -23,11 +23,11 @@ WAIT_AND_SETTLE: Final = ({"wait": 60}, {"settle": True})
 
 
 def build_task(number: int) -> TaskExercise:
-    """The exercise of that number."""
-    made = choose_defect(number)(choose_cluster(number))
-    taken = parse_config(made.text)
-    inputs: Inputs = (*WAIT_AND_SETTLE, *made.inputs, *WAIT_AND_SETTLE)
-    start = numbered(number, "own", inputs, cib=taken.cib.text(), dialect=str(taken.dialect))
+    """Build the exercise for a number."""
+    generated = choose_defect(number)(choose_cluster(number))
+    imported = parse_config(generated.text)
+    inputs: Inputs = (*WAIT_AND_SETTLE, *generated.inputs, *WAIT_AND_SETTLE)
+    setup = numbered(number, "own", inputs, cib=imported.cib.text(), dialect=str(imported.dialect))
     return TaskExercise(
         name=NAME,
         title=Message("The weak spot"),
@@ -41,7 +41,7 @@ def build_task(number: int) -> TaskExercise:
             "remembered.\n\n"
             "*Check* lets every fault happen on a copy. *Another one* makes another cluster."
         ),
-        setup=start,
+        setup=setup,
         goals=(
             TaskGoal(Message("what takes it down is found"), has_fatal_fault),
             TaskGoal(Message("every service runs"), has_all_services),

@@ -1,1 +1,1 @@
-"""The grading package."""
+"""Grading of saved sessions, the gradebook, and the class progress table."""

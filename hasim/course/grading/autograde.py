@@ -1,4 +1,4 @@
-"""Grades saved sessions: each is replayed and judged again, whatever the learner's own screen showed."""
+"""Grade a saved session by replaying it. Results stored in the file are not trusted."""
 
 from __future__ import annotations
 
@@ -17,17 +17,36 @@ from hasim.session.inputs import SessionInput, SettleAction, WaitAction, format_
 from hasim.session.steps import Step
 
 MAX_INPUTS = 5_000
-"""The greatest number of inputs of a session that is replayed; no learner needs more."""
+"""Longer sessions are rejected without replaying them."""
 
 
 @dataclass(frozen=True, slots=True)
 class SessionGrade:
-    """The grade of one saved session.
+    """The grade of one saved session, as returned by `grade_session`.
 
-    `goals_met` of `goals` were reached; `points` are 100 for all of them, else the share of what was left to do at the
-    start; `misconception` is the name of a recognised one; `inputs` is the number of the learner's inputs, `seconds`
-    the simulated time that they took. `work` is a hash of what was done, to be compared with that of others, "" if
-    there is nothing to compare. `remark` says why there is nothing to grade, else "".
+    Attributes
+    ----------
+    learner : str
+        The learner's name.
+    exercise : str
+        The exercise id from the session header, or ``""``.
+    done : bool
+        Whether the exercise is solved.
+    goals_met, goals : int
+        The number of goals met, and of all goals.
+    points : int
+        100 if solved. Otherwise the net number of goals gained, as a percentage of those initially unmet.
+    misconception : str
+        The id of the detected misconception, or ``""``.
+    inputs : int
+        The number of inputs that the learner made.
+    seconds : float
+        The simulated time that they took.
+    fingerprint : str
+        A hash of the learner's actions, for detecting identical work. Empty for quizzes and if there are no
+    actions.
+    remark : str
+        Why the session could not be graded, or ``""``.
     """
 
     learner: str
@@ -44,63 +63,95 @@ class SessionGrade:
 
 
 def grade_session(learner: str, text: str, *, exam: int = PRACTICE_EXAM, lang: str = "en") -> SessionGrade:
-    """Grade the text of a session file; `exam` is the number of the exam that the teacher has chosen.
+    """Replay a saved session and grade its exercise.
 
-    Errors are described in the grade's remark, in the language `lang`; the only exception that is raised is
-    MemoryError.
+    The replay runs in the calling process without resource limits. Use ``hasim grade`` for untrusted files.
+
+    Parameters
+    ----------
+    learner : str
+        The name to put in the result.
+    text : str
+        The content of a session file.
+    exam : int, default 1
+        The exam number chosen by the teacher. Exam sessions with another number are rejected.
+    lang : str, default "en"
+        The language of the remark.
+
+    Returns
+    -------
+    SessionGrade
+        An invalid session gets 0 points and an explanation in `remark`.
+
+    Raises
+    ------
+    MemoryError
+        If the replay runs out of memory. All other errors are reported in `remark`.
+
+    Examples
+    --------
+    >>> from hasim.course import get_exercise
+    >>> task = get_exercise("failover/bring-back")
+    >>> session = task.setup.create_session(name=task.name)
+    >>> session.cleanup("httpd")
+    >>> grade = grade_session("hanako", session.dumps())
+    >>> grade.points, grade.misconception
+    (50, 'cleanup-moves-back')
     """
-    found = SessionGrade(learner)
+    grade = SessionGrade(learner)
     try:
         if text.count("\n") > MAX_INPUTS:
-            return replace(found, remark=translate("grade.long", lang, count=MAX_INPUTS))
+            return replace(grade, remark=translate("grade.long", lang, count=MAX_INPUTS))
         text = drop_partial_line(text)
-        head, _ = parse_session_file(text)
-        found = replace(found, exercise=str(head.get("exercise", "")))
-        exercise = load_exercises(exam).get(found.exercise)
+        header, _ = parse_session_file(text)
+        grade = replace(grade, exercise=str(header.get("exercise", "")))
+        exercise = load_exercises(exam).get(grade.exercise)
         if exercise is None:
-            return replace(found, remark=translate("grade.unknown" if found.exercise else "grade.no-exercise", lang))
-        if any(head.get(name) != value for name, value in exercise.setup.metadata.items()):
-            return replace(found, remark=translate("grade.other-exam", lang, number=exam))
-        own_language = format_session_file({**head, "lang": lang}, ()) + text.lstrip().partition("\n")[2]
-        session = Session.loads(own_language)
+            return replace(grade, remark=translate("grade.unknown" if grade.exercise else "grade.no-exercise", lang))
+        if any(header.get(name) != value for name, value in exercise.setup.metadata.items()):
+            return replace(grade, remark=translate("grade.other-exam", lang, number=exam))
+        localized = format_session_file({**header, "lang": lang}, ()) + text.lstrip().partition("\n")[2]
+        session = Session.loads(localized)
         if not exercise.setup.is_origin_of(session):
-            return replace(found, remark=translate("grade.elsewhere", lang))
-        return _evaluate_session(found, exercise, session, lang)
+            return replace(grade, remark=translate("grade.elsewhere", lang))
+        return _evaluate_session(grade, exercise, session, lang)
     except SessionError as error:
-        return replace(found, remark=translate("grade.no-session", lang, reason=error))
+        return replace(grade, remark=translate("grade.no-session", lang, reason=error))
     except MemoryError:
         raise
-    except Exception as error:  # files from others can be wrong in unforeseen ways
-        return replace(found, remark=translate("grade.fault", lang, reason=f"{type(error).__name__}: {error}"))
+    except Exception as error:  # Submitted files are untrusted.
+        return replace(grade, remark=translate("grade.fault", lang, reason=f"{type(error).__name__}: {error}"))
 
 
-def _evaluate_session(found: SessionGrade, exercise: Exercise, session: Session, lang: str) -> SessionGrade:
-    verdict = exercise.evaluate(session, str(session.header.get("answer", "")))
+def _evaluate_session(grade: SessionGrade, exercise: Exercise, session: Session, lang: str) -> SessionGrade:
+    result = exercise.evaluate(session, str(session.header.get("answer", "")))
     return replace(
-        found,
-        done=bool(verdict.done),
-        goals_met=verdict.goals_met,
-        goals=len(verdict.goals),
-        points=_compute_points(verdict, exercise),
-        misconception=verdict.misconception,
+        grade,
+        done=bool(result.done),
+        goals_met=result.goals_met,
+        goals=len(result.goals),
+        points=_compute_points(result, exercise),
+        misconception=result.misconception,
         inputs=len(session.history),
         seconds=(session.world.time - session.initial_world.time) / 1000,
         fingerprint=_hash_actions(session.history) if isinstance(exercise, TaskExercise) else "",
-        remark=translate("grade.no-answer", lang) if verdict.done is None else "",
+        remark=translate("grade.no-answer", lang) if result.done is None else "",
     )
 
 
-def _compute_points(verdict: ExerciseResult, exercise: Exercise) -> int:
-    """The points. Goals that are met at the start give none, and losing one costs as much as another goal gives."""
-    if verdict.done or not isinstance(exercise, TaskExercise):
-        return 100 if verdict.done else 0
-    before = exercise.evaluate(exercise.setup.create_session())
-    left = len(before.goals) - before.goals_met  # 0 if all goals are met at the start, and the task is to lose none
-    return max(0, 100 * (verdict.goals_met - before.goals_met) // left) if left else 0
+def _compute_points(result: ExerciseResult, exercise: Exercise) -> int:
+    """Score the net goals gained as a percentage of the goals initially unmet."""
+    if result.done or not isinstance(exercise, TaskExercise):
+        return 100 if result.done else 0
+    initial = exercise.evaluate(exercise.setup.create_session())
+    remaining = len(initial.goals) - initial.goals_met  # 0 if the task is to keep all goals met.
+    return max(0, 100 * (result.goals_met - initial.goals_met) // remaining) if remaining else 0
 
 
 def _hash_actions(steps: Iterable[Step]) -> str:
-    """A hash that is the same for all who did the same things in the same order, however long they waited."""
+    """Hash the sequence of actions, ignoring waits."""
     actions = (step.input.action for step in steps)
-    plain = [SessionInput(each).to_json() for each in actions if not isinstance(each, WaitAction | SettleAction)]
-    return blake2b(json.dumps(plain, sort_keys=True).encode(), digest_size=8).hexdigest() if plain else ""
+    serialized = [
+        SessionInput(action).to_json() for action in actions if not isinstance(action, WaitAction | SettleAction)
+    ]
+    return blake2b(json.dumps(serialized, sort_keys=True).encode(), digest_size=8).hexdigest() if serialized else ""

@@ -1,4 +1,4 @@
-"""The gradebook: a row for each learner and a column for each task, as CSV for a spreadsheet."""
+"""The CSV gradebook, with one row per learner and one column per exercise."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ from hasim.course.pre_post_test import PHASES, build_test
 from hasim.i18n import format_list, translate
 
 BOM = "\ufeff"
-"""The byte order mark, without which some spreadsheets do not recognise UTF-8."""
+"""Some spreadsheets need a byte order mark to detect UTF-8."""
 
 
 @dataclass(frozen=True, slots=True)
 class LearnerGrades:
-    """The grades of everything that a learner has handed in, and remarks about it."""
+    """The grades and remarks for everything that a learner submitted."""
 
     name: str
     grades: tuple[SessionGrade, ...] = ()
@@ -27,65 +27,71 @@ class LearnerGrades:
 
 
 def format_gradebook(learners: Sequence[LearnerGrades], tasks: Iterable[str], lang: str = "en") -> str:
-    """The table as CSV. Each task gives 0 to 100 points, by the best session; without one, the cell is empty."""
+    """Format the gradebook as CSV. A cell has the best score (0 to 100), or is empty without a submission."""
     names = list(tasks)
     out = StringIO()
     writer = csv.writer(out, lineterminator="\n")
-    ends = ("total", "misconceptions", "same", "remarks")
-    writer.writerow([translate("grade.learner", lang), *names, *(translate(f"grade.{end}", lang) for end in ends)])
-    same = _find_identical_work(learners)
-    for one in learners:
+    trailing_columns = ("total", "misconceptions", "same", "remarks")
+    writer.writerow(
+        [translate("grade.learner", lang), *names, *(translate(f"grade.{column}", lang) for column in trailing_columns)]
+    )
+    identical = _find_identical_work(learners)
+    for learner in learners:
         best = {
-            name: max(found, key=lambda each: each.points) for name in names if (found := _list_valid_grades(one, name))
+            name: max(grades, key=lambda grade: grade.points)
+            for name in names
+            if (grades := _list_valid_grades(learner, name))
         }
         points = [best[name].points if name in best else "" for name in names]
-        wrong = [f"{name}: {each.misconception}" for name, each in best.items() if each.misconception]
-        alike = [f"{name}: {format_list(others, lang)}" for name in names if (others := same.get((one.name, name)))]
-        texts = ["; ".join(each) for each in (wrong, alike, one.remarks)]
-        total = sum(each.points for each in best.values())
-        writer.writerow([_sanitize_cell(one.name), *points, total, *map(_sanitize_cell, texts)])
+        misconceptions = [f"{name}: {grade.misconception}" for name, grade in best.items() if grade.misconception]
+        duplicates = [
+            f"{name}: {format_list(others, lang)}" for name in names if (others := identical.get((learner.name, name)))
+        ]
+        texts = ["; ".join(grade) for grade in (misconceptions, duplicates, learner.remarks)]
+        total = sum(grade.points for grade in best.values())
+        writer.writerow([_sanitize_cell(learner.name), *points, total, *map(_sanitize_cell, texts)])
     return BOM + out.getvalue()
 
 
 def summarize_learning_gain(learners: Sequence[LearnerGrades], lang: str = "en") -> str:
-    """What share of the short test was right before and after the course, of those who took both; "" if nobody did."""
-    scores = [[_score_test(one, moment) for moment in PHASES] for one in learners]
-    both = [(before, after) for before, after in scores if before is not None and after is not None]
-    if not both:
+    """Summarize the mean pre- and post-test scores of learners who took both, or return ""."""
+    scores = [[_score_test(learner, phase) for phase in PHASES] for learner in learners]
+    paired = [(before, after) for before, after in scores if before is not None and after is not None]
+    if not paired:
         return ""
-    before, after = (round(100 * sum(column) / len(both)) for column in zip(*both, strict=True))
-    return translate("test.summary", lang, before=before, after=after, count=len(both))
+    before, after = (round(100 * sum(column) / len(paired)) for column in zip(*paired, strict=True))
+    return translate("test.summary", lang, before=before, after=after, count=len(paired))
 
 
-def _score_test(learner: LearnerGrades, moment: str) -> float | None:
-    """The share of right answers in the short test of that moment; None if it was not taken to its end."""
-    names = [each.name for each in build_test(moment)]
-    right = [any(each.done for each in found) for name in names if (found := _list_valid_grades(learner, name))]
-    return sum(right) / len(names) if len(right) == len(names) else None
+def _score_test(learner: LearnerGrades, phase: str) -> float | None:
+    """Return the fraction of correct answers in a test phase, or None if it is incomplete."""
+    names = [item.name for item in build_test(phase)]
+    correct = [any(item.done for item in grades) for name in names if (grades := _list_valid_grades(learner, name))]
+    return sum(correct) / len(names) if len(correct) == len(names) else None
 
 
 def _list_valid_grades(learner: LearnerGrades, task: str) -> list[SessionGrade]:
-    return [each for each in learner.grades if each.exercise == task and not each.remark]
+    return [grade for grade in learner.grades if grade.exercise == task and not grade.remark]
 
 
 def _find_identical_work(learners: Iterable[LearnerGrades]) -> dict[tuple[str, str], list[str]]:
-    """For each learner and task, the other learners who have done exactly the same."""
-    who: dict[tuple[str, str], dict[str, None]] = defaultdict(dict)
-    for one in learners:
-        for each in one.grades:
-            if each.fingerprint:
-                who[each.exercise, each.fingerprint][one.name] = None
-    found: dict[tuple[str, str], dict[str, None]] = defaultdict(dict)
-    for (task, _), names in who.items():
+    """Map (learner, exercise) to the other learners with the same fingerprint."""
+    authors: dict[tuple[str, str], dict[str, None]] = defaultdict(dict)
+    for learner in learners:
+        for grade in learner.grades:
+            if grade.fingerprint:
+                authors[grade.exercise, grade.fingerprint][learner.name] = None
+    matches: dict[tuple[str, str], dict[str, None]] = defaultdict(dict)
+    for (task, _), names in authors.items():
         for name in names:
-            found[name, task].update(dict.fromkeys(other for other in names if other != name))
-    return {key: list(others) for key, others in found.items()}
+            matches[name, task].update(dict.fromkeys(other for other in names if other != name))
+    return {key: list(others) for key, others in matches.items()}
 
 
 def _sanitize_cell(text: str) -> str:
-    """A text on one line that no spreadsheet takes for a formula: what is in it comes from learners.
+    """Make untrusted text a single line that spreadsheets do not evaluate as a formula.
 
-    A Japanese spreadsheet takes a full-width sign for its ordinary one, so the text is asked for both.
+    NFKC normalization catches full-width signs, which Japanese spreadsheets also accept.
     """
-    line = "".join(letter if letter.isprintable() or category(letter) == "Zs" else "\ufffd" for letter in text)
+    line = "".join(char if char.isprintable() or category(char) == "Zs" else "\ufffd" for char in text)
     return f"'{line}" if normalize("NFKC", line).lstrip().startswith(("=", "+", "-", "@")) else line

@@ -1,7 +1,6 @@
-"""Grades what a class has handed in, each session in a process of its own.
+"""Grade a class's submissions, one subprocess per session.
 
-Sessions are replayed on the teacher's machine, although they come from others: one may never end, or fill the memory. A
-process with limits then only affects its own grade.
+Submitted sessions are untrusted. CPU and memory limits keep a runaway session from affecting other grades.
 """
 
 from __future__ import annotations
@@ -25,15 +24,15 @@ from hasim.i18n import translate
 
 try:
     import resource
-except ModuleNotFoundError:  # Windows has no such limits, only the timeout
+except ModuleNotFoundError:  # Windows has no resource limits; only the timeout applies.
     resource = None  # type: ignore[assignment]
 
 CPU_SECONDS = 10
-"""The limit of processor time for a session. A long one of a learner takes one or two seconds, with judging."""
+"""The CPU time limit per session. A long real session takes one or two seconds."""
 MEMORY_LIMIT_MB = 384
-"""The limit of memory for a session. A learner's takes about 50."""
+"""The memory limit per session. A real session takes about 50 MB."""
 TIMEOUT_FACTOR = 20 if resource else 2
-"""The timeout for a session, as a multiple of its processor time: other programs use the processors, too."""
+"""The wall-clock timeout as a multiple of the CPU time limit, to allow for a busy machine."""
 MAX_WORKERS = 8
 CHILD = (
     "import sys; sys.path.append(sys.argv.pop(1)); from hasim.course.grading.runner import main; main(*sys.argv[1:])"
@@ -42,7 +41,7 @@ CHILD = (
 
 @dataclass(frozen=True, slots=True)
 class GradingOptions:
-    """How a class is graded: the exam's number, the language of the remarks, the seconds that a session may take."""
+    """The exam number, the language of remarks, and the CPU time limit per session."""
 
     exam: int
     lang: str = "en"
@@ -50,34 +49,36 @@ class GradingOptions:
 
 
 def grade_class(
-    class_: Sequence[LearnerSubmission],
-    rules: GradingOptions,
+    submissions: Sequence[LearnerSubmission],
+    options: GradingOptions,
     tasks: Collection[str],
     progress: Callable[[int, int], None],
 ) -> list[LearnerGrades]:
-    """The grades of everybody for these tasks, or for all tasks if none are given. Other sessions are skipped.
-
-    `progress` is called after each session with (sessions graded, all sessions).
-    """
-    work = [(one, path) for one in class_ for path in one.files if _should_grade(read_exercise_name(path), tasks)]
-    grades: dict[str, list[SessionGrade]] = {one.learner: [] for one in class_}
-    remarks = {one.learner: list(one.remarks) for one in class_}
+    """Grade the given exercises (all if `tasks` is empty), calling ``progress(done, total)`` after each session."""
+    jobs = [
+        (submission, path)
+        for submission in submissions
+        for path in submission.files
+        if _should_grade(read_exercise_name(path), tasks)
+    ]
+    grades: dict[str, list[SessionGrade]] = {submission.learner: [] for submission in submissions}
+    remarks = {submission.learner: list(submission.remarks) for submission in submissions}
     with ThreadPoolExecutor(min(_count_cpus(), MAX_WORKERS)) as pool:
-        results = pool.map(lambda each: _grade_in_subprocess(each[1], rules), work)
-        for number, ((one, path), result) in enumerate(zip(work, results, strict=True), 1):
-            grades[one.learner].append(replace(result, learner=one.learner))
+        results = pool.map(lambda job: _grade_in_subprocess(job[1], options), jobs)
+        for number, ((submission, path), result) in enumerate(zip(jobs, results, strict=True), 1):
+            grades[submission.learner].append(replace(result, learner=submission.learner))
             if result.remark:
-                remarks[one.learner].append(f"{path.name}: {result.remark}")
-            progress(number, len(work))
-    nothing = [translate("grade.nothing", rules.lang)]
+                remarks[submission.learner].append(f"{path.name}: {result.remark}")
+            progress(number, len(jobs))
+    nothing = [translate("grade.nothing", options.lang)]
     return [
-        LearnerGrades(name, tuple(found), tuple(remarks[name] or ([] if found else nothing)))
-        for name, found in grades.items()
+        LearnerGrades(name, tuple(results_of_learner), tuple(remarks[name] or ([] if results_of_learner else nothing)))
+        for name, results_of_learner in grades.items()
     ]
 
 
 def _should_grade(exercise: str | None, tasks: Collection[str]) -> bool:
-    """Whether to replay a session: one of the wanted tasks, or a damaged one, which gets a remark."""
+    """Return whether a session is of a requested exercise, or is corrupt and needs a remark."""
     return exercise is None or (exercise in tasks if tasks else exercise != "")
 
 
@@ -85,38 +86,44 @@ def _count_cpus() -> int:
     return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
 
 
-def _grade_in_subprocess(path: Path, rules: GradingOptions) -> SessionGrade:
-    """The grade of the session in a file, from a separate process. If that process fails, a remark says why."""
+def _grade_in_subprocess(path: Path, options: GradingOptions) -> SessionGrade:
+    """Grade a session file in a subprocess. Failures are reported in the remark."""
     # -P: do not import modules from the current folder.
     root = str(Path(__file__).parents[3])
-    command = [sys.executable, "-P", "-c", CHILD, root, str(path), json.dumps(asdict(rules))]
-    slow = SessionGrade("", remark=translate("grade.slow", rules.lang, count=rules.seconds))
+    command = [sys.executable, "-P", "-c", CHILD, root, str(path), json.dumps(asdict(options))]
+    timed_out = SessionGrade("", remark=translate("grade.slow", options.lang, count=options.seconds))
     try:
-        done = subprocess.run(
-            command, stdin=subprocess.DEVNULL, capture_output=True, timeout=rules.seconds * TIMEOUT_FACTOR, check=False
+        process = subprocess.run(
+            command,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            timeout=options.seconds * TIMEOUT_FACTOR,
+            check=False,
         )
     except subprocess.TimeoutExpired:
-        return slow
-    if resource and done.returncode == -signal.SIGXCPU:
-        return slow
+        return timed_out
+    if resource and process.returncode == -signal.SIGXCPU:
+        return timed_out
     try:
-        return SessionGrade(**json.loads(done.stdout))
+        return SessionGrade(**json.loads(process.stdout))
     except ValueError:
-        last = done.stderr.decode(errors="replace").strip().rpartition("\n")[2]
-        return SessionGrade("", remark=translate("grade.fault", rules.lang, reason=last or f"status {done.returncode}"))
+        last_line = process.stderr.decode(errors="replace").strip().rpartition("\n")[2]
+        return SessionGrade(
+            "", remark=translate("grade.fault", options.lang, reason=last_line or f"status {process.returncode}")
+        )
 
 
-def main(path: str, rules: str) -> None:
-    """Run in the process for one session: print its grade as JSON."""
-    how = GradingOptions(**json.loads(rules))
-    _set_resource_limits(how.seconds)
+def main(path: str, options_json: str) -> None:
+    """Print the grade of one session as JSON. This is the subprocess entry point."""
+    options = GradingOptions(**json.loads(options_json))
+    _set_resource_limits(options.seconds)
     try:
-        found = grade_session("", read_text(path, cut=True), exam=how.exam, lang=how.lang)
+        grade = grade_session("", read_text(path, cut=True), exam=options.exam, lang=options.lang)
     except OSError as error:
-        found = SessionGrade("", remark=translate("grade.unreadable", how.lang, reason=error.strerror or error))
+        grade = SessionGrade("", remark=translate("grade.unreadable", options.lang, reason=error.strerror or error))
     except MemoryError:
-        found = SessionGrade("", remark=translate("grade.large", how.lang, megabytes=MEMORY_LIMIT_MB))
-    print(json.dumps(asdict(found)))
+        grade = SessionGrade("", remark=translate("grade.large", options.lang, megabytes=MEMORY_LIMIT_MB))
+    print(json.dumps(asdict(grade)))
 
 
 def _set_resource_limits(seconds: int) -> None:
@@ -127,6 +134,6 @@ def _set_resource_limits(seconds: int) -> None:
         resource.RLIMIT_CPU: seconds,
         resource.RLIMIT_AS: MEMORY_LIMIT_MB * 2**20,
     }
-    for what, most in limits.items():
-        with suppress(ValueError, OSError):  # a system may not know the limit, or have a lower one already
-            resource.setrlimit(what, (most, resource.getrlimit(what)[1]))
+    for kind, limit in limits.items():
+        with suppress(ValueError, OSError):  # The limit may be unsupported or already lower.
+            resource.setrlimit(kind, (limit, resource.getrlimit(kind)[1]))

@@ -1,4 +1,4 @@
-"""Finds the session files that each learner has handed in, in the folders that `hasim grade` is given."""
+"""Find each learner's session files in the folders passed to ``hasim grade``."""
 
 from __future__ import annotations
 
@@ -15,53 +15,53 @@ from hasim.i18n import translate
 
 SESSION_SUFFIX = ".jsonl"
 LESSONS_FOLDER = "hasim-lessons"
-"""The folder in a learner's home to which the lessons are copied."""
+"""The lesson folder in a learner's home directory."""
 MAX_FILES = 500
-"""The greatest number of files of one learner that are read; all lessons leave about a hundred."""
+"""The file limit per learner. The full course produces about 100 files."""
 MAX_HEADER_BYTES = 1_000_000
-"""The greatest number of bytes of a file's first line that are read to find its exercise."""
+"""The read limit for a session file's header line."""
 IGNORED = (".ipynb_checkpoints", "lost+found")
 
 
 @dataclass(frozen=True, slots=True)
 class LearnerSubmission:
-    """The session files of one learner, and remarks about problems with finding them."""
+    """A learner's session files, and any problems in collecting them."""
 
     learner: str
     files: tuple[Path, ...] = ()
     remarks: tuple[str, ...] = ()
 
 
-def find_submissions(given: Sequence[str], lang: str = "en") -> list[LearnerSubmission]:
-    """The submission of each learner, sorted by name, including learners without files.
+def find_submissions(patterns: Sequence[str], lang: str = "en") -> list[LearnerSubmission]:
+    """Return one submission per learner, sorted by name, including learners without files.
 
-    A single folder is that of a class: each folder or file in it belongs to one learner. Of several, such as
-    ``/home/*/hasim-lessons``, each belongs to one learner. Raises OSError for one that does not exist.
+    A single folder is a class folder with one entry per learner. With several paths, such as
+    ``/home/*/hasim-lessons``, each belongs to one learner. Raises OSError for a missing path.
     """
-    paths = list(dict.fromkeys(path for each in given for path in _expand_pattern(each)))
+    paths = list(dict.fromkeys(path for item in patterns for path in _expand_pattern(item)))
     if len(paths) == 1 and paths[0].is_dir() and paths[0].name != LESSONS_FOLDER:
-        found: dict[str, list[Path]] = {}
+        by_learner: dict[str, list[Path]] = {}
         for path in paths[0].iterdir():
             if (
                 not path.name.startswith(".")
                 and path.name not in IGNORED
                 and (path.is_dir() or path.suffix == SESSION_SUFFIX)
             ):
-                found.setdefault(_strip_suffix(path.name), []).append(path)
-        return [_collect_files(name, found[name], lang) for name in sorted(found)]
-    class_, end = _split_common_parts(paths)
-    rest = len(class_.parts), len(end.parts)
-    names = {_strip_suffix("/".join(path.parts[rest[0] : len(path.parts) - rest[1]])): path for path in paths}
+                by_learner.setdefault(_strip_suffix(path.name), []).append(path)
+        return [_collect_files(name, by_learner[name], lang) for name in sorted(by_learner)]
+    prefix, suffix = _split_common_parts(paths)
+    lengths = len(prefix.parts), len(suffix.parts)
+    names = {_strip_suffix("/".join(path.parts[lengths[0] : len(path.parts) - lengths[1]])): path for path in paths}
     learners = [_collect_files(name, [path], lang) for name, path in names.items()]
-    return sorted((*learners, *_find_missing_learners(class_, end, names, lang)), key=lambda each: each.learner)
+    return sorted((*learners, *_find_missing_learners(prefix, suffix, names, lang)), key=lambda item: item.learner)
 
 
-def _expand_pattern(given: str) -> list[Path]:
-    """The paths that match: not every shell expands a pattern, and none does if nothing matches."""
-    found = [given] if os.path.lexists(given) else sorted(glob(given))
-    if not found:
-        raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), given)
-    return [Path(os.path.abspath(path)) for path in found]
+def _expand_pattern(pattern: str) -> list[Path]:
+    """Expand a glob pattern, since not every shell does."""
+    matches = [pattern] if os.path.lexists(pattern) else sorted(glob(pattern))
+    if not matches:
+        raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), pattern)
+    return [Path(os.path.abspath(path)) for path in matches]
 
 
 def _strip_suffix(name: str) -> str:
@@ -69,43 +69,43 @@ def _strip_suffix(name: str) -> str:
 
 
 def _split_common_parts(paths: Sequence[Path]) -> tuple[Path, Path]:
-    """The parts of the paths before and after the learners' names."""
+    """Return the common path prefix and suffix around the learner names."""
     parts = [path.parts for path in paths]
     shortest = min(map(len, parts))
     if len(paths) == 1:
         return paths[0].parent.parent, Path(paths[0].name)
-    before = _find_common_prefix(parts, shortest - 1)
-    behind = _find_common_prefix([each[::-1] for each in parts], shortest - len(before) - 1)
-    return Path(*before), Path(*behind[::-1])
+    prefix = _find_common_prefix(parts, shortest - 1)
+    suffix = _find_common_prefix([path_parts[::-1] for path_parts in parts], shortest - len(prefix) - 1)
+    return Path(*prefix), Path(*suffix[::-1])
 
 
-def _find_common_prefix(rows: Sequence[tuple[str, ...]], most: int) -> tuple[str, ...]:
-    """The common beginning of all rows, at most `most` parts."""
-    same = takewhile(lambda column: len(set(column)) == 1, zip(*rows, strict=False))
-    return tuple(column[0] for column in same)[:most]
+def _find_common_prefix(rows: Sequence[tuple[str, ...]], max_length: int) -> tuple[str, ...]:
+    """Return the common prefix of the rows, up to `max_length` parts."""
+    shared = takewhile(lambda column: len(set(column)) == 1, zip(*rows, strict=False))
+    return tuple(column[0] for column in shared)[:max_length]
 
 
-def _find_missing_learners(class_: Path, end: Path, names: Collection[str], lang: str) -> list[LearnerSubmission]:
-    """Learners beside the given ones whose folder does not exist, or cannot be read."""
-    if not end.parts:
+def _find_missing_learners(prefix: Path, suffix: Path, names: Collection[str], lang: str) -> list[LearnerSubmission]:
+    """List the learners under `prefix` whose lesson folder is missing or unreadable."""
+    if not suffix.parts:
         return []
-    found = []
-    for path in class_.iterdir():
+    missing = []
+    for path in prefix.iterdir():
         if path.name in names or path.name.startswith(".") or path.name in IGNORED or not path.is_dir():
             continue
         try:
-            (path / end).stat()  # a folder that exists but was not given is ignored
+            (path / suffix).stat()  # Existing folders that were not requested are skipped.
         except FileNotFoundError:
-            found.append(LearnerSubmission(path.name))
+            missing.append(LearnerSubmission(path.name))
         except OSError as error:
-            found.append(
+            missing.append(
                 LearnerSubmission(path.name, (), (translate("grade.unreadable", lang, reason=error.strerror),))
             )
-    return found
+    return missing
 
 
-def _collect_files(learner: str, places: Iterable[Path], lang: str) -> LearnerSubmission:
-    """The session files at these places. A folder that cannot be read leads to a remark."""
+def _collect_files(learner: str, paths: Iterable[Path], lang: str) -> LearnerSubmission:
+    """Collect the session files under `paths`, adding a remark for each unreadable folder."""
     files: list[Path] = []
     remarks: list[str] = []
 
@@ -113,12 +113,12 @@ def _collect_files(learner: str, places: Iterable[Path], lang: str) -> LearnerSu
         reason = f"{error.strerror} ({Path(str(error.filename)).name})"
         remarks.append(translate("grade.unreadable", lang, reason=reason))
 
-    for place in places:
-        if not place.is_dir():
-            files.append(place)
+    for path in paths:
+        if not path.is_dir():
+            files.append(path)
             continue
-        for folder, inner, names in os.walk(place, onerror=closed):
-            inner[:] = sorted(name for name in inner if name not in IGNORED)
+        for folder, subfolders, names in os.walk(path, onerror=closed):
+            subfolders[:] = sorted(name for name in subfolders if name not in IGNORED)
             files += [Path(folder, name) for name in sorted(names) if name.endswith(SESSION_SUFFIX)]
             if len(files) > MAX_FILES:
                 remarks.append(translate("grade.many", lang, count=MAX_FILES))
@@ -127,13 +127,13 @@ def _collect_files(learner: str, places: Iterable[Path], lang: str) -> LearnerSu
 
 
 def read_exercise_name(path: Path) -> str | None:
-    """The exercise in the head of a session file, "" if it has none; None if the first line is not a valid head."""
+    """Return the exercise id from a session header: "" if absent, None if the header is invalid."""
     try:
         if not path.is_file():
             return None
         with path.open("rb") as file:
-            head = json.loads(file.readline(MAX_HEADER_BYTES))
+            header = json.loads(file.readline(MAX_HEADER_BYTES))
     except (OSError, ValueError, RecursionError):
         return None
-    name = head.get("exercise", "") if isinstance(head, dict) and "hasim" in head else None
+    name = header.get("exercise", "") if isinstance(header, dict) and "hasim" in header else None
     return name if isinstance(name, str) else None

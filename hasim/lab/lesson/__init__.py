@@ -1,1 +1,1 @@
-"""Lessons in a notebook: opening them, lectures, exercises, predictions."""
+"""Widgets that lesson notebooks call: exercises, practice, demos, the pre/post-test and cluster import."""

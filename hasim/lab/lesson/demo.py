@@ -1,9 +1,7 @@
-"""Prepared lectures: `demo("05-scores")` shows a Board whose Next button explains and plays the next scene.
+"""`demo`: the prepared lecture for each lesson.
 
-The scripts are package data, `hasim/course/demos/NN-name.jsonl`, one for each lesson, in the format of
-`hasim.lab.model.lecture`. Inputs before the first note are done before the lecture begins. Two more keys of a line
-are only read by the tests: `running`, where resources must run after it, and `fails`, that the command is expected to
-fail.
+The scripts are ``hasim/course/demos/NN-name.jsonl``. Inputs before the first note are applied before the lecture
+starts. Only the tests read the keys ``running`` (expected placement) and ``fails`` (expected command failure).
 """
 
 from __future__ import annotations
@@ -21,21 +19,44 @@ _FOLDER = files("hasim.course") / "demos"
 
 
 def list_demos() -> list[str]:
-    """The names of the prepared lectures, in the order of the lessons."""
-    return sorted(each.name.removesuffix(".jsonl") for each in _FOLDER.iterdir() if each.name.endswith(".jsonl"))
+    """List the lecture names in lesson order."""
+    return sorted(file.name.removesuffix(".jsonl") for file in _FOLDER.iterdir() if file.name.endswith(".jsonl"))
 
 
 def demo(name: str, *, lang: str | None = None) -> Board:
-    """A Board at the start of a lesson's lecture. Raises KeyError for an unknown name, with the known ones."""
-    spoken = lang or language()
+    """Open a lesson's prepared lecture.
+
+    Parameters
+    ----------
+    name : str
+        The lesson name, such as ``"05-scores"``.
+    lang : str, optional
+        The language of the notes and the interface. Defaults to the notebook's language.
+
+    Returns
+    -------
+    Board
+        A Board in large type, whose Next button plays the lecture scene by scene.
+
+    Raises
+    ------
+    KeyError
+        If the name is unknown. The message lists the valid names.
+
+    Examples
+    --------
+    >>> demo("01-failover", lang="en").session.running()["httpd"]
+    ['node1']
+    """
+    demo_lang = lang or language()
     if name not in list_demos():
-        raise KeyError(translate("teach.no_demo", spoken, name=name, names=", ".join(list_demos())))
+        raise KeyError(translate("teach.no_demo", demo_lang, name=name, names=", ".join(list_demos())))
     text = (_FOLDER / f"{name}.jsonl").read_text(encoding="utf-8")
-    head, rows = parse_session_file(text)
-    session = Session.loads(json.dumps({**head, "lang": spoken}) + "\n")
+    header, rows = parse_session_file(text)
+    session = Session.loads(json.dumps({**header, "lang": demo_lang}) + "\n")
     script = [row for _, row in rows]
     while script and "note" not in script[0]:
         session.apply(script.pop(0))
-    board = Board(session, lang=spoken, script=script)
+    board = Board(session, lang=demo_lang, script=script)
     board.large = True
     return board

@@ -1,4 +1,4 @@
-"""The panel of an exercise that makes its own clusters: it remembers what has happened, and makes another one."""
+"""The panel for generated exercises."""
 
 from __future__ import annotations
 
@@ -14,23 +14,20 @@ from hasim.lab.lesson.exercise import ExercisePanel, FeedbackLevel
 from hasim.session import Session
 
 REQUESTED_KEY: Final = "asked"
-"""The remark of a session with the number that its cell asks for, if *Another one* has gone on from there."""
+"""The session header key that stores the cell's original number once the learner has advanced past it."""
 
 
 class GeneratedExercisePanel(ExercisePanel):
-    """An exercise with the button *Another one*, which goes on to the next number."""
+    """An exercise panel that records injected faults and can advance to the next generated cluster."""
 
-    def __init__(self, asked: Exercise, lang: str, *, help: FeedbackLevel = FeedbackLevel.ALL) -> None:
-        super().__init__(asked, lang, help=help)
+    def __init__(self, exercise: Exercise, lang: str, *, feedback: FeedbackLevel = FeedbackLevel.ALL) -> None:
+        super().__init__(exercise, lang, feedback=feedback)
         self._watched: Session | None = None
         self._observe_session()
         self.buttons.children = (*self.buttons.children, self._create_button("another", self.next_variant, "random"))
 
     def _observe_session(self) -> None:
-        """Watch the Board's session, so that Undo does not take back what was found.
-
-        A session that was resumed may have another number than the cell.
-        """
+        """Observe the Board's current session, and adopt its number, which may differ after resuming."""
         if self._watched is not None:
             self._watched.remove_listener(self._record_faults)
         self._watched = self.session
@@ -38,36 +35,38 @@ class GeneratedExercisePanel(ExercisePanel):
         if (number := self._watched.header.get("exam")) != self.number:
             self.exercise = TASK_GENERATORS[self.exercise.name](int(str(number)))
 
-    def _is_same_exercise(self, head: Mapping[str, Any]) -> bool:
-        """Also one that *Another one* has gone on to from the cell's own number."""
-        mine = (head.get("exercise"), head.get(REQUESTED_KEY)) == (self.exercise.name, self.number)
-        return mine or (super()._is_same_exercise(head) and REQUESTED_KEY not in head)
+    def _is_same_exercise(self, header: Mapping[str, Any]) -> bool:
+        """Also accept later variants that were reached from the cell's number."""
+        is_successor = (header.get("exercise"), header.get(REQUESTED_KEY)) == (self.exercise.name, self.number)
+        return is_successor or (super()._is_same_exercise(header) and REQUESTED_KEY not in header)
 
     @property
     def number(self) -> int:
-        """The number from which the cluster was made."""
+        """The number that the cluster was generated from."""
         return int(self.exercise.setup.metadata["exam"])
 
     def _record_faults(self) -> None:
         record_faults(self.session)
 
     def check(self) -> ExerciseResult:
-        """Judge the present state of the cluster."""
+        """Record the injected faults and evaluate the cluster."""
         self._observe_session()
         self._record_faults()
-        self._set_html(escape(translate("exercise.tries", self.lang)))  # it takes a moment
+        self._set_html(
+            escape(translate("exercise.tries", self.lang))
+        )  # Evaluation is slow enough to need a status message.
         return super().check()
 
     def restart(self) -> None:
-        """Go back to the start of the exercise."""
+        """Rewind to the initial state."""
         self._observe_session()
         super().restart()
 
     def next_variant(self) -> None:
-        """Show the exercise of the next number on the same Board."""
+        """Load the exercise for the next number on the same Board."""
         self._observe_session()
-        number, asked = self.number + 1, self.session.header.get(REQUESTED_KEY, self.number)
+        number, requested = self.number + 1, self.session.header.get(REQUESTED_KEY, self.number)
         self.exercise = TASK_GENERATORS[self.exercise.name](number)
         self.open_new_session(translate("exercise.number", self.lang, number=number))
         self._observe_session()
-        self.session.set_metadata(REQUESTED_KEY, asked)
+        self.session.set_metadata(REQUESTED_KEY, requested)

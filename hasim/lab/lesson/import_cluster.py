@@ -1,4 +1,4 @@
-"""`import_cluster()`: a box for one's own configuration in a cell and, if it can run, a Board below it."""
+"""`import_cluster`: an upload form for a cluster configuration, with a Board below it."""
 
 from pathlib import Path
 
@@ -13,7 +13,7 @@ from hasim.lab.widgets.config_upload import ConfigUpload
 
 
 class ClusterImportPanel:
-    """The box; `board` is the Board below it, None until a configuration runs."""
+    """The upload form. `board` is None until a configuration has been imported and can be simulated."""
 
     def __init__(self, lang: str) -> None:
         self.lang = lang
@@ -22,13 +22,13 @@ class ClusterImportPanel:
         self.widget = widgets.VBox([self.box.widget])
         self.widget.add_class("hasim-bring")
 
-    def _open(self, taken: ImportedConfig) -> None:
-        session = taken.create_session(self.lang)
+    def _open(self, imported: ImportedConfig) -> None:
+        session = imported.create_session(self.lang)
         if self.board is not None:
-            self.board.open(session, own=taken)
+            self.board.open(session, own=imported)
             return
         self.board = Board(session, lang=self.lang)
-        self.board.imported_config = taken
+        self.board.imported_config = imported
         self.widget.children = (self.box.widget, self.board.widget)
 
     def _ipython_display_(self) -> None:
@@ -36,14 +36,39 @@ class ClusterImportPanel:
 
 
 def import_cluster(source: str | Path | None = None, *, lang: str | None = None) -> ClusterImportPanel:
-    """Bring your own cluster: paste a configuration into the box, or pass it as `source`.
+    """Show a form for importing a cluster configuration, and a Board that simulates it.
 
-    `source` is the path of a file, or the text itself: a CIB, the output of `cibadmin -Q` or of `crm configure show`.
-    Raises OSError for a file that cannot be read; other errors are shown in the box.
+    Parameters
+    ----------
+    source : str or pathlib.Path, optional
+        A file name, or the configuration itself: CIB XML, crmsh text or pcs commands. A string is read as a file
+    name
+        unless it contains a newline or ``<``. By default the form starts empty.
+    lang : str, optional
+        The interface language. Defaults to the notebook's language.
+
+    Returns
+    -------
+    ClusterImportPanel
+        A displayable panel. Its `board` is None until a configuration has been imported. Import errors are shown
+    in
+        the form.
+
+    Raises
+    ------
+    OSError
+        If the file cannot be read.
+
+    Examples
+    --------
+    >>> panel = import_cluster('''property stonith-enabled=false
+    ... primitive db ocf:pacemaker:Dummy''')
+    >>> panel.board.session.nodes
+    ('node1', 'node2')
     """
-    made = ClusterImportPanel(lang or language())
+    panel = ClusterImportPanel(lang or language())
     if isinstance(source, Path) or (source is not None and "\n" not in source and "<" not in source):
-        made.box.load(read_bytes(str(source)))
+        panel.box.load(read_bytes(str(source)))
     elif source is not None:
-        made.box.load(source)
-    return made
+        panel.box.load(source)
+    return panel

@@ -1,4 +1,4 @@
-"""`practice()`: the exercise that is due today, on a new cluster, with less help each time that it was solved."""
+"""`practice`: show the exercise that is due for review."""
 
 from __future__ import annotations
 
@@ -17,31 +17,59 @@ from hasim.lab.lesson.exercise import ExercisePanel, FeedbackLevel, create_panel
 from hasim.lab.model.autosave_path import get_autosave_folder
 
 FEEDBACK_BY_STREAK = (FeedbackLevel.ALL, FeedbackLevel.GOALS, FeedbackLevel.NONE)
-"""The help, by how often in a row the exercise has been solved; the last one for all later times."""
+"""Indexed by streak. The last level applies to all longer streaks."""
 
 
 def practice(*, lang: str | None = None, today: date | None = None) -> ExercisePanel:
-    """The exercise that has waited longest; if none is due, a repair task whose details follow from the day."""
-    spoken, now = lang or language(), today or date.today()
-    folder, known = get_autosave_folder(), load_exercises()
-    waiting = [each for each in schedule_reviews(read_attempts(folder) if folder else []) if each.exercise in known]
-    due = [each for each in waiting if each.day <= now]
+    """Show the exercise that is most overdue for review.
+
+    An exercise is due 1, 3, 7, 14, 30 and then 60 days after successive successes, and 1 day after a mistake.
+    Feedback
+    decreases as the streak grows. If nothing is due, an exam task or generated exercise is chosen from the date.
+
+    Parameters
+    ----------
+    lang : str, optional
+        The interface language. Defaults to the notebook's language.
+    today : datetime.date, optional
+        The date to schedule for. Defaults to the current date.
+
+    Returns
+    -------
+    ExercisePanel
+        A displayable panel. A heading that explains the choice is displayed immediately.
+
+    Examples
+    --------
+    >>> panel = practice(lang="en", today=date(2026, 3, 2))
+    HTML(...)
+    >>> panel.check().done
+    False
+    """
+    panel_lang, now = lang or language(), today or date.today()
+    folder, exercises = get_autosave_folder(), load_exercises()
+    reviews = [
+        review for review in schedule_reviews(read_attempts(folder) if folder else []) if review.exercise in exercises
+    ]
+    due = [review for review in reviews if review.day <= now]
     if due:
         first = due[0]
-        head = translate("practice.due", spoken, count=len(due))
-        head += " " + translate("practice.again", spoken, days=(now - first.last_attempt).days)
-        asked = load_exercises(now.toordinal())[first.exercise]  # one that makes its own clusters makes another one
-        made = create_panel(asked, spoken, FEEDBACK_BY_STREAK[min(first.streak, len(FEEDBACK_BY_STREAK) - 1)])
-        if made.result is not None:  # of another day
-            made.open_new_session()
-        if not made.session.history:
-            head += " " + translate("practice.anew", spoken)
+        heading = translate("practice.due", panel_lang, count=len(due))
+        heading += " " + translate("practice.again", panel_lang, days=(now - first.last_attempt).days)
+        exercise = load_exercises(now.toordinal())[first.exercise]  # Generated exercises get a new cluster each day.
+        panel = create_panel(exercise, panel_lang, FEEDBACK_BY_STREAK[min(first.streak, len(FEEDBACK_BY_STREAK) - 1)])
+        if panel.result is not None:  # Left over from an earlier review.
+            panel.open_new_session()
+        if not panel.session.history:
+            heading += " " + translate("practice.anew", panel_lang)
     else:
-        head = (
-            translate("practice.none", spoken, day=waiting[0].day) if waiting else translate("practice.first", spoken)
+        heading = (
+            translate("practice.none", panel_lang, day=reviews[0].day)
+            if reviews
+            else translate("practice.first", panel_lang)
         )
         number = now.toordinal()
-        tasks = (*build_exam(number), *(make(number) for make in TASK_GENERATORS.values()))
-        made = create_panel(tasks[number % len(tasks)], spoken, FeedbackLevel.ALL)
-    _display_module.display(widgets.HTML(f"<b>{head}</b>"))  # type: ignore[no-untyped-call]
-    return made
+        tasks = (*build_exam(number), *(generate(number) for generate in TASK_GENERATORS.values()))
+        panel = create_panel(tasks[number % len(tasks)], panel_lang, FeedbackLevel.ALL)
+    _display_module.display(widgets.HTML(f"<b>{heading}</b>"))  # type: ignore[no-untyped-call]
+    return panel

@@ -1,7 +1,4 @@
-"""`short_test("before")`: eight questions, one at a time, and their result at the end.
-
-Each answer is saved as a session of its own beside the notebook, so that `hasim grade` judges it like any exercise.
-"""
+"""`short_test`: the eight-question test taken before and after the course."""
 
 from __future__ import annotations
 
@@ -25,20 +22,48 @@ from hasim.lab.model.autosave_path import AUTOSAVE_SUFFIX, get_autosave_folder
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, dispose, update_traits
 
 
-def short_test(moment: str, *, lang: str | None = None) -> PrePostTestPanel:
-    """The short test "before" or "after" the course. Raises ValueError for another word."""
-    if moment not in PHASES:
-        raise ValueError(f"{moment!r}: the short test is taken {' or '.join(map(repr, PHASES))} the course")
-    return PrePostTestPanel(moment, lang or language())
+def short_test(phase: str, *, lang: str | None = None) -> PrePostTestPanel:
+    """Show the test taken before or after the course.
+
+    The eight questions are asked one at a time, and the results are shown at the end. Each answer is saved as a
+    session file next to the notebook, for ``hasim grade``.
+
+    Parameters
+    ----------
+    phase : {"before", "after"}
+        Which test to show. The second also reports the score of the first.
+    lang : str, optional
+        The interface language. Defaults to the notebook's language.
+
+    Returns
+    -------
+    PrePostTestPanel
+        A displayable panel.
+
+    Raises
+    ------
+    ValueError
+        If `phase` is neither "before" nor "after".
+
+    Examples
+    --------
+    >>> test = short_test("before", lang="en")
+    >>> test.answer("node2")
+    >>> test.answers
+    ['node2']
+    """
+    if phase not in PHASES:
+        raise ValueError(f"{phase!r}: the short test is taken {' or '.join(map(repr, PHASES))} the course")
+    return PrePostTestPanel(phase, lang or language())
 
 
 class PrePostTestPanel:
-    """Asks the questions one after the other; nothing is said about an answer before the last one is given."""
+    """Asks the questions in turn, and gives feedback only after the last answer."""
 
-    def __init__(self, moment: str, lang: str) -> None:
-        self.phase, self.lang = moment, lang
+    def __init__(self, phase: str, lang: str) -> None:
+        self.phase, self.lang = phase, lang
         self.answers: list[str] = []
-        self._questions = questions(moment)
+        self._questions = questions(phase)
         self._page = widgets.HTML()
         self._row = widgets.HBox()
         self.widget = widgets.VBox([self._page, self._row])
@@ -47,21 +72,23 @@ class PrePostTestPanel:
 
     def _ask(self) -> None:
         number = len(self.answers)
-        asked = self._questions[number]
-        place = translate("test.place", self.lang, number=number + 1, all=len(self._questions))
-        text = re.sub(r"`(.+?)`", r"<code>\1</code>", escape(asked.text.render(self.lang)))
-        self._set_html(f"<div>{place}</div><b>{escape(asked.title.render(self.lang))}</b><p>{text}</p>")
-        options = asked.list_choices(asked.setup.create_session(self.lang))
-        choices = [create_button(asked.format_choice(each, self.lang), partial(self.answer, each)) for each in options]
+        quiz = self._questions[number]
+        position = translate("test.place", self.lang, number=number + 1, all=len(self._questions))
+        text = re.sub(r"`(.+?)`", r"<code>\1</code>", escape(quiz.text.render(self.lang)))
+        self._set_html(f"<div>{position}</div><b>{escape(quiz.title.render(self.lang))}</b><p>{text}</p>")
+        options = quiz.list_choices(quiz.setup.create_session(self.lang))
+        choices = [
+            create_button(quiz.format_choice(choice, self.lang), partial(self.answer, choice)) for choice in options
+        ]
         dispose(self._row)
         self._row = widgets.HBox(choices)
         self.widget.children = (self._page, self._row)
 
     def answer(self, answer: str) -> None:
-        """Take an answer to the present question, and ask the next one, or show the result."""
-        asked = self._questions[len(self.answers)]
+        """Record an answer, then show the next question or the results."""
+        quiz = self._questions[len(self.answers)]
         self.answers.append(answer)
-        self._save_answer(asked, answer)
+        self._save_answer(quiz, answer)
         if len(self.answers) < len(self._questions):
             self._ask()
             return
@@ -69,38 +96,39 @@ class PrePostTestPanel:
         self._set_html(translate("test.playing", self.lang))
         self._set_html(self._render_result())
 
-    def _save_answer(self, asked: QuizExercise, answer: str) -> None:
-        """Save the answer as a session; without a folder for sessions, or where it is full, nothing is saved."""
-        path = _get_answer_path(asked.name)
+    def _save_answer(self, quiz: QuizExercise, answer: str) -> None:
+        """Save the answer as a session file, unless autosave is off or writing fails."""
+        path = _get_answer_path(quiz.name)
         if path is not None:
-            session = asked.setup.create_session(self.lang, asked.name)
+            session = quiz.setup.create_session(self.lang, quiz.name)
             session.set_metadata("answer", answer)
             with suppress(OSError):
                 path.parent.mkdir(exist_ok=True)
                 session.save(str(path))
 
     def _render_result(self) -> str:
-        rows, right = [], 0
-        for asked, answer, lesson in zip(self._questions, self.answers, LESSONS, strict=True):
-            truth = asked.solve()
-            right += answer == truth
-            said = translate(
+        rows, score = [], 0
+        for quiz, answer, lesson in zip(self._questions, self.answers, LESSONS, strict=True):
+            truth = quiz.solve()
+            score += answer == truth
+            feedback = translate(
                 "test.truth",
                 self.lang,
-                answer=asked.format_choice(answer, self.lang),
-                truth=asked.format_choice(truth, self.lang),
+                answer=quiz.format_choice(answer, self.lang),
+                truth=quiz.format_choice(truth, self.lang),
             )
-            more = "" if answer == truth else " " + translate("test.lesson", self.lang, number=lesson)
-            title = asked.title.render(self.lang)
+            reference = "" if answer == truth else " " + translate("test.lesson", self.lang, number=lesson)
+            title = quiz.title.render(self.lang)
             rows.append(
                 render_line(
-                    f"{'✔' if answer == truth else '✘'} {title}: {said}{more}", DONE if answer == truth else OPEN
+                    f"{'✔' if answer == truth else '✘'} {title}: {feedback}{reference}",
+                    DONE if answer == truth else OPEN,
                 )
             )
-        head = translate("test.score", self.lang, right=right, all=len(rows))
+        heading = translate("test.score", self.lang, right=score, all=len(rows))
         if self.phase == AFTER and (earlier := _score_pre_test()) is not None:
-            head += " " + translate("test.gain", self.lang, right=earlier)
-        return f"<b>{escape(head)}</b>{''.join(rows)}"
+            heading += " " + translate("test.gain", self.lang, right=earlier)
+        return f"<b>{escape(heading)}</b>{''.join(rows)}"
 
     def _set_html(self, html: str) -> None:
         update_traits(self._page, value=f'<div role="status" lang="{self.lang}" style="{PANEL_STYLE}">{html}</div>')
@@ -112,17 +140,17 @@ class PrePostTestPanel:
 
 
 def _get_answer_path(name: str) -> Path | None:
-    """Where the answer to a question of the short test is saved; None if sessions are not."""
+    """Return the file for an answer, or None if autosave is off."""
     folder = get_autosave_folder()
     return folder / f"short-test.{name.replace('/', '-')}{AUTOSAVE_SUFFIX}" if folder else None
 
 
 def _score_pre_test() -> int | None:
-    """How many answers were right before the course; None if the first test was not taken to its end."""
-    right = 0
-    for asked in questions(BEFORE):
-        path = _get_answer_path(asked.name)
+    """Count the correct pre-test answers, or return None if that test is incomplete."""
+    score = 0
+    for quiz in questions(BEFORE):
+        path = _get_answer_path(quiz.name)
         if path is None or not path.exists():
             return None
-        right += grade_session("", read_text(str(path))).done
-    return right
+        score += grade_session("", read_text(str(path))).done
+    return score

@@ -1,9 +1,7 @@
-"""`%%predict where httpd`: a cell magic that asks for a prediction before it runs the cell.
+"""The ``%%predict`` cell magic, which asks for a prediction before it runs the cell.
 
-The rest of the cell is an ordinary one, with `%%on node1` or in Python. It runs once an answer is selected, which is
-then final. If another cell is run first, this one runs before it, so that the lesson stays complete. What the page does
-with an open question and after an answer stands in `hasim/lab/labextensions/hasim/page/predict_cells.js`; what it does without
-that extension, in `hasim/lab/static/advance_cell.js`.
+The browser side is in ``labextensions/hasim/page/asking.js``, with a fallback widget for pages without the
+extension.
 """
 
 from __future__ import annotations
@@ -31,24 +29,54 @@ from hasim.views.palette import LIGHT
 
 USAGE = "%%predict where RESOURCE | fail-count RESOURCE NODE | online NODE"
 PREDICT_ENV_VAR = "HASIM_PREDICT"
-"""The environment variable. With ``off``, for runs without a user, such a cell runs at once and prints the answer."""
+"""If set to ``off``, the cell runs immediately and prints the answer. For non-interactive runs."""
 FACTS = {
     "where": ("check.fact.where", "check.fact.nowhere"),
     "online": ("check.fact.online", "check.fact.none_online"),
     "fail_count": ("check.fact.fail_count", ""),
 }
-"""The messages for the right answer, and for the answer "nowhere", by kind of prediction."""
+"""The message keys for the correct answer, and for the answer "nowhere", by question kind."""
 COUNTS = ("0", "1", "2", "3", "4", "INFINITY")
 UNANSWERED_CLASS = "hasim-unanswered"
-"""The CSS class of an open question: the page hides the text below it, which may reveal the answer."""
+"""The CSS class of an unanswered prompt. The page hides the text below it, which may reveal the answer."""
 RIGHT, WRONG, OPEN = LIGHT.ok, LIGHT.error, LIGHT.muted
 
 
 def predict(line: str, cell: str) -> None:
-    """The magic: ask the question, and run the cell once an answer is selected."""
+    """Ask for a prediction, then run the cell and show whether it was correct (``%%predict``).
+
+    The cell runs as soon as an answer is selected, and the answer cannot be changed. If another cell is run
+    first,
+    this one runs just before it. With the environment variable ``HASIM_PREDICT=off``, the cell runs immediately
+    and the
+    correct answer is printed.
+
+    Parameters
+    ----------
+    line : str
+        The question: ``where RESOURCE``, ``fail-count RESOURCE NODE`` or ``online NODE``.
+    cell : str
+        Python code, or another cell magic such as ``%%on node1``.
+
+    Raises
+    ------
+    IPython.core.error.UsageError
+        If the question is not one of the three forms.
+
+    Examples
+    --------
+    In a notebook, write ``%%predict where httpd`` on the first line of a cell.
+
+    >>> from hasim import Session
+    >>> from hasim.lab import use
+    >>> _ = use(Session("tutorial"))
+    >>> predict("who httpd", "")
+    Traceback (most recent call last):
+    IPython.core.error.UsageError: ...%%predict where RESOURCE | fail-count RESOURCE NODE | online NODE...
+    """
     board = kernel.CURRENT.board
     if board is None:
-        kernel.get_session()  # raises NoSession if there is no session either
+        kernel.get_session()  # Raises if there is no session either.
     match line.split():
         case ["where", resource]:
             question = ClusterQuestion("where", resource)
@@ -74,22 +102,22 @@ def predict(line: str, cell: str) -> None:
 
 
 _pending: list[PredictionPrompt] = []
-"""The unanswered question, if there is one."""
+"""The unanswered prompt, if any."""
 
 
 def run_pending_cell(_: object = None) -> None:
-    """Run the cell of an unanswered question, because another cell begins; if it is the same one, it asks anew."""
+    """Run the cell of an unanswered prompt before another cell starts, unless it is the same cell."""
     while _pending:
-        question = _pending.pop()
-        if not question.cell_id or question.cell_id != get_cell_id():
-            question.submit("")
+        prompt = _pending.pop()
+        if not prompt.cell_id or prompt.cell_id != get_cell_id():
+            prompt.submit("")
 
 
 def _run(cell: str) -> None:
     shell: Any = get_ipython()
-    within = kernel.CURRENT.in_cell
+    in_cell = kernel.CURRENT.in_cell
     shell.run_cell(cell, store_history=False)
-    kernel.CURRENT.in_cell = within
+    kernel.CURRENT.in_cell = in_cell
 
 
 def format_question(question: ClusterQuestion, lang: str) -> str:
@@ -118,7 +146,7 @@ def describe_truth(question: ClusterQuestion, truth: str, lang: str) -> str:
 
 
 class AdvanceCellWidget(anywidget.AnyWidget):
-    """Unseen: has Shift+Enter go on with the next cell after an answer."""
+    """A hidden widget that makes Shift+Enter advance to the next cell after an answer."""
 
     _esm = Path(__file__).parents[1] / "static" / "advance_cell.js"
 
@@ -127,7 +155,7 @@ class AdvanceCellWidget(anywidget.AnyWidget):
 
 
 class PredictionPrompt:
-    """The question about one cell, with its answers and the result."""
+    """The question, answer buttons and result for one ``%%predict`` cell."""
 
     def __init__(self, question: ClusterQuestion, cell: str) -> None:
         self._question, self._cell = question, cell
@@ -149,24 +177,27 @@ class PredictionPrompt:
         self.widget.add_class(UNANSWERED_CLASS)
 
     def _is_clone(self) -> bool:
-        """Whether the resource may run on several nodes."""
+        """Return whether the resource is part of a clone."""
         cib = self._board.session.cib()
-        known = list_primitives(cib) if cib else []
-        return any(each.id == self._question.resource and any(p.tag == "clone" for p in each.parents) for each in known)
+        primitives = list_primitives(cib) if cib else []
+        return any(
+            primitive.id == self._question.resource and any(parent.tag == "clone" for parent in primitive.parents)
+            for primitive in primitives
+        )
 
     def _create_button(self, label: str, answer: str) -> widgets.Button:
-        made = create_button(label, lambda: self.submit(answer))
-        made.add_class("hasim-predict-choice")
-        return made
+        choice = create_button(label, lambda: self.submit(answer))
+        choice.add_class("hasim-predict-choice")
+        return choice
 
     def submit(self, answer: str) -> None:
-        """Accept the answer ("" for none), run the cell, and show the result after the film."""
+        """Record the answer ("" to skip), run the cell, and show the result after the animation."""
         if self in _pending:
             _pending.remove(self)
         self.widget.remove_class(UNANSWERED_CLASS)
         update_traits(self._verdict, value="")
-        for made in self._buttons.values():
-            update_traits(made, disabled=True)
+        for choice in self._buttons.values():
+            update_traits(choice, disabled=True)
         board, log = self._board, self._board.prediction_log
         prediction = Prediction(self._question, answer, board.session.time)
         if answer:

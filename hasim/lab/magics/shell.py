@@ -64,9 +64,31 @@ def _suggest_on_magic(cell: str) -> None:
 
 
 def on(line: str, cell: str) -> None:
-    """Run the cell's commands on a node (or on several, one after the other) and print their output.
+    """Run shell commands on simulated nodes and print their output (``%%on``).
 
-    Then the cluster settles, as after a click, and the Board is refreshed.
+    Afterwards the cluster settles, unless the Board's `auto` is off. One undo reverts the whole cell.
+
+    Parameters
+    ----------
+    line : str
+        Node names, separated by spaces. The cell runs on each in turn.
+    cell : str
+        The commands, one per line. A failing command does not raise.
+
+    Raises
+    ------
+    IPython.core.error.UsageError
+        If no node is given, or a node is unknown.
+
+    Examples
+    --------
+    In a notebook, write ``%%on node1`` on the first line of a cell.
+
+    >>> from hasim.lab import use
+    >>> _ = use(Session("tutorial"))
+    >>> on("node1", "hostname")
+    [root@node1 ~]# hostname
+    node1
     """
     session = kernel.get_session()
     nodes, outcome = _validate_nodes(session, line.split(), ON_USAGE), StepOutcome()
@@ -83,7 +105,34 @@ def on(line: str, cell: str) -> None:
 
 
 def write(line: str, cell: str) -> None:
-    """Save the cell as a file on a node (or on several), as an editor does."""
+    """Save the cell as a file on simulated nodes (``%%write``).
+
+    Afterwards the cluster settles, as with ``%%on``.
+
+    Parameters
+    ----------
+    line : str
+        Node names followed by an absolute path, separated by spaces.
+    cell : str
+        The file's content. An existing file is overwritten.
+
+    Raises
+    ------
+    IPython.core.error.UsageError
+        If no node is given, a node is unknown, or the path is not absolute.
+
+    Examples
+    --------
+    In a notebook, write ``%%write node1 /etc/motd`` on the first line of a cell.
+
+    >>> from hasim.lab import use
+    >>> session = Session("tutorial")
+    >>> _ = use(session)
+    >>> write("node1 /etc/motd", "Hello")
+    node1: .../etc/motd...
+    >>> session.run("node1", "cat /etc/motd").stdout
+    'Hello'
+    """
     session = kernel.get_session()
     *names, path = line.split() or [""]
     nodes = _validate_nodes(session, names, WRITE_USAGE)

@@ -1,4 +1,4 @@
-"""Grading plays a saved session again and believes nothing else."""
+"""Grading replays a saved session and rejects forged headers."""
 
 import json
 
@@ -15,32 +15,32 @@ NAME = "failover/bring-back"
 
 def solved() -> str:
     session = get_exercise(NAME).setup.create_session("en", NAME)
-    for each in cases()[NAME].right:
-        session.apply(each)
+    for entry in cases()[NAME].right:
+        session.apply(entry)
     return session.dumps()
 
 
-def test_a_solution_gets_its_grade() -> None:
-    found = grade_session("hanako", solved())
+def test_solution_is_graded() -> None:
+    grade = grade_session("hanako", solved())
     assert ("hanako", NAME, True, 5, 5, "", 6, "") == (
-        found.learner,
-        found.exercise,
-        found.done,
-        found.goals_met,
-        found.goals,
-        found.misconception,
-        found.inputs,
-        found.remark,
+        grade.learner,
+        grade.exercise,
+        grade.done,
+        grade.goals_met,
+        grade.goals,
+        grade.misconception,
+        grade.inputs,
+        grade.remark,
     )
-    assert found.seconds > 0
+    assert grade.seconds > 0
 
 
-def test_a_wrong_answer_is_named() -> None:
+def test_misconception_is_reported() -> None:
     session = get_exercise(NAME).setup.create_session("ja", NAME)
     assert "counted-forever" == grade_session("taro", session.dumps()).misconception
 
 
-def test_an_answer_to_a_question_is_judged_anew() -> None:
+def test_quiz_answer_is_reevaluated() -> None:
     question = get_exercise("failover/one-more")
     session = question.setup.create_session("en", question.name)
     assert "no answer" == grade_session("a", session.dumps()).remark
@@ -50,7 +50,7 @@ def test_an_answer_to_a_question_is_judged_anew() -> None:
     assert "restarted-in-place" == grade_session("a", session.dumps()).misconception
 
 
-def test_a_session_that_begins_elsewhere_gets_nothing() -> None:
+def test_different_setup_is_rejected() -> None:
     head, *rest = solved().splitlines()
     right = json.loads(head)
     for other in ({"prepared": right["prepared"][2:]}, {"prepared": []}, {"scenario": "two-servers"}):
@@ -58,7 +58,7 @@ def test_a_session_that_begins_elsewhere_gets_nothing() -> None:
         assert "it does not begin where the exercise begins" == grade_session("a", text).remark
 
 
-def test_nonsense_is_remarked_upon() -> None:
+def test_invalid_session_is_reported() -> None:
     assert grade_session("a", "not a session").remark.startswith("no session: ")
     assert "a session without an exercise" == grade_session("a", '{"hasim": 1, "scenario": "tutorial"}\n').remark
     unknown = '{"hasim": 1, "scenario": "tutorial", "exercise": "x/y"}\n'
@@ -78,62 +78,62 @@ FORGED = {
 
 @pytest.mark.parametrize("name", FORGED)
 @pytest.mark.parametrize("task", ["exam/build", "exam/maintain", NAME])
-def test_a_head_that_says_more_than_the_true_one_gets_nothing(task: str, name: str) -> None:
+def test_forged_header_is_rejected(task: str, name: str) -> None:
     session = get_exercise(task).setup.create_session("en", task)
     head, *rest = session.dumps().splitlines()
     forged = json.dumps({**json.loads(head), name: FORGED[name]})
     assert "it does not begin where the exercise begins" == grade_session("a", "\n".join([forged, *rest])).remark
 
 
-def test_a_whole_configuration_in_the_head_is_not_the_learners_work() -> None:
+def test_solution_in_header_is_rejected() -> None:
     built = get_exercise("exam/build").setup.create_session("en", "exam/build")
-    for each in cases()["exam/build"].right:
-        built.apply(each)
-    found = built.cib()
-    assert found is not None
-    head = json.dumps({**built.header, "cib": found.text()})
-    assert (False, 0) == ((one := grade_session("a", head)).done, one.points)
+    for entry in cases()["exam/build"].right:
+        built.apply(entry)
+    cib = built.cib()
+    assert cib is not None
+    head = json.dumps({**built.header, "cib": cib.text()})
+    assert (False, 0) == ((grade := grade_session("a", head)).done, grade.points)
 
 
 @pytest.mark.parametrize("lang", ["xx", [], {"a": 1}, None])
-def test_an_odd_language_changes_no_grade(lang: object) -> None:
+def test_invalid_language_does_not_affect_grade(lang: object) -> None:
     head, *rest = solved().splitlines()
     assert grade_session("a", "\n".join([json.dumps({**json.loads(head), "lang": lang}), *rest])).points == 100
 
 
-def test_the_exam_of_another_number_gets_nothing() -> None:
+def test_wrong_exam_number_is_rejected() -> None:
     text = get_exercise("exam/maintain", 7).setup.create_session("en", "exam/maintain").dumps()
     assert grade_session("a", text).remark == "begun with another number of the exam than 1"
     assert grade_session("a", text, exam=7).remark == ""
 
 
-def test_what_is_so_at_the_start_earns_no_points() -> None:
+def test_initially_met_goals_earn_no_points() -> None:
     session = get_exercise("exam/maintain").setup.create_session("en", "exam/maintain")
     session.wait(1)
-    found = grade_session("a", session.dumps())
-    assert (found.goals_met > 0, found.points) == (True, 0)
+    grade = grade_session("a", session.dumps())
+    assert (grade.goals_met > 0, grade.points) == (True, 0)
 
 
-def test_the_piece_of_a_line_that_a_killed_kernel_left_is_dropped() -> None:
+def test_truncated_last_line_is_ignored() -> None:
     assert grade_session("a", solved() + '{"at": "node1", "ru').points == 100
 
 
-def test_the_same_work_has_the_same_mark_however_long_it_took() -> None:
+def test_fingerprint_ignores_waits() -> None:
     session = get_exercise(NAME).setup.create_session("ja", NAME)
     assert grade_session("a", session.dumps()).fingerprint == ""
-    for each in cases()[NAME].right:
+    for entry in cases()[NAME].right:
         session.wait(3)
-        session.apply(each)
+        session.apply(entry)
     assert grade_session("a", session.dumps()).fingerprint == grade_session("b", solved()).fingerprint != ""
 
 
-def test_a_task_that_begins_with_all_goals_met_gives_no_points_for_losing_one(monkeypatch: pytest.MonkeyPatch) -> None:
-    words = Message("leave it alone")
+def test_losing_initially_met_goal_scores_zero(monkeypatch: pytest.MonkeyPatch) -> None:
+    text = Message("leave it alone")
     task = TaskExercise(
-        "leave", words, words, goals=(TaskGoal(words, lambda session: not session.history),), misconceptions=()
+        "leave", text, text, goals=(TaskGoal(text, lambda session: not session.history),), misconceptions=()
     )
     monkeypatch.setattr("hasim.course.grading.autograde.load_exercises", lambda exam: {"leave": task})
     session = task.setup.create_session("en", "leave")
     session.wait(1)
-    found = grade_session("a", session.dumps())
-    assert (found.remark, found.done, found.points) == ("", False, 0)
+    grade = grade_session("a", session.dumps())
+    assert (grade.remark, grade.done, grade.points) == ("", False, 0)

@@ -1,4 +1,4 @@
-"""The gradebook is a table that a spreadsheet reads: a row a learner, a column a task."""
+"""The CSV gradebook."""
 
 import csv
 import io
@@ -19,18 +19,18 @@ def built(points: int, *, work: str = "", misconception: str = "") -> SessionGra
     return SessionGrade("", "exam/build", points == 100, points=points, fingerprint=work, misconception=misconception)
 
 
-def test_the_best_of_several_sessions_counts() -> None:
+def test_best_session_counts() -> None:
     sessions = (built(50, misconception="apart"), built(100), SessionGrade("", "exam/find", points=33))
     heading, row = rows(LearnerGrades("hanako", sessions))
     assert heading[:4] == ["learner", "exam/build", "exam/find", "total"]
     assert row == ["hanako", "100", "33", "133", "", "", ""]
 
 
-def test_the_misconception_that_is_left_is_named() -> None:
+def test_remaining_misconception_is_listed() -> None:
     assert rows(LearnerGrades("taro", (built(50, misconception="apart"),)))[1][4] == "exam/build: apart"
 
 
-def test_nothing_handed_in_is_a_row() -> None:
+def test_learner_without_submission_has_row() -> None:
     assert rows(LearnerGrades("jiro", (), ("nothing handed in",)))[1] == [
         "jiro",
         "",
@@ -42,7 +42,7 @@ def test_nothing_handed_in_is_a_row() -> None:
     ]
 
 
-def test_the_same_work_is_flagged_at_everybody_who_did_it() -> None:
+def test_identical_work_is_flagged() -> None:
     names = ("hanako", "taro", "jiro")
     table = rows(
         *(LearnerGrades(name, (built(100, work="1"),)) for name in names), LearnerGrades("ai", (built(100, work="2"),))
@@ -55,15 +55,15 @@ def test_the_same_work_is_flagged_at_everybody_who_did_it() -> None:
     ]
 
 
-def test_no_cell_is_a_formula_or_breaks_the_row() -> None:
+def test_cells_are_sanitized() -> None:
     row = rows(LearnerGrades("=1+1", (), ("-2\n@3", "\udcff")))[1]
     assert (row[0], row[6]) == ("'=1+1", "'-2\ufffd@3; \ufffd")
 
 
 @pytest.mark.parametrize("name", ["＝1+1", "\u3000＋1", "＠SUM(1)", "－2"])
-def test_a_full_width_sign_begins_no_formula_either(name: str) -> None:
+def test_full_width_formula_is_escaped(name: str) -> None:
     assert rows(LearnerGrades(name, (), ()))[1][0] == f"'{name}"
 
 
-def test_it_speaks_japanese() -> None:
+def test_japanese_output() -> None:
     assert rows(lang="ja")[0][0] == "受講者"

@@ -1,4 +1,4 @@
-"""Where each learner of a class is, from the files that are there anyway."""
+"""The class progress table."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def saved(name: str, minutes: float, *lines: str) -> SavedSessionFile:
     return SavedSessionFile(name, minutes * 60, session.dumps())
 
 
-def test_a_learner_is_where_the_newest_file_is() -> None:
+def test_progress_uses_newest_file() -> None:
     files = [
         saved("01-failover.ab12.hasim.jsonl", 50, "ls"),
         saved("02-quorum.cd34.hasim.jsonl", 7, "ls", "crm_mon -1"),
@@ -30,11 +30,11 @@ def test_a_learner_is_where_the_newest_file_is() -> None:
         files[0].name: SessionGrade("", "l01/a", done=True),
         files[1].name: SessionGrade("", "l02/b", misconception="waits"),
     }
-    found = summarize_progress("hanako", files, lambda file: grades[file.name])
-    assert found == LearnerProgress("hanako", 7, "02-quorum", 1, 2, ("l02/b: waits",), "crm_mon -1")
+    progress = summarize_progress("hanako", files, lambda file: grades[file.name])
+    assert progress == LearnerProgress("hanako", 7, "02-quorum", 1, 2, ("l02/b: waits",), "crm_mon -1")
 
 
-def test_who_is_idle_for_longest_stands_at_the_top() -> None:
+def test_table_is_sorted_by_idle_time() -> None:
     rows = [
         LearnerProgress("a", 1, "x"),
         LearnerProgress("花子", 9, "y", last_action="\x1b[2J" + "z" * 99),
@@ -46,7 +46,7 @@ def test_who_is_idle_for_longest_stands_at_the_top() -> None:
     assert len(lines[2]) < 120
 
 
-def test_a_class_is_shown(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_class_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     (tmp_path / "taro").mkdir()
     home = tmp_path / "hanako" / "hasim-lessons"
     home.mkdir(parents=True)

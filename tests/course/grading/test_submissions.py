@@ -1,4 +1,4 @@
-"""Who has handed in what: the folder of a class, or the homes of its learners."""
+"""Finding submissions in a class folder or in home directories."""
 
 import os
 from pathlib import Path
@@ -14,56 +14,56 @@ def put(path: Path, text: str = "") -> Path:
     return path
 
 
-def test_a_folder_is_that_of_a_class(tmp_path: Path) -> None:
+def test_single_folder_is_class_folder(tmp_path: Path) -> None:
     one = put(tmp_path / "hanako" / "ja" / "a.hasim.jsonl")
     two = put(tmp_path / "taro.jsonl")
     three = put(tmp_path / "taro" / "b.jsonl")
     put(tmp_path / "hanako" / ".ipynb_checkpoints" / "a-checkpoint.jsonl")
     put(tmp_path / "notes.txt")
     (tmp_path / "jiro").mkdir()
-    found = {each.learner: set(each.files) for each in find_submissions([str(tmp_path)])}
-    assert found == {"hanako": {one}, "jiro": set(), "taro": {two, three}}
+    files = {submission.learner: set(submission.files) for submission in find_submissions([str(tmp_path)])}
+    assert files == {"hanako": {one}, "jiro": set(), "taro": {two, three}}
 
 
-def test_homes_are_a_learner_each_and_nobody_is_missing(tmp_path: Path) -> None:
+def test_home_directories_list_every_learner(tmp_path: Path) -> None:
     for name in ("hanako", "taro"):
         put(tmp_path / name / "hasim-lessons" / "en" / "a.jsonl")
     (tmp_path / "jiro").mkdir()
     pattern = str(tmp_path / "*" / "hasim-lessons")
     filled = [str(tmp_path / name / "hasim-lessons") for name in ("hanako", "taro")]
-    for given in ([pattern], filled):
-        assert [(each.learner, len(each.files)) for each in find_submissions(given)] == [
+    for patterns in ([pattern], filled):
+        assert [(submission.learner, len(submission.files)) for submission in find_submissions(patterns)] == [
             ("hanako", 1),
             ("jiro", 0),
             ("taro", 1),
         ]
-    assert [each.learner for each in find_submissions(filled[:1])] == ["hanako", "jiro"]
+    assert [submission.learner for submission in find_submissions(filled[:1])] == ["hanako", "jiro"]
 
 
 @pytest.mark.skipif(not hasattr(os, "geteuid") or os.geteuid() == 0, reason="not applicable: root or Windows")
-def test_a_folder_that_cannot_be_read_is_a_remark(tmp_path: Path) -> None:
+def test_unreadable_folder_is_reported(tmp_path: Path) -> None:
     put(tmp_path / "hanako" / "a.jsonl")
     (tmp_path / "hanako").chmod(0)
     try:
-        [one] = find_submissions([str(tmp_path)])
+        [submission] = find_submissions([str(tmp_path)])
     finally:
         (tmp_path / "hanako").chmod(0o700)
-    assert one == LearnerSubmission("hanako", (), ("cannot be read: Permission denied (hanako)",))
+    assert submission == LearnerSubmission("hanako", (), ("cannot be read: Permission denied (hanako)",))
 
 
-def test_folders_of_a_class_that_are_given_one_by_one(tmp_path: Path) -> None:
+def test_explicit_learner_folders(tmp_path: Path) -> None:
     paths = [put(tmp_path / name / "a.jsonl") for name in ("hanako", "taro")]
     assert find_submissions([str(path.parent) for path in paths]) == [
         LearnerSubmission(path.parent.name, (path,)) for path in paths
     ]
 
 
-def test_what_does_not_exist_is_an_error(tmp_path: Path) -> None:
+def test_missing_path_raises(tmp_path: Path) -> None:
     with pytest.raises(FileNotFoundError):
         find_submissions([str(tmp_path / "nowhere")])
 
 
-def test_the_first_line_tells_the_exercise(tmp_path: Path) -> None:
+def test_read_exercise_name(tmp_path: Path) -> None:
     texts = {'{"hasim": 1, "exercise": "a/b"}\n{': "a/b", '{"hasim": 1}': "", "[" * 100_000: None, "": None, "[]": None}
     texts['{"hasim": 1, "exercise": {}}'] = None
     assert {text: read_exercise_name(put(tmp_path / "a", text)) for text in texts} == texts

@@ -1,4 +1,4 @@
-"""The clusters that are made from a number: for each flaw a fault that shows it, and what repairs it."""
+"""For each generated defect, a fault that exposes it and a command that repairs it."""
 
 from collections.abc import Callable, Mapping
 
@@ -8,37 +8,37 @@ from hasim.course.generated.defects import choose_defect
 from tests.support.exercise_cases import SETTLE, ExerciseCase, Inputs, typed
 
 REPAIRS: Mapping[str, Callable[[BaseCluster], tuple[str, str]]] = {
-    "forgotten_ban": lambda c: (f"unplug:{c.home}", f"crm resource clear {c.service}"),
-    "no_fencing": lambda c: (f"cut:{c.home}:{c.peer}", "crm configure property stonith-enabled=true"),
-    "nobody_looks": lambda c: (
+    "leave_ban": lambda c: (f"unplug:{c.home}", f"crm resource clear {c.service}"),
+    "disable_fencing": lambda c: (f"cut:{c.home}:{c.peer}", "crm configure property stonith-enabled=true"),
+    "remove_monitor": lambda c: (
         f"fails:{c.home}:{c.program}",
         f"pcs resource op add {c.program} monitor interval=30s",
     ),
-    "standby_left_on": lambda c: (f"unplug:{c.home}", f"crm node online {c.peer}"),
-    "fences_the_wrong_one": lambda c: (
+    "leave_standby": lambda c: (f"unplug:{c.home}", f"crm node online {c.peer}"),
+    "swap_fence_target": lambda c: (
         f"power-off:{c.home}",
         f"crm_resource -r fence-{c.home} -p pcmk_host_list -v {c.home}",
     ),
-    "gateway_or_nothing": lambda c: ("host-down:10.1.0.1", "crm configure delete connected"),
-    "blocked_after_a_failure": lambda c: (
+    "require_gateway": lambda c: ("host-down:10.1.0.1", "crm configure delete connected"),
+    "block_on_failure": lambda c: (
         f"fails:{c.home}:{c.program}",
         f"pcs resource update {c.program} op monitor interval=30s on-fail=restart",
     ),
-    "not_cleaned_up": lambda c: (f"unplug:{c.home}", f"crm resource cleanup {c.program}"),
-    "never_together": lambda c: (f"unplug:{c.home}", "crm configure delete apart"),
-    "maintenance_left_on": lambda c: (f"power-off:{c.home}", "crm configure property maintenance-mode=false"),
-    "quorum_ignored": lambda c: (f"cut:{c.home}:{c.peer}", "crm configure property no-quorum-policy=stop"),
+    "leave_fail_count": lambda c: (f"unplug:{c.home}", f"crm resource cleanup {c.program}"),
+    "add_anti_colocation": lambda c: (f"unplug:{c.home}", "crm configure delete apart"),
+    "leave_maintenance": lambda c: (f"power-off:{c.home}", "crm configure property maintenance-mode=false"),
+    "ignore_quorum": lambda c: (f"cut:{c.home}:{c.peer}", "crm configure property no-quorum-policy=stop"),
 }
-"""For each flaw a fault that is fatal, and the command that takes the flaw away."""
+"""Maps each defect to a fatal fault and the command that removes the defect."""
 
 
 def get_solution(number: int) -> tuple[str, str]:
-    """The fault and the command for the cluster of that number."""
+    """Return the fault and the repair command for a number."""
     return REPAIRS[choose_defect(number).__name__.strip("_")](choose_cluster(number))
 
 
 def unplug_and_replug(node: str) -> Inputs:
-    """The node's cable is pulled, and later plugged in again."""
+    """Return inputs that unplug a node's cable and plug it back in."""
     return ({"fault": "unplug", "node": node}, SETTLE, {"fault": "plug", "node": node}, SETTLE)
 
 

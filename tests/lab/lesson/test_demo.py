@@ -1,4 +1,4 @@
-"""The prepared lectures: each plays to its end, in both languages, and what its notes say is what happens."""
+"""The prepared lectures play to the end and match their notes."""
 
 from typing import Any
 
@@ -39,7 +39,7 @@ def test_a_lecture_has_few_scenes_with_a_note_in_each_language(name: str) -> Non
 
 
 @pytest.mark.parametrize("name", ALL)
-def test_a_lecture_plays_to_its_end_as_it_is_told(name: str) -> None:
+def test_lecture_matches_expected_placement(name: str) -> None:
     session, scenes = script(name)
     checked = 0
     for scene in scenes:
@@ -48,20 +48,22 @@ def test_a_lecture_plays_to_its_end_as_it_is_told(name: str) -> None:
             assert bool(row.get("fails")) == bool(result.exit), (row, result.stderr)
             if "running" in row:
                 expected: dict[str, Any] = dict(row["running"])
-                assert {each: session.running()[each] for each in expected} == expected, scene.get_note("en")
+                assert {resource: session.running()[resource] for resource in expected} == expected, scene.get_note(
+                    "en"
+                )
                 checked += 1
     session.settle()
     assert checked or not session.running()
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_the_board_speaks_the_language_of_the_class(lang: str) -> None:
+def test_demo_uses_requested_language(lang: str) -> None:
     board = demo("05-scores", lang=lang)
     board.lecture.next_scene()
     assert board.lecture.note == {lang: board.lecture.scenes[0].get_note(lang)}
     assert board.session.lang == lang
 
 
-def test_an_unknown_lecture_is_named_with_those_there_are() -> None:
+def test_unknown_demo_lists_valid_names() -> None:
     with pytest.raises(KeyError, match="05-scores"):
         demo("nonsense", lang="en")

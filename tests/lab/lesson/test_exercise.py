@@ -1,4 +1,4 @@
-"""An exercise in a lesson: the panel shows goals and hints, and never the way there."""
+"""The exercise panel shows goals and hints without revealing the solution."""
 
 from pathlib import Path
 
@@ -26,14 +26,14 @@ def test_a_task_shows_its_goals_and_the_hint(lang: str, hint: str) -> None:
     panel.check()
     assert 2 == page(panel).count("✘ ") - 1
     assert hint in page(panel)
-    for each in cases()["failover/bring-back"].right:
-        panel.session.apply(each)
+    for entry in cases()["failover/bring-back"].right:
+        panel.session.apply(entry)
     assert panel.check().done
     assert 6 == page(panel).count("✔ ")
 
 
 @pytest.mark.parametrize("name", ["incidents/no-failover", "incidents/half-alive", "incidents/network-is-fine"])
-def test_nothing_on_the_board_tells_what_was_broken(name: str) -> None:
+def test_board_does_not_reveal_setup(name: str) -> None:
     board = exercise(name, lang="en").board
     session = board.session
     for key in ("terminal", "events", "travel"):
@@ -56,7 +56,7 @@ def test_nothing_on_the_board_tells_what_was_broken(name: str) -> None:
         assert board.session.world is start
 
 
-def test_start_over_takes_everything_back() -> None:
+def test_restart_restores_initial_state() -> None:
     panel = exercise("failover/bring-back", lang="en")
     start = panel.session.world
     panel.session.run("node1", "crm node standby node2")
@@ -65,7 +65,7 @@ def test_start_over_takes_everything_back() -> None:
     assert "" == page(panel)
 
 
-def test_a_question_keeps_its_answer_with_the_session_and_can_be_played() -> None:
+def test_quiz_stores_answer_and_plays_inputs() -> None:
     panel = exercise("failover/one-more", lang="en")
     panel.check()
     assert "Choose an answer, then check it" in page(panel)
@@ -80,12 +80,12 @@ def test_a_question_keeps_its_answer_with_the_session_and_can_be_played() -> Non
     assert [] == panel.session.running()["httpd"]
 
 
-def test_an_unknown_exercise_is_named_with_those_there_are() -> None:
+def test_unknown_exercise_lists_valid_ids() -> None:
     with pytest.raises(KeyError, match="failover/bring-back"):
         exercise("no/such", lang="en")
 
 
-def test_a_fault_is_shown_where_the_verdict_would_stand(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_exception_is_shown_in_result_area(monkeypatch: pytest.MonkeyPatch) -> None:
     panel = exercise("failover/bring-back", lang="en")
     monkeypatch.setattr(panel, "exercise", None)
     panel._handle_click(panel.check)
@@ -100,7 +100,7 @@ def test_an_exam_gives_no_hints() -> None:
     assert "not yet" in page(panel)
 
 
-def test_the_number_of_the_exam_is_kept_with_the_session() -> None:
+def test_exam_number_is_saved() -> None:
     one, two = (exercise("exam/build", lang="en", hints=False, exam=number) for number in (1, 2))
     assert one.exercise.text != two.exercise.text
     assert '"exam": 2' in two.session.dumps()
@@ -124,18 +124,18 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def cell(name: str, lang: str = "en") -> ExercisePanel:
-    """The panel of an exercise when its cell is run, perhaps again."""
+    """Simulate running an exercise's cell."""
     autosave_path._boards_per_cell.clear()
     return exercise(name, lang=lang)
 
 
 @pytest.mark.parametrize(("lang", "told"), [("en", "as you left it"), ("ja", "前回のまま")])
-def test_a_cell_that_runs_again_shows_the_exercise_as_it_was_left(folder: Path, lang: str, told: str) -> None:
+def test_rerun_restores_task(folder: Path, lang: str, told: str) -> None:
     name = "failover/bring-back"
     panel = cell(name, lang)
     assert told not in page(panel)
-    for each in cases()[name].right:
-        panel.session.apply(each)
+    for entry in cases()[name].right:
+        panel.session.apply(entry)
     solved = panel.check()
     assert solved.done
     again = cell(name, lang)
@@ -143,12 +143,12 @@ def test_a_cell_that_runs_again_shows_the_exercise_as_it_was_left(folder: Path, 
     assert told in page(again)
     again.restart()
     assert again.session.world == again.session.initial_world
-    anew = cell(name, lang)
-    assert (anew.result, anew.session.history) == (None, ())
+    restarted = cell(name, lang)
+    assert (restarted.result, restarted.session.history) == (None, ())
     assert len(list(folder.glob("*.hasim.jsonl"))) == 1
 
 
-def test_a_cell_that_runs_again_shows_the_answer_and_whether_it_was_right(folder: Path) -> None:
+def test_rerun_restores_quiz_answer_and_result(folder: Path) -> None:
     panel = cell("failover/one-more")
     assert panel._answers is not None
     panel._answers.value = "node2"
@@ -164,10 +164,10 @@ def test_a_cell_that_runs_again_shows_the_answer_and_whether_it_was_right(folder
     assert cell("failover/one-more").result is None
 
 
-def test_a_session_that_cannot_be_played_to_its_end_has_no_verdict(folder: Path) -> None:
+def test_incomplete_replay_clears_result(folder: Path) -> None:
     panel = cell("failover/bring-back")
-    for each in cases()["failover/bring-back"].right:
-        panel.session.apply(each)
+    for entry in cases()["failover/bring-back"].right:
+        panel.session.apply(entry)
     panel.check()
     (file,) = folder.glob("*.hasim.jsonl")
     head, *rest = file.read_text(encoding="utf-8").splitlines()
@@ -176,5 +176,5 @@ def test_a_session_that_cannot_be_played_to_its_end_has_no_verdict(folder: Path)
 
 
 @pytest.mark.parametrize("kept", [None, "done", [], {}, {"marks": [1]}, {"marks": [["a", True]]}])
-def test_nonsense_among_kept_verdicts_is_left_out(kept: object) -> None:
+def test_invalid_saved_result_is_ignored(kept: object) -> None:
     assert parse_result(kept) is None

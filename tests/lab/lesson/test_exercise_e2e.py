@@ -1,4 +1,4 @@
-"""Exercises in a real browser: no solution is thrown away, and work goes to the exercise that was chosen."""
+"""Browser tests: exercises keep the learner's work, and cells act on the selected exercise."""
 
 import pytest
 

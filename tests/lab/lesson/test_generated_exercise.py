@@ -1,4 +1,4 @@
-"""An exercise that makes its own clusters: what was found is remembered, and there is always another one."""
+"""The panel for generated exercises."""
 
 from pathlib import Path
 
@@ -11,7 +11,7 @@ from hasim.lab.lesson.generated_exercise import GeneratedExercisePanel
 from hasim.lab.model import autosave_path
 
 
-def test_undo_does_not_take_back_what_was_found() -> None:
+def test_found_fault_survives_undo() -> None:
     panel = exercise("own/weak-spot", lang="en")
     assert isinstance(panel, GeneratedExercisePanel)
     assert panel.board.outage_search.button.layout.display == "none"
@@ -21,7 +21,7 @@ def test_undo_does_not_take_back_what_was_found() -> None:
     assert [True, True, False] == [met for _, met in verdict.goals]
 
 
-def test_another_one_is_another_cluster_where_nothing_was_found_yet() -> None:
+def test_next_variant_starts_fresh() -> None:
     panel = exercise("own/weak-spot", lang="en")
     assert isinstance(panel, GeneratedExercisePanel)
     panel.board.fault("unplug", node=choose_cluster(PRACTICE_EXAM).home)
@@ -35,9 +35,7 @@ def test_another_one_is_another_cluster_where_nothing_was_found_yet() -> None:
     assert panel.check().goals[0][1]
 
 
-def test_a_cell_that_runs_again_shows_the_cluster_to_which_it_has_gone_on(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_rerun_restores_latest_variant(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("HASIM_AUTOSAVE", str(tmp_path))
     panel = exercise("own/weak-spot", lang="en")
     assert isinstance(panel, GeneratedExercisePanel)

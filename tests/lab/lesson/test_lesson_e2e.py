@@ -1,4 +1,4 @@
-"""One whole lesson, as a learner goes through it: cell by cell, with predictions, checks and exercises."""
+"""Browser test of a complete lesson, with predictions and exercises."""
 
 import json
 
@@ -18,12 +18,12 @@ def cells(lang: str) -> dict[str, str]:
     return {cell["id"]: "".join(cell["source"]) for cell in notebook["cells"] if cell["cell_type"] == "code"}
 
 
-def hint(exercise: str, slip: str, lang: str) -> str:
-    """The hint of a misconception, in the learner's language."""
-    found = get_exercise(exercise)
-    assert isinstance(found, TaskExercise | QuizExercise)
-    mistakes = found.misconceptions if isinstance(found, TaskExercise) else found.distractors
-    return next(each.hint.render(lang) for each in mistakes if each.name == slip)
+def hint(exercise: str, name: str, lang: str) -> str:
+    """Return the hint for a misconception or distractor."""
+    definition = get_exercise(exercise)
+    assert isinstance(definition, TaskExercise | QuizExercise)
+    mistakes = definition.misconceptions if isinstance(definition, TaskExercise) else definition.distractors
+    return next(mistake.hint.render(lang) for mistake in mistakes if mistake.name == name)
 
 
 @pytest.mark.browser
@@ -49,21 +49,21 @@ def test_a_learner_goes_through_lesson_5(journey: Journey) -> None:
 
 
 def solve(journey: Journey, lang: str) -> None:
-    """The task: first with too small a number, then with one that wins."""
+    """Solve the task, first with too low a score and then with a sufficient one."""
     panel = journey.page.locator(".hasim-exercise").last
     verdict = panel.locator(".hasim-verdict")
-    for wish, text in (
+    for score, text in (
         (100, hint("scores/home", "outbid", lang)),
         (300, translate("exercise.done", lang, met=4, of=4)),
     ):
-        journey.add_cell(f"%%on node1\ncrm -F configure delete home\ncrm configure location home db {wish}: node1")
+        journey.add_cell(f"%%on node1\ncrm -F configure delete home\ncrm configure location home db {score}: node1")
         panel.locator(".hasim-exercise-check").click()
         verdict.filter(has_text=text).wait_for()
-        journey.photograph(f"lesson-5-{wish}")
+        journey.photograph(f"lesson-5-{score}")
 
 
 def answer(journey: Journey, lang: str) -> None:
-    """The question: first a misreading, then the truth."""
+    """Answer the quiz, first with a distractor and then correctly."""
     panel = journey.page.locator(".hasim-exercise").last
     wrong, right = hint("scores/sum", "infinity-always-wins", lang), translate("exercise.right", lang)
     for node, text in (("node3", wrong), ("node2", right)):

@@ -1,4 +1,4 @@
-"""A cell that asks before it runs: what can be asked, and that nothing on the page answers before the learner does."""
+"""The ``%%predict`` cell magic."""
 
 from typing import Any
 
@@ -14,7 +14,7 @@ from hasim.session import Session
 from scripts import browser
 
 
-def test_each_node_sees_whom_it_hears(start: Session) -> None:
+def test_online_question_uses_the_nodes_view(start: Session) -> None:
     session = start.fork("")
     one, two = (ClusterQuestion("online", node=node) for node in session.nodes)
     assert one.solve(session) == two.solve(session) == "node1,node2"
@@ -34,7 +34,7 @@ def test_each_node_sees_whom_it_hears(start: Session) -> None:
         ("online node2", {"en": "node2 sees node1 and node2 online", "ja": "オンラインなのは node1、node2 です"}),
     ],
 )
-def test_without_a_learner_the_cell_runs_and_tells(
+def test_non_interactive_mode_prints_answer(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], line: str, ends: Any, lang: str
 ) -> None:
     monkeypatch.setenv(predict.PREDICT_ENV_VAR, "off")
@@ -47,7 +47,7 @@ def test_without_a_learner_the_cell_runs_and_tells(
 
 
 @pytest.mark.parametrize("nodes", [["node1", "node2"], ["node1", "node2", "node3"]])
-def test_a_split_brain_can_be_foretold(nodes: list[str]) -> None:
+def test_split_brain_is_among_choices(nodes: list[str]) -> None:
     configuration = "property stonith-enabled=false no-quorum-policy=ignore\nprimitive db ocf:pacemaker:Dummy"
     session = Session("two-servers", nodes=nodes, configure=configuration)
     session.settle()
@@ -55,20 +55,20 @@ def test_a_split_brain_can_be_foretold(nodes: list[str]) -> None:
     for other in nodes[1:]:
         session.fault("cut", between=["node1", other])
     session.settle()
-    right = []
+    correct = []
     for answer in choices:
-        said = Prediction(ClusterQuestion("where", "db"), answer, session.time)
-        right += [choices[answer]] if said.grade(session).hit else []
-    assert right == ["node1 and node2" if len(nodes) == 2 else "several nodes at once"]
+        prediction = Prediction(ClusterQuestion("where", "db"), answer, session.time)
+        correct += [choices[answer]] if prediction.grade(session).hit else []
+    assert correct == ["node1 and node2" if len(nodes) == 2 else "several nodes at once"]
 
 
-def test_an_unknown_question_is_refused(start: Session) -> None:
+def test_unknown_question_raises(start: Session) -> None:
     Board(start.fork(""))
     with pytest.raises(UsageError, match="online NODE"):
         predict.predict("who httpd", "")
 
 
-def test_a_cell_that_asks_again_has_not_run(start: Session, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_rerunning_prompt_does_not_run_cell(start: Session, monkeypatch: pytest.MonkeyPatch) -> None:
     ran: list[str] = []
     monkeypatch.setattr(predict, "_run", ran.append)
     Board(start.fork(""))
@@ -109,7 +109,7 @@ def test_shift_enter_waits_for_an_answer_and_goes_on_after_it(journey: Any) -> N
             "(each) => each.getBoundingClientRect().bottom < innerHeight", arg=verdict.element_handle()
         )
         explained.wait_for()
-    verdict.click()  # whoever reads the result is not asked anew
+    verdict.click()  # Clicking the result must not ask again.
     press("Shift+Enter")  # the text below the question
     press("Shift+Enter")
     page.locator("[data-mime-type='application/vnd.jupyter.stdout']", has_text="1 packets transmitted").wait_for()

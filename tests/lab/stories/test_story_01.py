@@ -1,4 +1,4 @@
-"""Lesson 1: the model does what its text tells."""
+"""Lesson 1: the cell outputs match the lesson text."""
 
 import pytest
 
@@ -9,7 +9,7 @@ NOWHERE = {"en": "httpd runs nowhere", "ja": "httpd はどこでも動いてい�
 
 
 @pytest.mark.parametrize("lang", ["en", pytest.param("ja", marks=pytest.mark.slow)])
-def test_the_first_lesson_tells_the_story_that_its_text_tells(lang: str, lessons: LessonRunner) -> None:
+def test_output_matches_text(lang: str, lessons: LessonRunner) -> None:
     notebook = lessons.run(lang, "01-failover.ipynb")
     on_node2 = RUNS[lang].format("node2")
     assert on_node2 in get_cell_output(notebook, "kill-3")

@@ -1,4 +1,4 @@
-"""Lesson 2: the model does what its text tells."""
+"""Lesson 2: the cell outputs match the lesson text."""
 
 import pytest
 
@@ -6,7 +6,7 @@ from tests.support.lesson_runner import LessonRunner, get_cell_output
 
 
 @pytest.mark.slow
-def test_the_cluster_of_lesson_1_comes_of_it(lessons: LessonRunner) -> None:
+def test_output_matches_text(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "02-building.ipynb")
     assert get_cell_output(notebook, "exclude").count(":exclude=") == 4
     assert get_cell_output(notebook, "install").count("Complete!") == 4

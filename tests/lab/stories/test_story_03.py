@@ -1,4 +1,4 @@
-"""Lesson 3: the model does what its text tells."""
+"""Lesson 3: the cell outputs match the lesson text."""
 
 import pytest
 
@@ -6,7 +6,7 @@ from tests.support.lesson_runner import LessonRunner, get_cell_output
 
 
 @pytest.mark.slow
-def test_the_servers_lose_and_find_each_other(lessons: LessonRunner) -> None:
+def test_output_matches_text(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "03-installation.ipynb")
     assert "node1 sees no node online" in get_cell_output(notebook, "empty")
     empty = get_cell_output(notebook, "look-empty")

@@ -1,4 +1,4 @@
-"""Lesson 4: the screens tell what its text tells."""
+"""Lesson 4: the cell outputs match the lesson text."""
 
 import pytest
 
@@ -6,7 +6,7 @@ from tests.support.lesson_runner import LessonRunner, get_cell_output
 
 
 @pytest.mark.slow
-def test_the_screens_tell_what_the_text_tells(lessons: LessonRunner) -> None:
+def test_output_matches_text(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "04-screens.ipynb")
     for part in ("Node Attributes:", "Migration Summary:", "Last change:", "partition with quorum"):
         assert part in get_cell_output(notebook, "screen")

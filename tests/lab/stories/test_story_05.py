@@ -1,4 +1,4 @@
-"""Lesson 5: the scores tell what its text tells."""
+"""Lesson 5: the cell outputs match the lesson text."""
 
 import pytest
 
@@ -6,7 +6,7 @@ from tests.support.lesson_runner import LessonRunner, get_cell_output
 
 
 @pytest.mark.slow
-def test_the_scores_tell_what_the_text_tells(lessons: LessonRunner) -> None:
+def test_output_matches_text(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "05-scores.ipynb")
     for cell, truth in {"location": "db runs on node3", "wish": "app runs on node2", "ban": "db runs on node1"}.items():
         assert truth in get_cell_output(notebook, cell)

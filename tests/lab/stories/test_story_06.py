@@ -1,4 +1,4 @@
-"""Lesson 6: the model does what its text tells."""
+"""Lesson 6: the cell outputs match the lesson text."""
 
 import pytest
 
@@ -6,16 +6,16 @@ from tests.support.lesson_runner import LessonRunner, get_cell_output
 
 
 @pytest.mark.slow
-def test_order_and_colocation_do_what_the_text_tells(lessons: LessonRunner) -> None:
+def test_output_matches_text(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "06-together.ipynb")
-    told = {
+    expected = {
         "order": "app runs on node3",
         "stop-app": "db runs on node2",
         "stop-db": "app runs nowhere",
         "ban-app": "db runs on node3",
         "stop-group": "app runs on node1",
     }
-    assert [] == [cell for cell, truth in told.items() if truth not in get_cell_output(notebook, cell)]
+    assert [] == [cell for cell, truth in expected.items() if truth not in get_cell_output(notebook, cell)]
     words = get_cell_output(notebook, "own-words")
     assert words.count("meta target-role=Started") == 3
     assert words.count("meta target-role=Stopped") == 1

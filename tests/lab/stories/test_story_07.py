@@ -1,4 +1,4 @@
-"""Lesson 7: the model does what its text tells."""
+"""Lesson 7: the cell outputs match the lesson text."""
 
 import pytest
 
@@ -6,7 +6,7 @@ from tests.support.lesson_runner import LessonRunner, get_cell_output
 
 
 @pytest.mark.slow
-def test_failures_lead_to_what_the_text_tells(lessons: LessonRunner) -> None:
+def test_output_matches_text(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "07-failures.ipynb")
     assert "the fail count of httpd on node1 is 0" in get_cell_output(notebook, "wait")
     assert "httpd runs on node2" in get_cell_output(notebook, "kill-broken")

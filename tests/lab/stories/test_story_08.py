@@ -1,4 +1,4 @@
-"""Lesson 8: the model does what its text tells."""
+"""Lesson 8: the cell outputs match the lesson text."""
 
 import pytest
 
@@ -6,10 +6,12 @@ from tests.support.lesson_runner import LessonRunner, get_cell_output
 
 
 @pytest.mark.slow
-def test_the_site_goes_where_the_text_tells(lessons: LessonRunner) -> None:
+def test_output_matches_text(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "08-network.ipynb")
-    told = {"lost": "on node2", "gateway": "nowhere", "lost-again": "on node2", "missing": "on node2"}
-    assert [] == [cell for cell, truth in told.items() if f"vip runs {truth}" not in get_cell_output(notebook, cell)]
+    expected = {"lost": "on node2", "gateway": "nowhere", "lost-again": "on node2", "missing": "on node2"}
+    assert [] == [
+        cell for cell, truth in expected.items() if f"vip runs {truth}" not in get_cell_output(notebook, cell)
+    ]
     missing = get_cell_output(notebook, "missing-screen")
     assert missing.count(": 1000") == 1
     assert 'host="node1" value="1000"' in missing

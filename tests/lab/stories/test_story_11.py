@@ -1,4 +1,4 @@
-"""Lesson 11: the model does what its text tells."""
+"""Lesson 11: the cell outputs match the lesson text."""
 
 import pytest
 
@@ -6,15 +6,15 @@ from tests.support.lesson_runner import LessonRunner, get_cell_output
 
 
 @pytest.mark.slow
-def test_four_ways_to_keep_its_hands_off(lessons: LessonRunner) -> None:
+def test_output_matches_text(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "11-maintenance.ipynb")
-    told = {
+    expected = {
         "online": "httpd runs on node2",
         "kill-unseen": "httpd runs nowhere",
         "end-maintenance": "the fail count of httpd on node2 is 1",
         "stop-software": "vip runs on node1 and node2",
     }
-    assert [] == [cell for cell, truth in told.items() if truth not in get_cell_output(notebook, cell)]
+    assert [] == [cell for cell, truth in expected.items() if truth not in get_cell_output(notebook, cell)]
     assert "httpd\t(ocf:heartbeat:apache):\t Started node2 (unmanaged)" in get_cell_output(
         notebook, "maintenance-screen"
     )
