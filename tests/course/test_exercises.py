@@ -12,8 +12,8 @@ from hasim.session import Session
 from tests.support.exercise_cases import SETTLE, Inputs, cases
 
 CASES = cases()
-TASKS = [each for each in load_exercises().values() if isinstance(each, TaskExercise)]
-QUESTIONS = [each for each in load_exercises().values() if isinstance(each, QuizExercise)]
+TASKS = [exercise for exercise in load_exercises().values() if isinstance(exercise, TaskExercise)]
+QUESTIONS = [exercise for exercise in load_exercises().values() if isinstance(exercise, QuizExercise)]
 
 
 def tried(task: TaskExercise, inputs: Inputs) -> Session:

@@ -53,4 +53,4 @@ def test_other_languages_get_english(monkeypatch: pytest.MonkeyPatch, value: str
 def test_lab_exports_are_callables() -> None:
     from hasim.lab import Board, language, use
 
-    assert [callable(each) for each in (Board, language, use)] == [True] * 3
+    assert [callable(export) for export in (Board, language, use)] == [True] * 3

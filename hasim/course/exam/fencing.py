@@ -144,7 +144,7 @@ def build_task(number: int) -> TaskExercise:
             Misconception(
                 "device-not-used",
                 lambda s: (
-                    any(each.get("class") == "stonith" for each in get_cib(s).resources.walk())
+                    any(element.get("class") == "stonith" for element in get_cib(s).resources.walk())
                     and get_cluster_option(s, "stonith-enabled") == "false"
                 ),
                 Message("There is a device that nobody may use."),

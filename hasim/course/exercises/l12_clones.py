@@ -93,22 +93,24 @@ FOLLOW: Final = TaskExercise(
     misconceptions=(
         Misconception(
             "tail-wags-the-dog",
-            lambda s: any(each.get("rsc") == "pgs" for each in list_constraints(s, "rsc_colocation", "vip", "pgs")),
+            lambda s: any(
+                constraint.get("rsc") == "pgs" for constraint in list_constraints(s, "rsc_colocation", "vip", "pgs")
+            ),
             Message("You have told the database to follow the address. Which of the two knows where the good data is?"),
         ),
         Misconception(
             "any-instance-will-do",
             lambda s: any(
-                each.get("with-rsc-role") not in ("Promoted", "Master")
-                for each in list_constraints(s, "rsc_colocation", "vip", "pgs")
+                constraint.get("with-rsc-role") not in ("Promoted", "Master")
+                for constraint in list_constraints(s, "rsc_colocation", "vip", "pgs")
             ),
             Message("vip is now with pgs, but pgs runs on both nodes. Which instance do you mean?"),
         ),
         Misconception(
             "then-means-promote-too",
             lambda s: any(
-                each.get("first-action") == "promote" and each.get("then-action") is None
-                for each in list_constraints(s, "rsc_order", "vip", "pgs")
+                constraint.get("first-action") == "promote" and constraint.get("then-action") is None
+                for constraint in list_constraints(s, "rsc_order", "vip", "pgs")
             ),
             Message(
                 "The order names an action for the first. Where none is named for the second, it is the same one: but an "

@@ -20,8 +20,8 @@ def test_shift_enter_after_a_check_keeps_the_solution(journey: Journey) -> None:
     journey.lab(CELL, lang="en")
     journey.board()
     page.wait_for_selector("button.hasim-act-undo:disabled:visible")
-    solution = [dict(each) for each in cases()["incidents/network-is-fine"].right]
-    journey.add_cell(f"for each in {solution!r}:\n    panel.session.input(each)")
+    solution = [dict(entry) for entry in cases()["incidents/network-is-fine"].right]
+    journey.add_cell(f"for entry in {solution!r}:\n    panel.session.apply(entry)")
     page.click(".hasim-exercise-check")  # which makes the exercise's own cell the active one
     done = page.locator(".hasim-verdict", has_text=translate("exercise.done", "en"))
     done.wait_for()
