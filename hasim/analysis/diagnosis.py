@@ -180,7 +180,7 @@ def _explain_resource(world: World, name: str, lang: str) -> Explanation:
         return explain_subject(world, world.records, name, lang)
     hidden = {node: replace(stack, cib=None) for node, stack in world.stacks.items() if node in cut_off}
     facts = collect_runtime_facts(replace(world, stacks={**world.stacks, **hidden}))
-    return why_in(cib, int(world.now), name, lang=lang, witness=facts, zone=get_timezone(world.timezone))
+    return why_in(cib, int(world.now), name, lang=lang, facts=facts, zone=get_timezone(world.timezone))
 
 
 def _explain_multiple_active(outcome: ServiceOutcome, world: World, lang: str) -> str:

@@ -6,7 +6,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import IntEnum
 
-from hasim.explain.remedies.changes import CibEdit, RemedyChange
+from hasim.explain.remedies.changes import RemedyChange
+from hasim.explain.what_if import CibEdit, compose_edits
 from hasim.i18n import format_list, translate
 
 
@@ -93,12 +94,8 @@ def merge_causes(causes: Iterable[Cause]) -> list[Cause]:
             found[each.identity] = replace(
                 known,
                 nodes=(*known.nodes, *each.nodes),
-                edit=_compose(known.edit, each.edit),
+                edit=compose_edits(known.edit, each.edit),
                 remedies=tuple(dict.fromkeys((*known.remedies, *each.remedies))),
                 elements=tuple(dict.fromkeys((*known.elements, *each.elements))),
             )
     return list(found.values())
-
-
-def _compose(first: CibEdit, second: CibEdit) -> CibEdit:
-    return lambda cib: second(first(cib))

@@ -3,16 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass, field
-from datetime import UTC, tzinfo
 
-from hasim.cib import Cib
-from hasim.cib.errors import CibError
 from hasim.explain.cause import Cause, CauseDepth, merge_causes
 from hasim.explain.predicted_state import PredictedState, TransitionPrediction
-from hasim.explain.remedies.changes import CibEdit
-from hasim.pacemaker.scheduler import Decision, schedule
-from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
+from hasim.explain.what_if import WhatIfScheduler, count_affordable_runs
 
 StatePredicate = Callable[[PredictedState], bool]
 """Whether the problem is solved in a state."""
@@ -24,50 +18,22 @@ _WORK_LIMIT = 30_000
 _MIN_RUNS, _MAX_RUNS = 2, 24
 
 
-@dataclass(slots=True)
 class CounterfactualRunner:
-    """Runs the scheduler without certain causes, for one resource; `left` is how many more runs are allowed.
+    """Predicts a resource's state without given causes, within a limited number of scheduler runs."""
 
-    The limit depends on the size of the cluster, never on time, so that the results are always the same.
-    """
-
-    cib: Cib
-    now: int
-    resource: str
-    size: int
-    before: PredictedState
-    policy: VersionPolicy = PACEMAKER_3_0
-    zone: tzinfo = UTC
-    runs_left: int = 0
-    _cache: dict[frozenset[tuple[object, ...]], PredictedState | None] = field(default_factory=dict)
-
-    def __post_init__(self) -> None:
-        self._cache[frozenset()] = self.before
-        self.runs_left = max(_MIN_RUNS, min(_MAX_RUNS, _WORK_LIMIT // max(self.size, 1)))
+    def __init__(self, scheduler: WhatIfScheduler, baseline: TransitionPrediction, resource: str) -> None:
+        self._scheduler, self._resource = scheduler, resource
+        self._cache: dict[frozenset[object], PredictedState | None] = {frozenset(): baseline.get_state(resource)}
+        self.runs_left = count_affordable_runs(baseline.cluster, _WORK_LIMIT, _MIN_RUNS, _MAX_RUNS)
 
     def predict_without(self, causes: Sequence[Cause]) -> PredictedState | None:
-        """The state of the resource without these causes; None if it cannot be determined."""
-        key = frozenset((*each.identity, each.nodes) for each in causes)
-        if key not in self._cache:
-            if self.runs_left <= 0:
-                return None
+        """Return the state without these causes, or None if the CIB is invalid or no runs are left."""
+        key = frozenset((*cause.identity, cause.nodes) for cause in causes)
+        if key not in self._cache and self.runs_left > 0:
             self.runs_left -= 1
-            self._cache[key] = self._predict(causes)
-        return self._cache[key]
-
-    def _predict(self, causes: Iterable[Cause]) -> PredictedState | None:
-        decision = self.schedule_edited(*(each.edit for each in causes))
-        return None if decision is None else TransitionPrediction(decision).get_state(self.resource)
-
-    def schedule_edited(self, *edits: CibEdit, explain: bool = False) -> Decision | None:
-        """The scheduler's decision after some edits; None if they make the CIB invalid."""
-        cib = self.cib
-        try:
-            for edit in edits:
-                cib = edit(cib)
-            return schedule(cib, self.now, explain=explain, policy=self.policy, zone=self.zone)
-        except (CibError, KeyError):
-            return None
+            decision = self._scheduler.try_schedule(*(cause.edit for cause in causes))
+            self._cache[key] = None if decision is None else TransitionPrediction(decision).get_state(self._resource)
+        return self._cache.get(key)
 
 
 def prove_causes(suspects: Sequence[Cause], court: CounterfactualRunner, reached: StatePredicate) -> list[Cause]:

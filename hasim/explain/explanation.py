@@ -7,59 +7,12 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 from hasim.explain.cause import Cause, CauseLink
-from hasim.explain.remedies import RemedyChange, SideEffect
+from hasim.explain.remedies import Remedy
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.i18n.display import display_text, truncate
 
 MAX_HEADLINE_LENGTH = 240
 """The maximum length of the causes in the first line, in characters, so that the line can be read at a glance."""
-
-
-@dataclass(frozen=True, slots=True)
-class Remedy:
-    """Changes that together solve the problem, and their effects; `risk` names what they give up ("" for nothing)."""
-
-    changes: tuple[RemedyChange, ...]
-    effects: tuple[SideEffect, ...] = ()
-    risk: str = ""
-    lang: str = "en"
-
-    def describe(self, lang: str) -> str:
-        """The changes as a sentence without its full stop."""
-        words = format_list([each.describe(lang) for each in self.changes], lang)
-        return words + (translate("remedy.risk", lang, risk=translate(f"risk.{self.risk}", lang)) if self.risk else "")
-
-    @property
-    def commands(self) -> tuple[str, ...]:
-        """The changes as crm command lines, in order; power is switched on without any."""
-        return tuple(each.crm for each in self.changes if each.crm)
-
-    @property
-    def pcs(self) -> tuple[str, ...]:
-        """The changes as pcs command lines, in order."""
-        return tuple(each.pcs or each.low for each in self.changes if each.crm)
-
-    def format_lines(self, lang: str) -> list[str]:
-        """Lines that describe the changes, their crm and pcs commands, and their side effects."""
-        found = [f"* {self.describe(lang)}"]
-        typed = [each for each in self.changes if each.crm]
-        for each, crm, pcs in zip(typed, self.commands, self.pcs, strict=True):
-            prompt = f"    {each.node}# " if each.node else "    # "
-            found.append(prompt + crm + (f"    |    {pcs}" if pcs != crm else ""))
-        if self.effects:
-            found.append(
-                "    "
-                + translate("remedy.besides", lang, effects=format_list([e.describe(lang) for e in self.effects], lang))
-            )
-        return found
-
-    def __str__(self) -> str:
-        return self.describe(self.lang)
-
-    _repr_pretty_ = display_text
-
-    def __repr__(self) -> str:
-        return f"<Remedy: {self}>"
 
 
 @dataclass(frozen=True)
@@ -164,7 +117,7 @@ class Explanation:
     _repr_pretty_ = display_text
 
     def __repr__(self) -> str:
-        return f"<Answer: {truncate(self.cause, MAX_HEADLINE_LENGTH)}>"
+        return f"<Explanation: {truncate(self.cause, MAX_HEADLINE_LENGTH)}>"
 
 
 def describe_links(causes: Iterable[Cause], lang: str) -> str:
@@ -174,9 +127,3 @@ def describe_links(causes: Iterable[Cause], lang: str) -> str:
         for link in cause.links:
             found.setdefault(link)
     return format_list([each.describe(lang) for each in list(found)[:3]], lang)
-
-
-def prefer_safe_remedies(remedies: Iterable[Remedy]) -> list[Remedy]:
-    """The remedies without a risk; if there are none, all of them."""
-    found = list(remedies)
-    return [each for each in found if not each.risk] or found

@@ -28,8 +28,8 @@ def explain_subject(world: World, records: Sequence[EventRecord], name: str, lan
         raise KeyError("no node has a configuration now: the cluster is down everywhere")
     now, known, where = int(world.now), collect_runtime_facts(world), get_timezone(world.timezone)
     if name in world.nodes and cib.by_id(name) is None:
-        return _add_fencing(explain_node(cib, now, name, lang=lang, witness=known, zone=where), world, records)
-    found = explain_resource(cib, now, name, lang=lang, witness=known, zone=where)
+        return _add_fencing(explain_node(cib, now, name, lang=lang, facts=known, zone=where), world, records)
+    found = explain_resource(cib, now, name, lang=lang, facts=known, zone=where)
     truth = find_running(world).get(found.primitive)
     found = found.with_actual_nodes(truth) if truth is not None else found
     return _add_history(found, world, records) if found.situation == "here" else found

@@ -7,7 +7,8 @@ from datetime import UTC, tzinfo
 from hasim.cib import Cib
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.evidence import EvidenceFinder
-from hasim.explain.explanation import Explanation, Remedy
+from hasim.explain.explanation import Explanation
+from hasim.explain.remedies import Remedy
 from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
 from hasim.explain.wording import describe_reason
 from hasim.i18n import format_list, translate
@@ -17,14 +18,14 @@ from hasim.pacemaker.scheduler.roles import OnFail
 
 
 def explain_node(
-    cib: Cib, now: int, name: str, *, lang: str = "en", witness: RuntimeFacts = NO_FACTS, zone: tzinfo = UTC
+    cib: Cib, now: int, name: str, *, lang: str = "en", facts: RuntimeFacts = NO_FACTS, zone: tzinfo = UTC
 ) -> Explanation:
     """Explain the state in which the cluster sees a node. Raises KeyError for an unknown name."""
     decision = schedule(cib, now, explain=True, zone=zone)
     node = decision.cluster.node(name)
     if node is None:
         raise KeyError(f"no such node: {name}")
-    walk = BlockerSearch(decision, witness)
+    walk = BlockerSearch(decision, facts)
     causes = list(walk.find_node_problems(node))
     remedies = tuple(Remedy((each,), lang=lang) for cause in causes for each in cause.remedies)
     notes = _describe_planned_fencing(decision, node, lang)

@@ -13,18 +13,21 @@ from hasim.explain.causes.ordering_cycle import find_ordering_cycle
 from hasim.explain.causes.placement import explain_placement
 from hasim.explain.counterfactual import CounterfactualRunner, StatePredicate, prove_causes
 from hasim.explain.evidence import EvidenceFinder
-from hasim.explain.explanation import Explanation, Remedy, prefer_safe_remedies
+from hasim.explain.explanation import Explanation
 from hasim.explain.predicted_state import (
     PredictedState,
     TransitionPrediction,
     count_expected_instances,
     resolve_primitives,
 )
-from hasim.explain.remedies import RemedyChange, assess_risk, find_remedies, find_side_effects
-from hasim.explain.remedies.changes import combine_edits
+from hasim.explain.remedies import Remedy, RemedyChange, find_remedies
+from hasim.explain.remedies.changes import assess_risk, combine_edits
+from hasim.explain.remedies.remedy import prefer_safe_remedies
+from hasim.explain.remedies.search import find_side_effects
 from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
+from hasim.explain.what_if import WhatIfScheduler
 from hasim.i18n import format_list
-from hasim.pacemaker.scheduler import Decision, schedule
+from hasim.pacemaker.scheduler import schedule
 from hasim.pacemaker.scheduler.resource import Primitive
 from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 
@@ -56,7 +59,7 @@ def explain_resource(
     resource: str,
     *,
     lang: str = "en",
-    witness: RuntimeFacts = NO_FACTS,
+    facts: RuntimeFacts = NO_FACTS,
     zone: tzinfo = UTC,
     policy: VersionPolicy = PACEMAKER_3_0,
 ) -> Explanation:
@@ -65,7 +68,7 @@ def explain_resource(
     For a group, clone or bundle, the answer is about the first member that is not as it should be. `now` is in epoch
     seconds.
     """
-    return ResourceExplainer(cib, now, resource, lang, witness, zone, policy).explain()
+    return ResourceExplainer(WhatIfScheduler(cib, now, zone, policy), resource, lang, facts).explain()
 
 
 @dataclass(slots=True)
@@ -121,29 +124,15 @@ def find_problem_resources(
 class ResourceExplainer:
     """A question about one resource, with the scheduler's decision."""
 
-    def __init__(
-        self,
-        cib: Cib,
-        now: int,
-        resource: str,
-        lang: str,
-        witness: RuntimeFacts,
-        zone: tzinfo = UTC,
-        policy: VersionPolicy = PACEMAKER_3_0,
-    ) -> None:
-        self._cib, self._now, self._lang, self._facts = cib, now, lang, witness
-        self._zone = zone
-        self._decision: Decision = schedule(cib, now, explain=True, zone=zone, policy=policy)
+    def __init__(self, scheduler: WhatIfScheduler, resource: str, lang: str, facts: RuntimeFacts) -> None:
+        self._scheduler, self._lang, self._facts = scheduler, lang, facts
+        self._decision = scheduler.schedule(explain=True)
         self._prediction = TransitionPrediction(self._decision)
         leaves = resolve_primitives(self._decision.cluster, resource)
         if not leaves:
             raise KeyError(f"no such resource: {resource}")
         self._status = self._select_worst(leaves)
-        nodes = len(self._decision.cluster.nodes)
-        size = nodes * sum(1 for _ in self._decision.cluster.leaves())
-        self._runner = CounterfactualRunner(
-            cib, now, self._status.leaf.configured_id, size, self._status.state, policy, zone
-        )
+        self._runner = CounterfactualRunner(scheduler, self._prediction, self._status.leaf.configured_id)
 
     def _select_worst(self, leaves: Sequence[Primitive]) -> ResourceStatus:
         """The case with the most serious situation; the first one if several are equal."""
@@ -163,7 +152,7 @@ class ResourceExplainer:
 
     def _build_explanation(self) -> Explanation:
         case, lang = self._status, self._lang
-        evidence = EvidenceFinder(self._decision.cluster, self._zone)
+        evidence = EvidenceFinder(self._decision.cluster, self._scheduler.zone)
         if case.situation == "here":
             situation, fields, causes = explain_placement(self._decision, case.leaf, case.state, lang)
             found = tuple(causes)
@@ -217,7 +206,7 @@ class ResourceExplainer:
             found = prove_causes(suspects, self._runner, self._status.is_resolved)
             if found:
                 return found, True
-            decision = self._runner.schedule_edited(*(each.edit for each in suspects), explain=True)
+            decision = self._scheduler.try_schedule(*(each.edit for each in suspects), explain=True)
             behind = (
                 merge_causes(self._find_suspects(BlockerSearch(decision, self._facts))) if decision is not None else []
             )
@@ -248,7 +237,7 @@ class ResourceExplainer:
         for leaf in walk.cluster.leaves():
             if leaf.configured_id == case.leaf.configured_id:
                 yield from walk.find_blockers(leaf, promoted=promoted)
-                yield from find_ordering_cycle(walk.decision, leaf, self._runner.schedule_edited)
+                yield from find_ordering_cycle(walk.decision, leaf, self._scheduler.try_schedule)
 
     # -- what helps --
 
@@ -269,19 +258,21 @@ class ResourceExplainer:
         return prefer_safe_remedies(found)
 
     def _verify_remedy(self, changes: tuple[RemedyChange, ...]) -> Remedy | None:
-        decision = self._runner.schedule_edited(*(each.edit for each in changes))
+        decision = self._scheduler.try_schedule(*(each.edit for each in changes))
         outcome = TransitionPrediction(decision) if decision is not None else None
         if outcome is None or not self._status.is_resolved(outcome.get_state(self._status.leaf.configured_id)):
             return None
         effects = tuple(
             find_side_effects(self._prediction.get_placement(), outcome.get_placement(), {self._status.leaf.name})
         )
-        return Remedy(changes, effects, assess_risk(self._cib, changes), self._lang)
+        return Remedy(changes, effects, assess_risk(self._scheduler.cib, changes), self._lang)
 
     def extend_to_node(self, remedy: Remedy, node: str) -> Iterator[Remedy]:
         """Complete a remedy with the changes that bring the resource to this node; nothing if that is not possible."""
-        cib = combine_edits(remedy.changes)(self._cib)
-        found = find_remedies(cib, self._now, self._status.leaf.configured_id, node, zone=self._zone)
+        cib = combine_edits(remedy.changes)(self._scheduler.cib)
+        found = find_remedies(
+            cib, self._scheduler.now, self._status.leaf.configured_id, node, zone=self._scheduler.zone
+        )
         if found.is_satisfied:
             yield remedy
         for offer in found.remedies[:1]:
@@ -312,11 +303,11 @@ def suggest_remedies(
     node: str | None = None,
     *,
     lang: str = "en",
-    witness: RuntimeFacts = NO_FACTS,
+    facts: RuntimeFacts = NO_FACTS,
     zone: tzinfo = UTC,
 ) -> list[Remedy]:
     """What would bring the resource into its proper state or, with `node`, onto that node; the best remedy first."""
-    question = ResourceExplainer(cib, now, resource, lang, witness, zone)
+    question = ResourceExplainer(WhatIfScheduler(cib, now, zone), resource, lang, facts)
     causes = question.find_causes()[0] if question.has_problem else []
     if node is None:
         return question.find_remedies(causes)
@@ -325,5 +316,5 @@ def suggest_remedies(
     )
     there = [each for remedy in found for each in question.extend_to_node(remedy, node)]
     offers = find_remedies(cib, now, resource, node, zone=zone).remedies
-    others = [Remedy(each.changes, each.effects, each.risk, lang) for each in offers]
+    others = [replace(remedy, lang=lang) for remedy in offers]
     return prefer_safe_remedies({each.changes: each for each in (*there, *others)}.values())

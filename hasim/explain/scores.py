@@ -54,7 +54,7 @@ class ScoreBreakdown:
     _repr_pretty_ = display_text
 
     def __repr__(self) -> str:
-        return f"<Receipt: {self.format_lines()[0]}>"
+        return f"<ScoreBreakdown: {self.format_lines()[0]}>"
 
 
 def _flatten(causes: Iterable[ScoreCause], depth: int) -> Iterator[tuple[int, ScoreCause]]:

@@ -32,8 +32,8 @@ class CibExplainer:
     def why(self, name: str) -> Explanation:
         """Explain a resource or node. Raise KeyError for an unknown name."""
         if not resolve_primitives(self._cluster, name) and self._cluster.node(name) is not None:
-            return explain_node(self.cib, self.now, name, lang=self._lang, witness=self._witness, zone=self._zone)
-        return explain_resource(self.cib, self.now, name, lang=self._lang, witness=self._witness, zone=self._zone)
+            return explain_node(self.cib, self.now, name, lang=self._lang, facts=self._witness, zone=self._zone)
+        return explain_resource(self.cib, self.now, name, lang=self._lang, facts=self._witness, zone=self._zone)
 
     def format_lines(self, name: str = "") -> list[str]:
         """Return the full explanation of `name` or, without one, a line for each resource or node with a problem."""

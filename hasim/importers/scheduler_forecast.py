@@ -7,9 +7,9 @@ from dataclasses import dataclass
 
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
+from hasim.explain.what_if import CibEdit, WhatIfScheduler
 from hasim.pacemaker.daemons.status_edits import put_attribute
 from hasim.pacemaker.scheduler.cluster import WorkingSet
-from hasim.pacemaker.scheduler.decide import decide
 from hasim.pacemaker.scheduler.roles import Role
 from hasim.pacemaker.scheduler.summary import TransitionSummary
 from hasim.pacemaker.scheduler.summary_text import summary_lines
@@ -84,12 +84,12 @@ def simulate_startup(cib: Cib) -> Cib:
     return cib
 
 
-def _simulate_transition(cib: Cib, now: int) -> tuple[Cib, TransitionSummary]:
-    """Run the scheduler once, and return the CIB after its actions and their summary."""
-    decision = decide(unpack_cluster(cib, now), sanitized=True)
+def _simulate_transition(cib: Cib, now: int, *edits: CibEdit) -> tuple[Cib, TransitionSummary]:
+    """Schedule the edited CIB and assume that all actions succeed; return the resulting CIB and the summary."""
+    decision = WhatIfScheduler(cib, now, sanitized=True).schedule(*edits)
     known = {name for leaf in decision.cluster.leaves() for name in (leaf.id, leaf.history_name) if name is not None}
     feature_set = cib.root.get("crm_feature_set") or ""
-    result = simulate_transition(cib, decision.graph, known=known, now=now, feature_set=feature_set)
+    result = simulate_transition(decision.cluster.cib, decision.graph, known=known, now=now, feature_set=feature_set)
     return result.cib, decision.summary
 
 
@@ -97,14 +97,16 @@ def forecast_transition(cib: Cib, *, dead: tuple[str, ...] = (), down: tuple[str
     """Predict the transition after nodes fail (`dead`) or shut down cleanly (`down`)."""
     now = read_timestamp(cib)
     before = unpack_cluster(cib, now)
-    if dead or down:
-        remote = [name for name in (*dead, *down) if (node := before.node(name)) is not None and node.is_remote]
-        failures = tuple(text for name in remote if name in dead for text in _iter_remote_failures(before, name))
-        for name in (name for name in remote if name in down):
+
+    def remove_nodes(cib: Cib) -> Cib:
+        remotes = [name for name in (*dead, *down) if (node := before.node(name)) is not None and node.is_remote]
+        failures = tuple(text for name in remotes if name in dead for text in _iter_remote_failures(before, name))
+        for name in (name for name in remotes if name in down):
             cib = cib.with_section(put_attribute(cib.status, name, "shutdown", str(now)))
-        fail, leave = (tuple(name for name in names if name not in remote) for names in (dead, down))
-        cib = inject(unpack_cluster(cib, now), Injections(node_fail=fail, node_down=leave, operations=failures)).cib
-    updated, summary = _simulate_transition(cib, now)
+        fail, leave = (tuple(name for name in names if name not in remotes) for names in (dead, down))
+        return inject(unpack_cluster(cib, now), Injections(node_fail=fail, node_down=leave, operations=failures)).cib
+
+    updated, summary = _simulate_transition(cib, now, *([remove_nodes] if dead or down else []))
     return SchedulerForecast(read_roles(before), summary, read_roles(unpack_cluster(updated, now)), updated)
 
 

@@ -62,7 +62,8 @@ if TYPE_CHECKING:
     import pandas as pd
 
     from hasim.explain import ScoreBreakdown
-    from hasim.explain.explanation import Explanation, Remedy
+    from hasim.explain.explanation import Explanation
+    from hasim.explain.remedies import Remedy
     from hasim.linux.world import EventRecord
     from hasim.plotting.accessor import PlotAccessor
     from hasim.session.timeline import Timeline, TimelineBuilder
@@ -536,7 +537,7 @@ class Session(VerbMixin):
         'node1\n'
         """
         self._check_node(node)
-        return self.do(RunAction(node, line)).result
+        return self.apply(RunAction(node, line)).result
 
     def write(self, node: str, path: str, text: str) -> CommandResult:
         """Create or overwrite a file on a simulated node.
@@ -566,7 +567,7 @@ class Session(VerbMixin):
         0
         """
         self._check_node(node)
-        return self.do(WriteAction(node, path, text)).result
+        return self.apply(WriteAction(node, path, text)).result
 
     def fault(self, kind: str, **where: Any) -> Step:
         """Inject or repair a power, network or disk fault.
@@ -606,7 +607,7 @@ class Session(VerbMixin):
         >>> session.running()["httpd"]
         ['node1', 'node2']
         """
-        return self.do(build_fault(self.world, kind, where, self.lang))
+        return self.apply(build_fault(self.world, kind, where, self.lang))
 
     def wait(self, seconds: float) -> Step:
         """Advance the simulated time.
@@ -646,7 +647,7 @@ class Session(VerbMixin):
         >>> Session("tutorial").settle()
         True
         """
-        return self.do(SettleAction()).settled
+        return self.apply(SettleAction()).settled
 
     def step(self, limit: float = 600) -> Step | None:
         """Advance the simulated time to the next event.
@@ -673,9 +674,9 @@ class Session(VerbMixin):
             if due is None or due > end:
                 return None
             stage.step()
-        return self.do(WaitAction((stage.time - self.world.time) / 1000))
+        return self.apply(WaitAction((stage.time - self.world.time) / 1000))
 
-    def apply(self, data: Mapping[str, Any]) -> Step:
+    def apply(self, action: Action | Mapping[str, Any]) -> Step:
         """Play one input in the format of a session file.
 
         Parameters
@@ -693,7 +694,8 @@ class Session(VerbMixin):
         SessionError
             If the input is invalid.
         """
-        given = parse_input(dict(data), self.machines)
+        data = dict(action) if isinstance(action, Mapping) else SessionInput(action).to_json()
+        given = parse_input(data, self.machines)
         return self._append(
             given if self._group_start is None else given.with_joined(len(self._steps) > self._group_start)
         )
@@ -705,7 +707,7 @@ class Session(VerbMixin):
         Examples
         --------
         >>> session = Session("tutorial")
-        >>> with session.together():
+        >>> with session.undo_group():
         ...     session.standby("node1")
         ...     session.online("node1")
         >>> session.undo(), session.history
@@ -727,26 +729,6 @@ class Session(VerbMixin):
         self._steps = draft._steps
         self._undone.clear()
         self._notify_listeners()
-
-    def do(self, action: Action) -> Step:
-        """Play an action and add it to the history.
-
-        Parameters
-        ----------
-        action : Run, Write, Wait, Settle or Fault
-            For example, ``step.input.action`` from another session.
-
-        Returns
-        -------
-        Step
-            The new history entry.
-
-        Raises
-        ------
-        SessionError
-            If the action is invalid.
-        """
-        return self.apply(SessionInput(action).to_json())
 
     def _append(self, given: SessionInput) -> Step:
         step = run_step(self.world, given)
@@ -988,7 +970,7 @@ class Session(VerbMixin):
 
         Examples
         --------
-        >>> Session.from_link(Session("bare").link()).scenario
+        >>> Session.from_link(Session("bare").to_link()).scenario
         'bare'
         """
         return encode_link(self.dumps())
@@ -1252,7 +1234,7 @@ class Session(VerbMixin):
 
         Examples
         --------
-        >>> Session("tutorial").why("httpd").places
+        >>> Session("tutorial").why("httpd").nodes
         ('node1',)
         """
         from hasim.explain import break_down_score
@@ -1286,7 +1268,7 @@ class Session(VerbMixin):
 
         Examples
         --------
-        >>> Session("tutorial").troubles()
+        >>> Session("tutorial").diagnose()
         []
         """
         from hasim.explain.live_cluster import explain_problems
@@ -1334,7 +1316,7 @@ class Session(VerbMixin):
             resource,
             node,
             lang=lang,
-            witness=known,
+            facts=known,
             zone=where,
         )
 

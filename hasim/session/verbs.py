@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager
-from typing import Self
+from typing import Any, Self
 
 from hasim.i18n import translate
 from hasim.pacemaker import World
@@ -15,7 +15,7 @@ from hasim.pacemaker.scheduler.resource import Resource
 from hasim.session.errors import VerbError, check_name
 from hasim.session.inputs import Action, FaultAction, RunAction, SessionError, SettleAction
 from hasim.session.steps import Step
-from hasim.tools.equivalents.verbs import CRM, LOW, NODE_VERBS, PCS, PROMOTABLE_VERBS, RESOURCE_VERBS, Verb, format_verb
+from hasim.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
 
 
 def find_admin_node(world: World) -> str | None:
@@ -59,8 +59,8 @@ class VerbMixin(ABC):
         """The language of error messages."""
 
     @abstractmethod
-    def do(self, action: Action) -> Step:
-        """Play an action and add it to the history."""
+    def apply(self, action: Action | Mapping[str, Any]) -> Step:
+        """Apply an input and add it to the history."""
 
     @abstractmethod
     def _open_transaction(self) -> AbstractContextManager[Self]:
@@ -146,7 +146,7 @@ class VerbMixin(ABC):
         self._get_resource(resource)
         if node is not None:
             self._check_node(node)
-        self._administer(RESOURCE_VERBS, "cleanup", settle, tools, target=resource, node=node or "")
+        self._administer("resource.cleanup", settle, tools, target=resource, node=node or "")
 
     def move(self, resource: str, node: str, force: bool = False, *, settle: bool = True, tools: str = CRM) -> None:
         """Add a location constraint that moves a resource to a node.
@@ -186,8 +186,8 @@ class VerbMixin(ABC):
         """
         found = self._get_movable(resource)
         self._check_node(node)
-        table = PROMOTABLE_VERBS if found.promotable else RESOURCE_VERBS
-        self._administer(table, "force" if force else "move", settle, tools, target=found.id, node=node)
+        scope = "promotable" if found.promotable else "resource"
+        self._administer(f"{scope}.force" if force else f"{scope}.move", settle, tools, target=found.id, node=node)
 
     def unmove(self, resource: str, *, settle: bool = True, tools: str = CRM) -> None:
         """Remove the location constraints that `move` added.
@@ -217,7 +217,7 @@ class VerbMixin(ABC):
         >>> session.cib().by_id("cli-prefer-web") is None
         True
         """
-        self._administer(RESOURCE_VERBS, "clear", settle, tools, target=self._get_movable(resource).id)
+        self._administer("resource.clear", settle, tools, target=self._get_movable(resource).id)
 
     def standby(self, node: str, *, settle: bool = True, tools: str = CRM) -> None:
         """Put a node into standby mode, in which it keeps its vote but runs no resources.
@@ -247,7 +247,7 @@ class VerbMixin(ABC):
         ['node2']
         """
         self._check_node(node)
-        self._administer(NODE_VERBS, "standby", settle, tools, target=node)
+        self._administer("node.standby", settle, tools, target=node)
 
     def online(self, node: str, *, settle: bool = True, tools: str = CRM) -> None:
         """Take a node out of standby mode.
@@ -278,7 +278,7 @@ class VerbMixin(ABC):
         'online'
         """
         self._check_node(node)
-        self._administer(NODE_VERBS, "online", settle, tools, target=node)
+        self._administer("node.online", settle, tools, target=node)
 
     def power(self, node: str, on: bool, *, settle: bool = True) -> None:
         """Switch a machine on, or cut its power without a shutdown.
@@ -311,7 +311,7 @@ class VerbMixin(ABC):
         if on not in (True, False):  # "off" is truthy
             raise SessionError(translate("session.boolean", self.lang, name="on", value=on))
         with self._record(settle) as draft:
-            draft.do(FaultAction("power-on" if on else "power-off", {"node": node}))
+            draft.apply(FaultAction("power-on" if on else "power-off", {"node": node}))
 
     def _check_node(self, node: str) -> None:
         check_name("node", node, self.world.machines, self.lang)
@@ -330,20 +330,20 @@ class VerbMixin(ABC):
         with self._open_transaction() as draft:
             yield draft
             if settle:
-                draft.do(SettleAction())
+                draft.apply(SettleAction())
 
-    def _administer(self, table: Sequence[Verb], key: str, settle: bool, tools: str, **words: str) -> None:
+    def _administer(self, verb: str, settle: bool, tools: str, **arguments: str) -> None:
         """Run a cluster command, with Pacemaker's own tools if the requested shell is not installed."""
         check_name("tools", tools, (CRM, PCS, LOW), self.lang)
         node = require_admin_node(self.world, self.lang)
         installed = any(self.world.machines[node].find_file(f"/usr/{folder}/{tools}") for folder in ("sbin", "bin"))
         with self._record(settle) as draft:
             draft._run_checked(
-                node, format_verb(tools if installed else LOW, table, key, str(self.world.dialect), **words)
+                node, get_verb(verb).format(tools if installed else LOW, arguments, str(self.world.dialect))
             )
 
     def _run_checked(self, node: str, command: str) -> None:
-        result = self.do(RunAction(node, command)).result
+        result = self.apply(RunAction(node, command)).result
         if result.exit:
             output = (result.stderr or result.stdout).strip()
             raise VerbError(

@@ -161,7 +161,7 @@ def test_undo_reverts_a_whole_verb() -> None:
         (lambda s: s.fault("cut", between=["node1", "node1"]), "different"),
         (lambda s: s.fault("host-down", host="192.168.1.1"), "Unknown host"),
         (lambda s: s.fault("disk-lost", node="node1", disk="sdb"), "Unknown shared disk"),
-        (lambda s: s.input({"fault": "unplug", "node": "node1", "link": 2}), "expected 0 or 1"),
+        (lambda s: s.apply({"fault": "unplug", "node": "node1", "link": 2}), "expected 0 or 1"),
         (lambda s: Session("tutorail"), "Did you mean 'tutorial'"),
     ],
 )

@@ -31,11 +31,11 @@ from hasim.pacemaker.scheduler.scores import CauseKind, ScoreCause, ScoreRecord
 class BlockerSearch:
     """Finds the suspects in one decision, which must have been made with `explain`."""
 
-    def __init__(self, decision: Decision, witness: RuntimeFacts = NO_FACTS) -> None:
-        self.decision, self.cluster, self.facts = decision, decision.cluster, witness
+    def __init__(self, decision: Decision, facts: RuntimeFacts = NO_FACTS) -> None:
+        self.decision, self.cluster, self.facts = decision, decision.cluster, facts
         self.cib: Cib = decision.cluster.cib
         self.candidates = CandidateGenerator(self.cluster)
-        self.lost_nodes = LostNodeCauses(self.cluster, self.cib, witness)
+        self.lost_nodes = LostNodeCauses(self.cluster, self.cib, facts)
         self.failures = FailureCauses(self.cluster, self.cib, self.candidates)
         self.scores = self.candidates.scores
         self._promotions = {each.resource: each for each in decision.scores if not each.function}

@@ -14,7 +14,7 @@ from hasim.cib import Element
 from hasim.explain.cause import Cause, CauseDepth
 from hasim.explain.remedies import changes
 from hasim.explain.remedies.candidates import iter_lineage, list_referenced_ids
-from hasim.explain.remedies.changes import CibEdit
+from hasim.explain.what_if import CibEdit
 from hasim.pacemaker.scheduler import Decision
 from hasim.pacemaker.scheduler.actions.action import split_key
 from hasim.pacemaker.scheduler.cluster import WorkingSet

@@ -12,15 +12,8 @@ search       tries the changes, alone and together
 ============ ==============================================================
 """
 
-from hasim.explain.remedies.changes import RemedyChange, assess_risk
-from hasim.explain.remedies.search import RemedyOffer, RemedySearchResult, SideEffect, find_remedies, find_side_effects
+from hasim.explain.remedies.changes import RemedyChange
+from hasim.explain.remedies.remedy import Remedy, SideEffect
+from hasim.explain.remedies.search import RemedySearchResult, find_remedies
 
-__all__ = [
-    "RemedyChange",
-    "RemedyOffer",
-    "RemedySearchResult",
-    "SideEffect",
-    "assess_risk",
-    "find_remedies",
-    "find_side_effects",
-]
+__all__ = ["Remedy", "RemedyChange", "RemedySearchResult", "SideEffect", "find_remedies"]

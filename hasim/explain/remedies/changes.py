@@ -4,16 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
+from functools import partial
 
 from hasim.cib import Cib, Element, write_xml_line
 from hasim.cib.score import INFINITY, parse_score
 from hasim.explain.remedies import cib_edits
+from hasim.explain.what_if import CibEdit, compose_edits
 from hasim.i18n import translate
-from hasim.linux.shell_quoting import quote_command
 from hasim.tools.equivalents.diff import is_cli_constraint
-
-CibEdit = Callable[[Cib], Cib]
-"""What a change makes of a configuration with its status."""
+from hasim.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
 
 RANKS = (
     "cleanup",
@@ -49,18 +48,28 @@ RANKS = (
     "clone-node-max",
     "property",
 )
-"""The order of changes that move equally many resources: clean-ups come first, cluster properties last."""
+"""The kinds of change, least invasive first."""
 
 PREFERENCES = frozenset({"ban", "move", "prefer", "allow", "move-force"})
-"""The changes that only say where a resource should run, if it can run at all."""
+"""The changes that only influence placement, not whether a resource can run."""
 
 
 @dataclass(frozen=True, slots=True)
 class RemedyChange:
-    """One change; `key` selects its message (``change.<key>``), `fields` has the values.
+    """One step of a remedy.
 
-    `crm`, `pcs` and `low` are command lines that make it, for crm, pcs and the low-level tools. They must be run on the
-    node `at`, or on any node if that is "".
+    Attributes
+    ----------
+    key : str
+        The kind of change, such as "cleanup" or "ban". Its message is ``change.<key>``.
+    crm, pcs, low : str
+        Equivalent command lines for crmsh, pcs and the low-level tools; empty for powering a node on.
+    edit : callable
+        Applies the change to a `Cib` and returns the result.
+    fields : mapping of str to str
+        Values for the message.
+    node : str
+        The node on which the command must run; empty for any.
     """
 
     key: str
@@ -72,121 +81,87 @@ class RemedyChange:
     pcs: str = ""
 
     def describe(self, lang: str = "en") -> str:
-        """The change as a sentence without its full stop."""
+        """Describe the change.
+
+        Parameters
+        ----------
+        lang : str, default "en"
+            Language of the text.
+
+        Returns
+        -------
+        str
+            A sentence without a full stop.
+        """
         return translate(f"change.{self.key}", lang, **self.fields)
 
     @property
     def rank(self) -> int:
-        """The position among changes that move equally many resources."""
+        """The tie-breaker between otherwise equal changes; lower is less invasive."""
         return RANKS.index(self.key)
 
 
 def combine_edits(changes: Iterable[RemedyChange]) -> CibEdit:
-    """An edit that makes all these changes in order."""
-    several = tuple(changes)
-
-    def edit(cib: Cib) -> Cib:
-        for each in several:
-            cib = each.edit(cib)
-        return cib
-
-    return edit
+    """Return an edit that applies these changes in order."""
+    return compose_edits(*(change.edit for change in changes))
 
 
-def _format_cibadmin(verb: str, element: Element, scope: str = "constraints") -> str:
-    """The cibadmin command that sends an element to the CIB manager."""
-    return quote_command("cibadmin", *verb.split(), "--scope", scope, "--xml-text", write_xml_line(element))
+def _build(key: str, verb: str, edit: CibEdit, fields: Mapping[str, str], **arguments: str) -> RemedyChange:
+    """Build a change from the verb table. The message fields also serve as arguments of the command."""
+    crm, pcs, low = (get_verb(verb).format(tools, {**fields, **arguments}) for tools in (CRM, PCS, LOW))
+    return RemedyChange(key, crm, low, edit, fields, pcs=pcs)
 
 
 def remove_constraint(constraint: Element) -> RemedyChange:
     """Remove a constraint."""
-    id_ = constraint.id
-    target = Element(constraint.tag, {"id": id_})
-    key = "drop-cli" if id_.startswith(("cli-ban-", "cli-prefer-")) else "drop"
-    return RemedyChange(
-        key,
-        quote_command("crm", "configure", "delete", id_),
-        _format_cibadmin("--delete", target),
-        lambda cib: cib_edits.remove_element(cib, id_),
-        {"id": id_},
-        pcs=quote_command("pcs", "constraint", "delete", id_),
-    )
+    key = "drop-cli" if constraint.id.startswith(("cli-ban-", "cli-prefer-")) else "drop"
+    fields = {"id": constraint.id}
+    edit = partial(cib_edits.remove_element, id=constraint.id)
+    return _build(key, "remedy.delete-constraint", edit, fields, xml=write_xml_line(Element(constraint.tag, fields)))
 
 
 def unmove(constraint: Element, cib: Cib) -> RemedyChange:
-    """Remove a constraint; one that a move or ban made goes with all others of that kind, as the tools do it."""
+    """Remove a constraint. If a move or ban created it, remove all such constraints of the resource."""
     resource = constraint.get("rsc") or ""
-    ids = [each.id for each in cib.constraints.children if each.get("rsc") == resource and is_cli_constraint(each)]
+    ids = [other.id for other in cib.constraints.children if other.get("rsc") == resource and is_cli_constraint(other)]
     if constraint.id not in ids:
         return remove_constraint(constraint)
-
-    def edit(cib: Cib) -> Cib:
-        for each in ids:
-            cib = cib_edits.remove_element(cib, each)
-        return cib
-
-    return RemedyChange(
-        "drop-cli",
-        quote_command("crm", "resource", "unmove", resource),
-        quote_command("crm_resource", "--clear", "--resource", resource),
-        edit,
-        {"id": ", ".join(ids)},
-        pcs=quote_command("pcs", "resource", "clear", resource),
-    )
+    edit = compose_edits(*(partial(cib_edits.remove_element, id=id_) for id_ in ids))
+    return _build("drop-cli", "remedy.clear", edit, {"id": ", ".join(ids)}, target=resource)
 
 
-def prefer_node(resource: str, node: str, score: str, taken: Callable[[str], bool]) -> RemedyChange:
-    """Add a location constraint with this score; `taken` says whether an id is in use."""
-    id_ = wanted = f"{resource}-on-{node}"
+def prefer_node(resource: str, node: str, score: str, is_taken: Callable[[str], bool]) -> RemedyChange:
+    """Add a location constraint with an id that is not taken."""
+    id_ = base = f"{resource}-on-{node}"
     number = 1
-    while taken(id_):
+    while is_taken(id_):
         number += 1
-        id_ = f"{wanted}-{number}"
+        id_ = f"{base}-{number}"
     element = cib_edits.build_location(id_, resource, node, score)
-    return RemedyChange(
-        "allow" if score == "0" else "prefer",
-        quote_command("crm", "configure", "location", id_, resource, f"{score.lower()}:", node),
-        _format_cibadmin("--create", element),
-        lambda cib: cib_edits.put_constraint(cib, element),
-        {"resource": resource, "node": node, "score": score},
-        pcs=quote_command("pcs", "constraint", "location", resource, "prefers", f"{node}={score}"),
-    )
+    edit = partial(cib_edits.put_constraint, constraint=element)
+    fields = {"resource": resource, "node": node, "score": score}
+    arguments = {"id": id_, "score": score.lower(), "pair": f"{node}={score}", "xml": write_xml_line(element)}
+    return _build("allow" if score == "0" else "prefer", "remedy.location", edit, fields, target=resource, **arguments)
 
 
 def move(resource: str, node: str, away_from: str = "") -> RemedyChange:
-    """Add the preference that a move creates; with `away_from`, also ban that node, as `--force` does."""
+    """Move a resource. With `away_from`, also ban it from that node, as ``--force`` does."""
 
     def edit(cib: Cib) -> Cib:
         cib = cib_edits.remove_element(cib, f"cli-ban-{resource}-on-{node}")
-        cib = cib_edits.put_constraint(
-            cib, cib_edits.build_location(f"cli-prefer-{resource}", resource, node, "INFINITY")
-        )
-        if not away_from:
-            return cib
-        ban_id = f"cli-ban-{resource}-on-{away_from}"
-        return cib_edits.put_constraint(cib, cib_edits.build_location(ban_id, resource, away_from, "-INFINITY"))
+        preference = cib_edits.build_location(f"cli-prefer-{resource}", resource, node, "INFINITY")
+        cib = cib_edits.put_constraint(cib, preference)
+        return ban(resource, away_from).edit(cib) if away_from else cib
 
-    crm = quote_command("crm", "resource", "move", resource, node)
-    low = quote_command("crm_resource", "--move", "--resource", resource, "--node", node)
-    fields = {"resource": resource, "node": node, "other": away_from}
-    if away_from:
-        return RemedyChange("move-force", f"{crm} force", f"{low} --force", edit, fields, pcs=low)
-    return RemedyChange(
-        "move", crm, low, edit, fields, pcs=quote_command("pcs", "constraint", "location", resource, "prefers", node)
-    )
+    key, verb = ("move-force", "remedy.force") if away_from else ("move", "remedy.move")
+    return _build(key, verb, edit, {"resource": resource, "node": node, "other": away_from}, target=resource)
 
 
 def ban(resource: str, node: str) -> RemedyChange:
     """Ban a resource from a node."""
     element = cib_edits.build_location(f"cli-ban-{resource}-on-{node}", resource, node, "-INFINITY")
-    return RemedyChange(
-        "ban",
-        quote_command("crm", "resource", "ban", resource, node),
-        quote_command("crm_resource", "--ban", "--resource", resource, "--node", node),
-        lambda cib: cib_edits.put_constraint(cib, element),
-        {"resource": resource, "node": node},
-        pcs=quote_command("pcs", "resource", "ban", resource, node),
-    )
+    edit = partial(cib_edits.put_constraint, constraint=element)
+    return _build("ban", "resource.ban", edit, {"resource": resource, "node": node}, target=resource)
 
 
 _META_KEYS = {
@@ -202,257 +177,146 @@ _META_KEYS = {
 
 def set_meta_attribute(resource: str, name: str, value: str) -> RemedyChange:
     """Set a resource's meta-attribute."""
-    return RemedyChange(
-        _META_KEYS[name],
-        quote_command("crm", "resource", "meta", resource, "set", name, value),
-        quote_command(
-            "crm_resource", "--resource", resource, "--meta", "--set-parameter", name, "--parameter-value", value
-        ),
-        lambda cib: cib_edits.set_meta_attribute(cib, resource, name, value),
-        {"resource": resource, "value": value},
-        pcs=quote_command("pcs", "resource", "meta", resource, f"{name}={value}"),
-    )
+    edit = partial(cib_edits.set_meta_attribute, resource=resource, name=name, value=value)
+    fields = {"resource": resource, "value": value}
+    return _build(_META_KEYS[name], "remedy.meta", edit, fields, target=resource, name=name)
 
 
 def set_property(name: str, value: str) -> RemedyChange:
     """Set a cluster property."""
-    return RemedyChange(
-        "property",
-        quote_command("crm", "configure", "property", f"{name}={value}"),
-        quote_command("crm_attribute", "--type", "crm_config", "--name", name, "--update", value),
-        lambda cib: cib_edits.set_property(cib, name, value),
-        {"name": name, "value": value},
-        pcs=quote_command("pcs", "property", "set", f"{name}={value}"),
-    )
+    edit = partial(cib_edits.set_property, name=name, value=value)
+    return _build("property", "remedy.property", edit, {"name": name, "value": value})
 
 
 def end_standby(node: str) -> RemedyChange:
-    """End a node's standby."""
-    standby = quote_command("crm_standby", "--node", node)
-    return RemedyChange(
-        "online",
-        quote_command("crm", "node", "online", node),
-        f"{standby} --delete; {standby} --lifetime reboot --delete",
-        lambda cib: cib_edits.add_expected_attributes(cib_edits.remove_node_attribute(cib, node, "standby"), node),
-        {"node": node},
-        pcs=quote_command("pcs", "node", "unstandby", node),
-    )
+    """Take a node out of standby."""
+    return _build("online", "remedy.online", partial(_enable_node, node, "standby"), {"node": node}, target=node)
 
 
 def end_maintenance(node: str) -> RemedyChange:
-    """End a node's maintenance mode."""
-    return RemedyChange(
-        "ready",
-        quote_command("crm", "node", "ready", node),
-        quote_command("crm_attribute", "--node", node, "--name", "maintenance", "--delete"),
-        lambda cib: cib_edits.add_expected_attributes(cib_edits.remove_node_attribute(cib, node, "maintenance"), node),
-        {"node": node},
-        pcs=quote_command("pcs", "node", "unmaintenance", node),
-    )
+    """Take a node out of maintenance mode."""
+    return _build("ready", "remedy.ready", partial(_enable_node, node, "maintenance"), {"node": node}, target=node)
+
+
+def _enable_node(node: str, attribute: str, cib: Cib) -> Cib:
+    return cib_edits.add_expected_attributes(cib_edits.remove_node_attribute(cib, node, attribute), node)
 
 
 def start_node(node: str) -> RemedyChange:
-    """Start the cluster software on a node, and the machine if it is off."""
-    return RemedyChange(
-        "start-node",
-        "crm cluster start",
-        "systemctl start pacemaker",
-        lambda cib: cib_edits.mark_online(cib, node),
-        {"node": node},
-        node=node,
-        pcs="pcs cluster start",
-    )
+    """Start the cluster software on a node."""
+    edit = partial(cib_edits.mark_online, node=node)
+    return replace(_build("start-node", "node.cluster-start", edit, {"node": node}), node=node)
 
 
 def power_on(node: str) -> RemedyChange:
-    """Switch a machine on that has no power: no command reaches it."""
-    return RemedyChange("power-on", "", "", lambda cib: cib_edits.mark_online(cib, node), {"node": node})
+    """Power a node on, for which there is no command."""
+    return RemedyChange("power-on", "", "", partial(cib_edits.mark_online, node=node), {"node": node})
 
 
 def clean_up(resource: str, node: str, active: Mapping[str, bool], failed: tuple[Element, ...]) -> RemedyChange:
-    """Delete the failures of a resource, and of everything in the same group or clone, on a node."""
-    return RemedyChange(
-        "cleanup",
-        quote_command("crm", "resource", "cleanup", resource, node),
-        quote_command("crm_resource", "--cleanup", "--resource", resource, "--node", node),
-        lambda cib: cib_edits.clear_failures(cib, node, active, failed),
-        {"resource": resource, "node": node},
-        pcs=quote_command("pcs", "resource", "cleanup", resource, f"node={node}"),
-    )
+    """Clear the failures of a resource, and of the rest of its group or clone, on a node."""
+    edit = partial(cib_edits.clear_failures, node=node, active=active, failed=failed)
+    return _build("cleanup", "resource.cleanup", edit, {"resource": resource, "node": node}, target=resource)
 
 
 def stop_manually(resource: str, node: str, histories: frozenset[str]) -> RemedyChange:
-    """Stop a resource that runs on several nodes on one of them, behind the cluster's back, and have it look again.
-
-    `histories` are the names under which the status of the node knows the resource and its parts.
-    """
-    return RemedyChange(
-        "stop-by-hand",
-        quote_command("crm", "resource", "refresh", resource, node),
-        quote_command("crm_resource", "--refresh", "--resource", resource, "--node", node),
-        lambda cib: cib_edits.remove_history(cib, node, histories),
-        {"resource": resource, "node": node},
-        pcs=quote_command("pcs", "resource", "refresh", resource, f"node={node}"),
-    )
+    """Stop a multiple-active resource on one node outside the cluster, then refresh its `histories` there."""
+    edit = partial(cib_edits.remove_history, node=node, names=histories)
+    return _build("stop-by-hand", "resource.refresh", edit, {"resource": resource, "node": node}, target=resource)
 
 
 def set_node_attribute(node: str, name: str, value: str, key: str = "attribute") -> RemedyChange:
     """Set a node's permanent attribute."""
-    return RemedyChange(
-        key,
-        quote_command("crm", "node", "attribute", node, "set", name, value),
-        quote_command("crm_attribute", "--node", node, "--name", name, "--update", value),
-        lambda cib: cib_edits.set_node_attribute(cib, node, name, value),
-        {"node": node, "name": name, "value": value},
-        pcs=quote_command("pcs", "node", "attribute", node, f"{name}={value}"),
-    )
+    fields = {"node": node, "name": name, "value": value}
+    edit = partial(cib_edits.set_node_attribute, **fields)
+    return _build(key, "remedy.attribute", edit, fields, target=node, pair=f"{name}={value}")
 
 
 def set_capacity(node: str, name: str, value: str) -> RemedyChange:
-    """Set a node's capacity for a utilization attribute."""
-    return RemedyChange(
-        "capacity",
-        quote_command("crm", "node", "utilization", node, "set", name, value),
-        quote_command("crm_attribute", "--node", node, "--name", name, "--update", value, "--utilization"),
-        lambda cib: cib_edits.set_node_attribute(cib, node, name, value, "utilization"),
-        {"node": node, "name": name, "value": value},
-        pcs=quote_command("pcs", "node", "utilization", node, f"{name}={value}"),
-    )
+    """Set a node's utilization attribute."""
+    fields = {"node": node, "name": name, "value": value}
+    edit = partial(cib_edits.set_node_attribute, tag="utilization", **fields)
+    return _build("capacity", "remedy.utilization", edit, fields, target=node, pair=f"{name}={value}")
 
 
 def grant_ticket(name: str) -> RemedyChange:
     """Grant a ticket to this site."""
     state = Element("ticket_state", {"id": name, "granted": "true", "standby": "false"})
-    line = _format_cibadmin("--modify --allow-create", Element("tickets", {}, (state,)), "status")
-    return RemedyChange("ticket", line, line, lambda cib: cib_edits.grant_ticket(cib, name), {"ticket": name}, pcs=line)
+    edit, xml = partial(cib_edits.grant_ticket, ticket=name), write_xml_line(Element("tickets", {}, (state,)))
+    return _build("ticket", "remedy.grant-ticket", edit, {"ticket": name}, xml=xml)
 
 
 def add_fence_device(cib: Cib) -> RemedyChange:
-    """Add a fence device for all nodes; the agent, address and login are placeholders, as only the user knows them."""
-    names = " ".join(each.get("uname") or each.id for each in cib.nodes.all("node"))
-    agent, login = "fence_ipmilan", ("ip=ADDRESS", "username=USER", "password=PASSWORD", f"pcmk_host_list={names}")
-    line = quote_command("crm", "configure", "primitive", "fence-nodes", f"stonith:{agent}", "params", *login)
-    return RemedyChange(
-        "fence-device",
-        line,
-        line,
-        lambda cib: cib_edits.add_fence_device(cib, "fence-nodes", agent),
-        {"nodes": names},
-        pcs=quote_command("pcs", "stonith", "create", "fence-nodes", agent, *login),
-    )
+    """Add a fence device for all nodes, with placeholders for its address and login."""
+    names = " ".join(node.get("uname") or node.id for node in cib.nodes.all("node"))
+    edit = partial(cib_edits.add_fence_device, id="fence-nodes", agent="fence_ipmilan")
+    hosts = f"pcmk_host_list={names}"
+    return _build("fence-device", "remedy.add-device", edit, {"nodes": names}, target="fence-nodes", pair=hosts)
 
 
 def confirm_fencing(node: str) -> RemedyChange:
-    """Confirm that a node is off, which somebody has to check first."""
-    line = quote_command("stonith_admin", "--confirm", node)
-    return RemedyChange(
-        "confirm-off",
-        line,
-        line,
-        lambda cib: cib_edits.mark_fenced(cib, node),
-        {"node": node},
-        pcs=quote_command("pcs", "stonith", "confirm", node),
-    )
+    """Confirm that a node is off, after checking it manually."""
+    edit = partial(cib_edits.mark_fenced, node=node)
+    return _build("confirm-off", "remedy.clearstate", edit, {"node": node}, target=node)
 
 
 def add_fence_target(cib: Cib, device: str, node: str) -> RemedyChange | None:
-    """Add a node to the host list or host map of a fence device; None if the device has neither.
-
-    If a host map has the node's short name, its port is used; otherwise the port is a placeholder.
-    """
-    found = cib.by_id(device)
-    pairs = {pair.get("name"): pair.get("value") or "" for pair in found.walk()} if found is not None else {}
-    name = next((each for each in ("pcmk_host_map", "pcmk_host_list") if pairs.get(each)), None)
-    if found is None or name is None:
+    """Add a node to a device's host list or map; None if it has neither. A map reuses the short name's port."""
+    element = cib.by_id(device)
+    pairs = {pair.get("name"): pair.get("value") or "" for pair in element.walk()} if element is not None else {}
+    name = next((option for option in ("pcmk_host_map", "pcmk_host_list") if pairs.get(option)), None)
+    if element is None or name is None:
         return None
     value = f"{pairs[name]} {node}"
     if name == "pcmk_host_map":
-        short = node.partition(".")[0]
-        plugs = dict(each.split(":", 1) for each in pairs[name].replace(";", " ").split() if ":" in each)
-        value = f"{pairs[name].rstrip(';')};{node}:{plugs.get(short, 'PLUG')}"
+        plugs = dict(entry.split(":", 1) for entry in pairs[name].replace(";", " ").split() if ":" in entry)
+        value = f"{pairs[name].rstrip(';')};{node}:{plugs.get(node.partition('.')[0], 'PLUG')}"
 
     def edit(cib: Cib) -> Cib:
-        cib = cib_edits.set_nvpair(cib, found, "instance_attributes", name, value, f"{device}-instance_attributes")
+        cib = cib_edits.set_nvpair(cib, element, "instance_attributes", name, value, f"{device}-instance_attributes")
         return cib_edits.mark_fenced(cib, node)
 
-    return RemedyChange(
-        "device-knows",
-        quote_command("crm", "resource", "param", device, "set", name, value),
-        quote_command("crm_resource", "--resource", device, "--set-parameter", name, "--parameter-value", value),
-        edit,
-        {"resource": device, "node": node, "name": name},
-        pcs=quote_command("pcs", "stonith", "update", device, f"{name}={value}"),
+    fields = {"resource": device, "node": node, "name": name}
+    return _build(
+        "device-knows", "remedy.device-parameter", edit, fields, target=device, value=value, pair=f"{name}={value}"
     )
 
 
 def repair(cleanup: RemedyChange, result: str, *, missing: bool = False) -> RemedyChange:
-    """A clean-up that helps only after somebody has repaired what failed, or installed what is missing."""
+    """Turn a cleanup into one that must follow a manual repair or, if `missing`, an installation."""
     return replace(cleanup, key="install" if missing else "repair", fields={**cleanup.fields, "result": result})
 
 
 def add_dependency(
-    cib: Cib, resource: str, other: str, missing: Collection[str], failed: str, cleaned: CibEdit
+    cib: Cib, resource: str, other: str, missing: Collection[str], failed: str, cleanup: CibEdit
 ) -> RemedyChange:
-    """Let a resource run only where another one is and start after it, then clean up what has `failed`.
-
-    `missing` are the tags of the constraints for it that are not there yet, `cleaned` is the effect of the clean-up.
-    """
-    together, later = (
-        cib_edits.find_free_id(cib, f"{resource}-with-{other}"),
-        cib_edits.find_free_id(cib, f"{other}-then-{resource}"),
-    )
-    lines = {
-        "rsc_colocation": (
-            Element("rsc_colocation", {"id": together, "rsc": resource, "with-rsc": other, "score": "INFINITY"}),
-            quote_command("crm", "configure", "colocation", together, "inf:", resource, other),
-            quote_command("pcs", "constraint", "colocation", "add", resource, "with", other),
-        ),
-        "rsc_order": (
-            Element("rsc_order", {"id": later, "first": other, "then": resource, "kind": "Mandatory"}),
-            quote_command("crm", "configure", "order", later, "Mandatory:", other, resource),
-            quote_command("pcs", "constraint", "order", other, "then", resource),
-        ),
+    """Add the `missing` colocation and ordering of a resource with another, then clean up the `failed` one."""
+    constraints = {
+        "colocation": (f"{resource}-with-{other}", {"rsc": resource, "with-rsc": other, "score": "INFINITY"}),
+        "order": (f"{other}-then-{resource}", {"first": other, "then": resource, "kind": "Mandatory"}),
     }
-    added = [lines[tag] for tag in lines if tag in missing]
-
-    def edit(cib: Cib) -> Cib:
-        for element, _, _ in added:
-            cib = cib_edits.put_constraint(cib, element)
-        return cleaned(cib)
-
-    low = quote_command("crm_resource", "--cleanup", "--resource", failed)
-    return RemedyChange(
-        "follow",
-        " && ".join([*(crm for _, crm, _ in added), quote_command("crm", "resource", "cleanup", failed)]),
-        " && ".join([*(_format_cibadmin("--create", element) for element, _, _ in added), low]),
-        edit,
-        {"resource": resource, "other": other, "failed": failed},
-        pcs=" && ".join([*(pcs for _, _, pcs in added), quote_command("pcs", "resource", "cleanup", failed)]),
-    )
+    fields, steps = {"resource": resource, "other": other, "failed": failed}, []
+    for kind, (name, attributes) in constraints.items():
+        if f"rsc_{kind}" in missing:
+            element = Element(f"rsc_{kind}", {"id": cib_edits.find_free_id(cib, name), **attributes})
+            edit, xml = partial(cib_edits.put_constraint, constraint=element), write_xml_line(element)
+            steps.append(_build("follow", f"remedy.{kind}", edit, fields, target=resource, id=element.id, xml=xml))
+    steps.append(_build("follow", "resource.cleanup", cleanup, fields, target=failed))
+    crm, pcs, low = map(" && ".join, zip(*((step.crm, step.pcs, step.low) for step in steps), strict=True))
+    return RemedyChange("follow", crm, low, combine_edits(steps), fields, pcs=pcs)
 
 
 def extend_timeout(resource: str, operation: Element, seconds: int) -> RemedyChange:
-    """Give an operation of a resource a longer timeout."""
-    id_, task, value = operation.id, operation.get("name") or "", f"{seconds}s"
-    line = quote_command(
-        "cibadmin", "--modify", "--xml-text", write_xml_line(Element("op", {"id": id_, "timeout": value}))
-    )
+    """Set the timeout of an operation."""
+    value, interval = f"{seconds}s", operation.get("interval") or "0"
 
     def edit(cib: Cib) -> Cib:
-        found = cib.by_id(id_)
-        return cib if found is None else cib.edit(found, found.with_attributes({"timeout": value}))
+        element = cib.by_id(operation.id)
+        return cib if element is None else cib.edit(element, element.with_attributes({"timeout": value}))
 
-    interval = operation.get("interval") or "0"
-    return RemedyChange(
-        "timeout",
-        line,
-        line,
-        edit,
-        {"resource": resource, "operation": task, "value": value},
-        pcs=quote_command(
-            "pcs", "resource", "update", resource, "op", task, f"interval={interval}", f"timeout={value}"
-        ),
-    )
+    fields = {"resource": resource, "operation": operation.get("name") or "", "value": value}
+    xml = write_xml_line(Element("op", {"id": operation.id, "timeout": value}))
+    return _build("timeout", "remedy.timeout", edit, fields, target=resource, interval=interval, xml=xml)
 
 
 BUILT_IN_ATTRIBUTES = frozenset({"#uname", "#id", "#kind", "#is_dc", "#cluster-name", "#site-name", "#ra-version"})

@@ -9,17 +9,18 @@ also start there. The number of trials depends on the size of the cluster, never
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from datetime import UTC, tzinfo
 from itertools import zip_longest
 
 from hasim.cib import Cib
-from hasim.cib.errors import CibError
 from hasim.explain.remedies import cib_edits
 from hasim.explain.remedies.candidates import CandidateGenerator, list_candidates, list_instances
-from hasim.explain.remedies.changes import PREFERENCES, RemedyChange, assess_risk
+from hasim.explain.remedies.changes import PREFERENCES, RemedyChange, assess_risk, combine_edits
+from hasim.explain.remedies.remedy import Remedy, SideEffect
+from hasim.explain.what_if import EDIT_ERRORS, WhatIfScheduler, count_affordable_runs, measure_size
 from hasim.i18n import translate
-from hasim.pacemaker.scheduler import Decision, schedule
+from hasim.pacemaker.scheduler import Decision
 from hasim.pacemaker.scheduler.actions.action import Action
 from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.scheduler.placement.assignment import assign_all, prepare
@@ -39,46 +40,12 @@ _SCHEDULE_COST, _SCHEDULE_COST_LARGE, _LARGE_SIZE = 4, 8, 2_000
 
 
 @dataclass(frozen=True, slots=True)
-class SideEffect:
-    """Another resource whose node changes; None means that it does not run."""
-
-    resource: str
-    before: str | None
-    after: str | None
-
-    def describe(self, lang: str = "en") -> str:
-        """The effect as part of a sentence."""
-        key = "moves" if self.before and self.after else "starts" if self.after else "stops"
-        return translate(f"effect.{key}", lang, resource=self.resource, before=self.before, after=self.after)
-
-
-@dataclass(frozen=True, slots=True)
-class RemedyOffer:
-    """Changes that together bring the resource to the node; `cib` has them applied, `effects` are the other moves.
-
-    `placement` has the future nodes of every primitive, by its name (without the number of an anonymous instance).
-    """
-
-    changes: tuple[RemedyChange, ...]
-    cib: Cib = field(repr=False)
-    effects: tuple[SideEffect, ...] = ()
-    placement: Mapping[str, tuple[str, ...]] = field(default_factory=dict, repr=False)
-    risk: str = ""
-    """What the changes give up, "" for nothing."""
-
-    @property
-    def size(self) -> tuple[bool, int, int, int]:
-        """The sort key of offers: loss of a protection, number of changes, number of effects, ranks of the changes."""
-        return bool(self.risk), len(self.changes), len(self.effects), sum(each.rank for each in self.changes)
-
-
-@dataclass(frozen=True, slots=True)
 class RemedySearchResult:
     """The result: the offers, the smallest first; `already` means no change is needed, `cut` an incomplete search."""
 
     resource: str
     node: str
-    remedies: tuple[RemedyOffer, ...] = ()
+    remedies: tuple[Remedy, ...] = ()
     is_satisfied: bool = False
     is_truncated: bool = False
     trial_count: int = 0
@@ -97,7 +64,7 @@ def find_remedies(cib: Cib, now: int, resource: str, node: str, *, zone: tzinfo 
 
     `now` is in epoch seconds. Raises KeyError if the configuration has no such primitive or node.
     """
-    return _RemedySearch(cib, now, resource, node, zone).run()
+    return _RemedySearch(WhatIfScheduler(cib, now, zone), resource, node).run()
 
 
 @dataclass(slots=True)
@@ -115,20 +82,20 @@ class _TrialState:
 
 
 class _RemedySearch:
-    def __init__(self, cib: Cib, now: int, resource: str, node: str, zone: tzinfo) -> None:
-        self._now, self._zone, self._resource, self._node = now, zone, resource, node
-        self._cib = cib
-        lean = cib_edits.remove_idle_histories(cib)
+    def __init__(self, scheduler: WhatIfScheduler, resource: str, node: str) -> None:
+        self._scheduler, self._resource, self._node = scheduler, resource, node
+        lean = cib_edits.remove_idle_histories(scheduler.cib)
         self._start = _TrialState(lean, self._place(lean))
         if not list_instances(self._start.cluster, resource):
             raise KeyError(f"no such resource: {resource}")
         if self._start.cluster.node(node) is None:
             raise KeyError(f"no such node: {node}")
-        size = len(self._start.cluster.nodes) * sum(1 for _ in self._start.cluster.leaves())
-        self._trials_left = max(_MIN_TRIALS, min(_MAX_TRIALS, _WORK_LIMIT // max(size, 1)))
+        self._trials_left = count_affordable_runs(self._start.cluster, _WORK_LIMIT, _MIN_TRIALS, _MAX_TRIALS)
         self._trial_count = 0
-        self._schedule_cost = _SCHEDULE_COST_LARGE if size > _LARGE_SIZE else _SCHEDULE_COST
-        self._remedies: list[RemedyOffer] = []
+        self._schedule_cost = (
+            _SCHEDULE_COST_LARGE if measure_size(self._start.cluster) > _LARGE_SIZE else _SCHEDULE_COST
+        )
+        self._remedies: list[Remedy] = []
 
     def run(self) -> RemedySearchResult:
         if self._is_assigned(self._start):
@@ -141,7 +108,7 @@ class _RemedySearch:
             frontier = self._expand(frontier, seen)
             if any(not offer.risk for offer in self._remedies) or self._trials_left <= 0:
                 break
-        offers = sorted(self._remedies, key=lambda offer: offer.size)[:MAX_RESULTS]
+        offers = sorted(self._remedies, key=lambda offer: offer.cost)[:MAX_RESULTS]
         return RemedySearchResult(
             self._resource,
             self._node,
@@ -175,7 +142,7 @@ class _RemedySearch:
             if lean is state.lean:
                 return None
             tried = _TrialState(lean, self._place(lean), (*state.changes, change))
-        except (CibError, KeyError):
+        except EDIT_ERRORS:
             return None
         if self._is_assigned(tried):
             self._trials_left -= self._schedule_cost
@@ -198,20 +165,13 @@ class _RemedySearch:
                 yield from finder.suggest_for_orderings(leaf, barred_by)
 
     def _place(self, cib: Cib) -> WorkingSet:
-        cluster = unpack_cluster(cib, self._now, explain=True, zone=self._zone)
+        cluster = unpack_cluster(cib, self._scheduler.now, explain=True, zone=self._scheduler.zone)
         prepare(cluster)
         assign_all(cluster)
         return cluster
 
     def _decide(self, state: _TrialState) -> None:
-        state.decision = schedule(self._apply_changes(state.changes), self._now, explain=True, zone=self._zone)
-
-    def _apply_changes(self, changes: Iterable[RemedyChange]) -> Cib:
-        """The complete CIB after these changes."""
-        cib = self._cib
-        for change in self._order_changes(changes):
-            cib = change.edit(cib)
-        return cib
+        state.decision = self._scheduler.schedule(combine_edits(self._order_changes(state.changes)), explain=True)
 
     def _order_changes(self, changes: Iterable[RemedyChange]) -> tuple[RemedyChange, ...]:
         """The order in which to make the changes, so that each can take effect before the next.
@@ -254,13 +214,11 @@ class _RemedySearch:
         ]
         return int(node is not None and node.available), max(scores, default=-1)
 
-    def _build_remedy(self, state: _TrialState) -> RemedyOffer:
+    def _build_remedy(self, state: _TrialState) -> Remedy:
         before, after = _read_placement(self._start.cluster), _read_placement(state.cluster)
         own = {leaf.name for leaf in list_instances(state.cluster, self._resource)}
-        changes, risk = self._order_changes(state.changes), assess_risk(self._cib, state.changes)
-        return RemedyOffer(
-            changes, self._apply_changes(state.changes), tuple(find_side_effects(before, after, own)), after, risk
-        )
+        changes, risk = self._order_changes(state.changes), assess_risk(self._scheduler.cib, state.changes)
+        return Remedy(changes, tuple(find_side_effects(before, after, own)), risk)
 
 
 def _is_assigned_to(leaf: Primitive, node: str) -> bool:

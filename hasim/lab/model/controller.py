@@ -212,7 +212,7 @@ class BoardController:
 
         def do() -> None:
             for each in inputs:
-                self.session.do(each.action)
+                self.session.apply(each.action)
                 self.show_progress()
 
         self.run_step(note, do, unit=True)

@@ -13,12 +13,12 @@ from hasim.lab.widgets.base import PANEL_STYLE, add_description, create_button, 
 from hasim.lab.widgets.command_list import CommandList
 from hasim.linux.programs.registry import lookup
 from hasim.session.verbs import require_admin_node
-from hasim.tools.equivalents.verbs import CLUSTER_VERBS, LOW, NODE_VERBS, PCS, RESOURCE_VERBS, Verb
+from hasim.tools.equivalents.verbs import LOW, PCS, VERBS, Verb
 
 if TYPE_CHECKING:
     from hasim.lab.board import Board
 
-KINDS: Mapping[str, tuple[Verb, ...]] = {"node": NODE_VERBS, "resource": RESOURCE_VERBS, "cluster": CLUSTER_VERBS}
+KINDS: Mapping[str, tuple[Verb, ...]] = {scope: VERBS[scope] for scope in ("node", "resource", "cluster")}
 SIGNALS = (("KILL", "9"), ("TERM", "15"), ("STOP", "STOP"), ("CONT", "CONT"))
 WIDTHS = {"lifetime": "12em", "name": "11em", "value": "9em"}
 

@@ -9,7 +9,7 @@ import ipywidgets as widgets
 from hasim.cib.score import INFINITY, format_score
 from hasim.explain import ScoreBreakdown, describe_score_cause
 from hasim.explain.evidence import StatementIndex
-from hasim.explain.explanation import Remedy
+from hasim.explain.remedies import Remedy
 from hasim.explain.scores import ResourceScores, compare_scores, list_primitives
 from hasim.i18n import format_list, translate
 from hasim.lab.widgets.base import PANEL_STYLE, create_label, set_options, update_traits

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import ipywidgets as widgets
 
-from hasim.explain.remedies import RemedyChange, RemedyOffer, RemedySearchResult, find_remedies
+from hasim.explain.remedies import Remedy, RemedyChange, RemedySearchResult, find_remedies
 from hasim.i18n import format_list, translate
 from hasim.lab.model.user_actions import UserAction, create_power_action, create_run_action
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_options, update_traits
@@ -83,7 +83,7 @@ class RemedyPicker:
         page = render_remedies(self._found, self._offer.value, self._lang) if self._found is not None else ""
         update_traits(self._page, value=page)
 
-    def _get_selected(self) -> RemedyOffer | None:
+    def _get_selected(self) -> Remedy | None:
         found, number = self._found, self._offer.value
         return found.remedies[number - 1] if found is not None and number and number <= len(found.remedies) else None
 
@@ -131,7 +131,7 @@ def render_remedies(found: RemedySearchResult, chosen: int | None, lang: str) ->
     return f'<div class="hasim-remedies" role="status" lang="{lang}" style="{PANEL_STYLE}">{"".join(parts)}</div>'
 
 
-def _render_remedy(offer: RemedyOffer, number: int, chosen: bool, lang: str) -> str:
+def _render_remedy(offer: Remedy, number: int, chosen: bool, lang: str) -> str:
     rows = "".join(
         f'<li>{escape(each.describe(lang))}<div style="{MONO}">{escape(each.crm)}</div>'
         f'<div style="{MONO};color:{LIGHT.muted}">{escape(each.low)}</div></li>'

@@ -13,12 +13,21 @@ from functools import cache
 
 from hasim.cib import CibError
 from hasim.tools.equivalents.language import CommandLanguage, ShellCommand, make_command
+from hasim.tools.equivalents.verbs import get_verb, select_optional_parts
 from hasim.tools.options import UsageError, parse_args
 from hasim.tools.tool_registry import get_tool
 
 __all__ = ["ROWS", "translate_runtime_command"]
 
 Row = tuple[Sequence[str], Sequence[str], Sequence[str]]
+
+
+def _from_verb(name: str, *optional: str) -> Row:
+    """Build a row from the verb table, including the given optional arguments."""
+    templates = get_verb(name).get_templates().values()
+    crm, pcs, low = (select_optional_parts(form, optional).replace("{target}", "{resource}") for form in templates)
+    return [crm], [pcs], [low]
+
 
 ROWS: Sequence[Row] = (
     (["crm status", "crm st"], ["pcs status", "pcs cluster status"], ["crm_mon --one-shot", "crm_mon -1 --inactive"]),
@@ -44,51 +53,27 @@ ROWS: Sequence[Row] = (
         ["crm_resource --resource {resource} --constraints"],
     ),
     ([], [], ["crm_resource --resource {resource} --why"]),
-    (["crm resource cleanup"], ["pcs resource cleanup"], ["crm_resource --cleanup"]),
-    (
-        ["crm resource cleanup {resource}"],
-        ["pcs resource cleanup {resource}"],
-        ["crm_resource --cleanup --resource {resource}"],
-    ),
-    (
-        ["crm resource cleanup {resource} {node}"],
-        ["pcs resource cleanup {resource} node={node}"],
-        ["crm_resource --cleanup --resource {resource} --node {node}"],
-    ),
-    (["crm resource refresh"], ["pcs resource refresh"], ["crm_resource --refresh"]),
-    (
-        ["crm resource refresh {resource}"],
-        ["pcs resource refresh {resource}"],
-        ["crm_resource --refresh --resource {resource}"],
-    ),
-    (
-        ["crm resource refresh {resource} {node}"],
-        ["pcs resource refresh {resource} node={node}"],
-        ["crm_resource --refresh --resource {resource} --node {node}"],
-    ),
-    (
-        ["crm resource restart {resource}"],
-        ["pcs resource restart {resource}"],
-        ["crm_resource --restart --resource {resource}"],
-    ),
+    _from_verb("cluster.cleanup"),
+    _from_verb("resource.cleanup"),
+    _from_verb("resource.cleanup", "node"),
+    _from_verb("cluster.refresh"),
+    _from_verb("resource.refresh"),
+    _from_verb("resource.refresh", "node"),
+    _from_verb("resource.restart"),
     ([], ["pcs status wait"], ["crm_resource --wait"]),
     (
         ["crm resource failcount {resource} show {node}"],
         ["pcs resource failcount show {resource} node={node}"],
         ["crm_failcount --query --resource {resource} --node {node}"],
     ),
-    (
-        ["crm resource failcount {resource} delete {node}"],
-        ["pcs resource cleanup {resource} node={node}"],
-        ["crm_failcount --delete --resource {resource} --node {node}"],
-    ),
+    _from_verb("resource.failcount-delete"),
     (["crm resource operations"], [], ["crm_resource --list-operations"]),
     (["crm ra info {agent}"], ["pcs resource describe {agent}"], ["crm_resource --show-metadata {agent}"]),
     (["crm node server"], ["pcs status nodes"], ["crm_node --list"]),
     (["crm node fence {node}"], ["pcs stonith fence {node}"], ["stonith_admin --reboot {node}"]),
     (["crm node clearstate {node}"], ["pcs stonith confirm {node}"], ["stonith_admin --confirm {node}"]),
     ([], ["pcs stonith history show {node}"], ["stonith_admin --history {node}"]),
-    (["crm cluster start"], ["pcs cluster start"], ["systemctl start pacemaker"]),
+    _from_verb("node.cluster-start"),
     (["crm cluster stop"], ["pcs cluster stop"], ["systemctl stop pacemaker corosync", "systemctl stop pacemaker"]),
     (["crm cluster start --all"], ["pcs cluster start --all"], []),
     (["crm cluster stop --all"], ["pcs cluster stop --all"], []),

@@ -1,28 +1,27 @@
-"""The verbs on nodes, resources and the whole cluster (standby, move, ...), and the commands that carry them out.
+"""The verb table: the crm, pcs and low-level command lines behind Session's verbs, the Board and the remedies.
 
-Each verb is one entry of a table, with a form for crm, for the low-level tools, and for pcs. In a form, ``{target}`` is
-the node or resource, other words in braces are further arguments, and a part in brackets is left out if its argument is
-empty.
+In a template, ``{target}`` is the node or resource and other placeholders are further arguments. A part in brackets is
+omitted if one of its arguments is empty.
 """
 
 import re
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
-from typing import Final
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any, Final
 
 from hasim.linux.shell_quoting import quote_command
 
 CRM, PCS, LOW = "crm", "pcs", "low"
 PLACEHOLDER = re.compile(r"\{(\w+)\}")
+_OPTIONAL = re.compile(r"\[([^\]]*)\]")
 
 
 @dataclass(frozen=True, slots=True)
 class Verb:
-    """A verb and its commands. `common` verbs are offered first.
+    """An administrative action with one command template per family of tools; an empty template means none.
 
-    `at` is the argument that holds the node on which the command is run, "" for any node of the cluster. `old` holds
-    the forms that differ in generation 1.1, "" for one that does not exist there. `asks` are the arguments to choose
-    besides the target, if these are not simply the other words of the form.
+    `runs_on` names the argument that holds the node on which to run the command, if that matters. `legacy_forms`
+    overrides templates for dialect 1.1. `prompts` overrides `arguments`.
     """
 
     key: str
@@ -36,47 +35,52 @@ class Verb:
 
     @property
     def arguments(self) -> tuple[str, ...]:
-        """The arguments to choose besides the target, in order."""
-        words = PLACEHOLDER.findall(self.low or self.crm)
-        return self.prompts or tuple(dict.fromkeys(word for word in words if word != "target"))
+        """The arguments that the user chooses besides the target, in order."""
+        names = PLACEHOLDER.findall(self.low or self.crm)
+        return self.prompts or tuple(dict.fromkeys(name for name in names if name != "target"))
 
     @property
     def required_arguments(self) -> frozenset[str]:
         """The arguments that must not be empty."""
-        bare = re.sub(r"\[[^\]]*\]", "", self.low or self.crm)
-        return frozenset(PLACEHOLDER.findall(bare))
+        return frozenset(PLACEHOLDER.findall(_OPTIONAL.sub("", self.low or self.crm)))
 
-    def format_all(self, words: Mapping[str, str], dialect: str) -> dict[str, str]:
-        """The command lines by family of tools; empty if a required argument is missing."""
-        if not all(words.get(name) for name in self.required_arguments):
+    def get_templates(self, dialect: str = "") -> dict[str, str]:
+        """Return the templates by family of tools, omitting families without one."""
+        templates = {CRM: self.crm, PCS: self.pcs, LOW: self.low, **(self.legacy_forms if dialect == "1.1" else {})}
+        return {tools: template for tools, template in templates.items() if template}
+
+    def format(self, tools: str, arguments: Mapping[str, str], dialect: str = "") -> str:
+        """Return the command line for a family of tools, falling back to the low-level tools."""
+        templates = self.get_templates(dialect)
+        return _fill(templates.get(tools) or templates[LOW], arguments)
+
+    def format_all(self, arguments: Mapping[str, str], dialect: str) -> dict[str, str]:
+        """Return the command lines by family of tools; empty if a required argument is missing."""
+        if not all(map(arguments.get, self.required_arguments)):
             return {}
-        forms = {CRM: self.crm, PCS: self.pcs, LOW: self.low, **(self.legacy_forms if dialect == "1.1" else {})}
-        return {tool: fill_template(form, words) for tool, form in forms.items() if form}
+        return {tools: _fill(template, arguments) for tools, template in self.get_templates(dialect).items()}
 
 
-def fill_template(form: str, words: Mapping[str, str]) -> str:
-    """Put the arguments into a form, each quoted as one word of the shell; ``{line}`` is a whole command line."""
-
-    def word(match: re.Match[str]) -> str:
-        text = words.get(match[1], "")
-        return text if match[1] == "line" else quote_command(text)
-
-    def part(match: re.Match[str]) -> str:
-        inside = match[1]
-        return fill_template(inside, words) if all(words.get(name) for name in PLACEHOLDER.findall(inside)) else ""
-
-    return PLACEHOLDER.sub(word, re.sub(r"\[([^\]]*)\]", part, form))
+def select_optional_parts(template: str, given: Collection[str]) -> str:
+    """Keep the bracketed parts whose arguments are all given, and remove the others."""
+    return _OPTIONAL.sub(lambda part: part[1] if set(PLACEHOLDER.findall(part[1])) <= set(given) else "", template)
 
 
-def _property(name: str, value: str) -> tuple[str, str, str]:
-    set_ = f"{name}={value}"
+def _fill(template: str, arguments: Mapping[str, str]) -> str:
+    """Substitute the arguments, quoting each as one shell word. ``{line}`` is a whole command and is not quoted."""
+    quoted = {name: value if name == "line" else quote_command(value) for name, value in arguments.items()}
+    return select_optional_parts(template, [name for name in arguments if arguments[name]]).format_map(quoted)
+
+
+def _set_property(name: str, value: str) -> tuple[str, str, str]:
+    pair = f"{name}={value}"
     low = f"crm_attribute --name {name} --update {value}"
-    return f"crm configure property {set_}", low, f"pcs property set {set_}"
+    return f"crm configure property {pair}", low, f"pcs property set {pair}"
 
 
 _SET_META = "crm_resource --resource {{target}} --meta --set-parameter {0} --parameter-value {1}"
 
-NODE_VERBS: Final = (
+_NODE = (
     Verb(
         "standby",
         "crm node standby {target}",
@@ -144,9 +148,8 @@ NODE_VERBS: Final = (
     Verb("firewall-off", "", "systemctl stop firewalld", runs_on="target"),
     Verb("signal", "", "{line}", runs_on="target", prompts=("process", "signal")),
 )
-"""The verbs on nodes."""
 
-RESOURCE_VERBS: Final = (
+_RESOURCE = (
     Verb(
         "start",
         "crm resource start {target}",
@@ -268,11 +271,10 @@ RESOURCE_VERBS: Final = (
     ),
     Verb("break", "", "{line}", runs_on="node", prompts=("node",)),
 )
-"""The verbs on resources."""
 
 _MOVE = "crm_resource --move --resource {target} --node {node}"
 
-PROMOTABLE_VERBS: Final = (
+_PROMOTABLE = (
     Verb(
         "move",
         low=f"{_MOVE} --promoted",
@@ -281,11 +283,10 @@ PROMOTABLE_VERBS: Final = (
     ),
     Verb("force", low=f"{_MOVE} --promoted --force", legacy_forms={LOW: f"{_MOVE} --master --force"}),
 )
-"""The verbs that move the promoted role of a clone."""
 
-CLUSTER_VERBS: Final = (
-    Verb("maintenance-on", *_property("maintenance-mode", "true"), is_common=True),
-    Verb("maintenance-off", *_property("maintenance-mode", "false"), is_common=True),
+_CLUSTER = (
+    Verb("maintenance-on", *_set_property("maintenance-mode", "true"), is_common=True),
+    Verb("maintenance-off", *_set_property("maintenance-mode", "false"), is_common=True),
     Verb(
         "cleanup",
         "crm resource cleanup",
@@ -295,18 +296,97 @@ CLUSTER_VERBS: Final = (
         pcs="pcs resource cleanup",
     ),
     Verb("refresh", "crm resource refresh", "crm_resource --refresh", pcs="pcs resource refresh"),
-    Verb("stop-all", *_property("stop-all-resources", "true")),
-    Verb("start-all", *_property("stop-all-resources", "false")),
-    Verb("property", *_property("{name}", "{value}")),
+    Verb("stop-all", *_set_property("stop-all-resources", "true")),
+    Verb("start-all", *_set_property("stop-all-resources", "false")),
+    Verb("property", *_set_property("{name}", "{value}")),
     Verb("wait", "", "crm_resource --wait"),
 )
-"""The verbs on the whole cluster."""
 
 
-def format_verb(tools: str, table: Sequence[Verb], key: str, dialect: str, **words: str) -> str:
-    """The command of a verb in one of the tables; `words` are its arguments.
+def _derive(verbs: Sequence[Verb], key: str, **templates: Any) -> Verb:
+    return replace(next(verb for verb in verbs if verb.key == key), **templates)
 
-    A family of tools that has no such verb uses the low-level tool.
-    """
-    lines = next(each for each in table if each.key == key).format_all(words, dialect)
-    return lines.get(tools) or lines[LOW]
+
+_CREATE = "cibadmin --create --scope constraints --xml-text {xml}"
+_ADD_DEVICE = "fence_ipmilan{} ip=ADDRESS username=USER password=PASSWORD {{pair}}"
+_CRM_ADD_DEVICE = "crm configure primitive {target} stonith:" + _ADD_DEVICE.format(" params")
+
+# Commands that only remedies suggest, and their variants of the verbs above.
+# {pair} is a name=value argument that is quoted as a whole.
+_REMEDY = (
+    _derive(_RESOURCE, "clear", crm="crm resource unmove {target}"),
+    _derive(_RESOURCE, "move", pcs="pcs constraint location {target} prefers {node}"),
+    _derive(_RESOURCE, "force", pcs=_MOVE),
+    _derive(_CLUSTER, "property", low="crm_attribute --type crm_config --name {name} --update {value}"),
+    _derive(
+        _NODE,
+        "online",
+        low="crm_standby --node {target} --delete; crm_standby --node {target} --lifetime reboot --delete",
+    ),
+    _derive(_NODE, "ready", low="crm_attribute --node {target} --name maintenance --delete"),
+    _derive(_NODE, "clearstate", crm="", pcs="pcs stonith confirm {target}"),
+    _derive(
+        _NODE,
+        "attribute",
+        low="crm_attribute --node {target} --name {name} --update {value}",
+        pcs="pcs node attribute {target} {pair}",
+    ),
+    Verb(
+        "utilization",
+        "crm node utilization {target} set {name} {value}",
+        "crm_attribute --node {target} --name {name} --update {value} --utilization",
+        "pcs node utilization {target} {pair}",
+    ),
+    Verb(
+        "meta",
+        "crm resource meta {target} set {name} {value}",
+        _SET_META.format("{name}", "{value}"),
+        "pcs resource meta {target} {name}={value}",
+    ),
+    Verb(
+        "device-parameter",
+        "crm resource param {target} set {name} {value}",
+        "crm_resource --resource {target} --set-parameter {name} --parameter-value {value}",
+        "pcs stonith update {target} {pair}",
+    ),
+    Verb("add-device", _CRM_ADD_DEVICE, _CRM_ADD_DEVICE, "pcs stonith create {target} " + _ADD_DEVICE.format("")),
+    Verb(
+        "timeout",
+        low="cibadmin --modify --xml-text {xml}",
+        pcs="pcs resource update {target} op {operation} interval={interval} timeout={value}",
+    ),
+    Verb("grant-ticket", low="cibadmin --modify --allow-create --scope status --xml-text {xml}"),
+    Verb(
+        "location",
+        "crm configure location {id} {target} {score}: {node}",
+        _CREATE,
+        "pcs constraint location {target} prefers {pair}",
+    ),
+    Verb(
+        "colocation",
+        "crm configure colocation {id} inf: {target} {other}",
+        _CREATE,
+        "pcs constraint colocation add {target} with {other}",
+    ),
+    Verb(
+        "order",
+        "crm configure order {id} Mandatory: {other} {target}",
+        _CREATE,
+        "pcs constraint order {other} then {target}",
+    ),
+    Verb(
+        "delete-constraint",
+        "crm configure delete {id}",
+        "cibadmin --delete --scope constraints --xml-text {xml}",
+        "pcs constraint delete {id}",
+    ),
+)
+
+VERBS: Final = {"node": _NODE, "resource": _RESOURCE, "promotable": _PROMOTABLE, "cluster": _CLUSTER, "remedy": _REMEDY}
+"""The verbs by scope. "promotable" moves the promoted role of a clone; "remedy" has the forms that only remedies use."""
+
+
+def get_verb(name: str) -> Verb:
+    """Return a verb by its qualified name, such as ``"node.standby"``."""
+    scope, _, key = name.partition(".")
+    return next(verb for verb in VERBS[scope] if verb.key == key)

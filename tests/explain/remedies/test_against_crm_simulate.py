@@ -11,6 +11,7 @@ from hypothesis import strategies as st
 
 from hasim.cib import Cib, Unsupported
 from hasim.explain.remedies import find_remedies
+from hasim.explain.remedies.changes import combine_edits
 from hasim.pacemaker.scheduler import schedule, unpack_cluster
 from hasim.pacemaker.scheduler.roles import Role
 from tests.explain.remedies.oracle import simulate_placement
@@ -68,7 +69,7 @@ def test_offers_for_drawn_clusters_are_true(simulator: str, tmp_path: Path) -> N
         asked += 1
         for offer in answer.remedies[:2]:
             offered += 1
-            there = node in simulate_placement(offer.cib, path)[resource]
+            there = node in simulate_placement(combine_edits(offer.changes)(cib), path)[resource]
             assert there or differs_by_name(simulator, path), (
                 resource,
                 node,
@@ -102,8 +103,8 @@ def test_offers_for_recorded_cases_are_true(tmp_path: Path) -> None:
         resource, node = chance.choice(resources), chance.choice(nodes)
         offers = find_remedies(cib, now, resource, node).remedies[:2]
         for offer in offers:
-            found = simulate_placement(offer.cib, tmp_path / "cib.xml")
-            if found != decided(offer.cib, now) and not _agrees(cib, now, tmp_path):
+            found = simulate_placement(combine_edits(offer.changes)(cib), tmp_path / "cib.xml")
+            if found != decided(combine_edits(offer.changes)(cib), now) and not _agrees(cib, now, tmp_path):
                 break
             offered += 1
             assert node in found[resource], (name, resource, node, [each.crm for each in offer.changes])

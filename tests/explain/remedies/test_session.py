@@ -8,7 +8,7 @@ from itertools import product
 import pytest
 
 from hasim import Session
-from hasim.explain.remedies import RemedyChange, RemedyOffer, RemedySearchResult, find_remedies
+from hasim.explain.remedies import Remedy, RemedyChange, RemedySearchResult, find_remedies
 from hasim.i18n import LANGUAGES
 from tests.support.untranslated_text import find_english
 
@@ -106,7 +106,7 @@ def carry_out(session: Session, change: RemedyChange, line: str) -> None:
     session.settle()
 
 
-def carried_out(session: Session, offer: RemedyOffer, *, low: bool) -> Session:
+def carried_out(session: Session, offer: Remedy, *, low: bool) -> Session:
     done = session.fork("tried")
     for change in offer.changes:
         carry_out(done, change, change.low if low else change.crm)
@@ -138,7 +138,7 @@ def test_something_is_offered_in_every_state(states: dict[str, Session], state: 
 def test_the_smallest_come_first(states: dict[str, Session]) -> None:
     for session in states.values():
         offers = asked(session, "httpd", "node2").remedies
-        assert [offer.size for offer in offers] == sorted(offer.size for offer in offers)
+        assert [offer.cost for offer in offers] == sorted(offer.cost for offer in offers)
         assert len({len(offer.changes) for offer in offers if not offer.risk}) <= 1
 
 

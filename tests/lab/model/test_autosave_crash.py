@@ -147,7 +147,7 @@ RESUME = """
 offer = board.autosave.offer
 board._bar._resume()
 import json
-print(json.dumps([[step.input.to_json() for step in steps] for steps in (board.session.history, board.session.future)]))
+print(json.dumps([[step.input.to_json() for step in steps] for steps in (board.session.history, board.session.redo_stack)]))
 """
 
 

@@ -6,7 +6,7 @@ from hasim.i18n import has_message
 from hasim.lab.panels.commands import KINDS
 from hasim.session import Session
 from hasim.tools.equivalents import CommandLanguage, translate_change, translate_runtime_command
-from hasim.tools.equivalents.verbs import CLUSTER_VERBS, CRM, LOW, NODE_VERBS, PCS, RESOURCE_VERBS, Verb
+from hasim.tools.equivalents.verbs import CRM, LOW, PCS, Verb, get_verb
 
 CONFIGURATION = """
 primitive one ocf:pacemaker:Dummy op monitor interval=10s
@@ -43,7 +43,7 @@ def session(request: pytest.FixtureRequest) -> Session:
 
 
 def test_the_tables_are_whole() -> None:
-    for kind, table in (("node", NODE_VERBS), ("resource", RESOURCE_VERBS), ("cluster", CLUSTER_VERBS)):
+    for kind, table in KINDS.items():
         assert len({each.key for each in table}) == len(table)
         for each in table:
             assert all(map(has_message, {f"verb.{kind}.{each.key}", f"verb.{kind}.{each.key}.tip"}))
@@ -101,7 +101,7 @@ def state(session: Session) -> object:
 def test_what_is_optional_is_left_out_and_what_is_missing_gives_no_command(
     words: dict[str, str], line: str | None
 ) -> None:
-    move = next(each for each in RESOURCE_VERBS if each.key == "move")
+    move = get_verb("resource.move")
     assert move.format_all(words, "2.1").get(LOW) == line
 
 

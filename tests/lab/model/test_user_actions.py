@@ -14,7 +14,7 @@ from hasim.lab.model.user_actions import create_power_action, create_run_action
 from hasim.pacemaker.fault_targets import build_break_command, build_signal_command
 from hasim.pacemaker.primitives import list_primitives
 from hasim.session import Session
-from hasim.tools.equivalents.verbs import CRM, RESOURCE_VERBS, format_verb
+from hasim.tools.equivalents.verbs import CRM, get_verb
 
 
 @pytest.mark.parametrize(
@@ -35,7 +35,7 @@ def test_the_verbs_are_crm_commands_on_a_node_that_answers(do: Callable[[BoardCo
 
 
 def test_a_verb_is_said_as_the_installed_crm_knows_it() -> None:
-    assert format_verb(CRM, RESOURCE_VERBS, "clear", "1.1", target="web") == "crm resource unmove web"
+    assert get_verb("resource.clear").format(CRM, {"target": "web"}, "1.1") == "crm resource unmove web"
 
 
 def test_a_class_that_types_pcs_clicks_pcs(monkeypatch: pytest.MonkeyPatch) -> None:

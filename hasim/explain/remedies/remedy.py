@@ -1,0 +1,107 @@
+"""Remedies and their side effects."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from hasim.explain.remedies.changes import RemedyChange
+from hasim.i18n import format_list, translate
+from hasim.i18n.display import display_text
+
+
+@dataclass(frozen=True, slots=True)
+class SideEffect:
+    """A move, start or stop of another resource.
+
+    Attributes
+    ----------
+    resource : str
+        Name of the affected primitive.
+    before, after : str or None
+        Its node without and with the remedy; None if it is stopped.
+    """
+
+    resource: str
+    before: str | None
+    after: str | None
+
+    def describe(self, lang: str = "en") -> str:
+        """Return the effect as a clause in the language `lang`."""
+        key = "moves" if self.before and self.after else "starts" if self.after else "stops"
+        return translate(f"effect.{key}", lang, resource=self.resource, before=self.before, after=self.after)
+
+
+@dataclass(frozen=True, slots=True)
+class Remedy:
+    """Changes that together solve a problem. ``str()`` says what to change.
+
+    Attributes
+    ----------
+    changes : tuple of RemedyChange
+        In the order in which to make them, letting the cluster settle after each.
+    effects : tuple of SideEffect
+        What happens to other resources.
+    risk : str
+        "protection" if the changes disable a safeguard such as fencing, otherwise empty.
+    lang : str
+        Language of ``str()``.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> remedy = Session("tutorial").remedies("vip", "node2")[0]
+    >>> str(remedy), remedy.effects[0].describe()
+    ('ban web from node1', 'httpd moves from node1 to node2')
+    """
+
+    changes: tuple[RemedyChange, ...]
+    effects: tuple[SideEffect, ...] = ()
+    risk: str = ""
+    lang: str = "en"
+
+    @property
+    def commands(self) -> tuple[str, ...]:
+        """The crm command lines, in order. Powering a node on has none."""
+        return tuple(change.crm for change in self.changes if change.crm)
+
+    @property
+    def pcs(self) -> tuple[str, ...]:
+        """The pcs equivalents of `commands`."""
+        return tuple(change.pcs for change in self.changes if change.crm)
+
+    @property
+    def cost(self) -> tuple[bool, int, int, int]:
+        """A sort key: whether there is a risk, the numbers of changes and effects, and the total rank."""
+        return bool(self.risk), len(self.changes), len(self.effects), sum(change.rank for change in self.changes)
+
+    def describe(self, lang: str) -> str:
+        """Return the changes and their risk as a sentence without a full stop, in the language `lang`."""
+        text = format_list([change.describe(lang) for change in self.changes], lang)
+        return text + (translate("remedy.risk", lang, risk=translate(f"risk.{self.risk}", lang)) if self.risk else "")
+
+    def format_lines(self, lang: str) -> list[str]:
+        """Return the description, the commands and the side effects as lines in the language `lang`."""
+        lines = [f"* {self.describe(lang)}"]
+        for change in self.changes:
+            if change.crm:
+                pcs = f"    |    {change.pcs}" if change.pcs != change.crm else ""
+                lines.append(f"    {change.node}# {change.crm}{pcs}")
+        if self.effects:
+            effects = format_list([effect.describe(lang) for effect in self.effects], lang)
+            lines.append("    " + translate("remedy.besides", lang, effects=effects))
+        return lines
+
+    def __str__(self) -> str:
+        return self.describe(self.lang)
+
+    _repr_pretty_ = display_text
+
+    def __repr__(self) -> str:
+        return f"<Remedy: {self}>"
+
+
+def prefer_safe_remedies(remedies: Iterable[Remedy]) -> list[Remedy]:
+    """Return the remedies without a risk or, if there are none, all of them."""
+    candidates = list(remedies)
+    return [remedy for remedy in candidates if not remedy.risk] or candidates

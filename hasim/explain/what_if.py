@@ -1,0 +1,56 @@
+"""Scheduler runs on edited copies of a CIB, shared by explanations, remedies and forecasts."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from datetime import UTC, tzinfo
+from functools import reduce
+
+from hasim.cib import Cib, CibError
+from hasim.pacemaker.scheduler import Decision, schedule
+from hasim.pacemaker.scheduler.cluster import WorkingSet
+from hasim.pacemaker.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
+
+CibEdit = Callable[[Cib], Cib]
+
+EDIT_ERRORS = (CibError, KeyError)
+"""The exceptions that show that an edit does not apply or makes the CIB invalid."""
+
+
+def compose_edits(*edits: CibEdit) -> CibEdit:
+    """Return an edit that applies these edits in order."""
+    return lambda cib: reduce(lambda edited, edit: edit(edited), edits, cib)
+
+
+def count_affordable_runs(cluster: WorkingSet, work: int, minimum: int, maximum: int) -> int:
+    """Divide a work limit by the cluster size. Limiting runs rather than time keeps results deterministic."""
+    return max(minimum, min(maximum, work // max(measure_size(cluster), 1)))
+
+
+def measure_size(cluster: WorkingSet) -> int:
+    """Return the number of nodes times the number of primitives."""
+    return len(cluster.nodes) * sum(1 for _ in cluster.leaves())
+
+
+@dataclass(frozen=True, slots=True)
+class WhatIfScheduler:
+    """A CIB and the scheduler options with which to evaluate edits of it. `now` is in epoch seconds."""
+
+    cib: Cib
+    now: int
+    zone: tzinfo = UTC
+    policy: VersionPolicy = PACEMAKER_3_0
+    sanitized: bool = False
+
+    def schedule(self, *edits: CibEdit, explain: bool = False) -> Decision:
+        """Apply the edits and run the scheduler. The edited CIB is the decision's ``cluster.cib``."""
+        cib = compose_edits(*edits)(self.cib)
+        return schedule(cib, self.now, explain=explain, policy=self.policy, zone=self.zone, sanitized=self.sanitized)
+
+    def try_schedule(self, *edits: CibEdit, explain: bool = False) -> Decision | None:
+        """Like `schedule`, but return None if the edits are invalid."""
+        try:
+            return self.schedule(*edits, explain=explain)
+        except EDIT_ERRORS:
+            return None
