@@ -228,14 +228,14 @@ def stop_manually(resource: str, node: str, histories: frozenset[str]) -> Remedy
 def set_node_attribute(node: str, name: str, value: str, key: str = "attribute") -> RemedyChange:
     """Set a node's permanent attribute."""
     fields = {"node": node, "name": name, "value": value}
-    edit = partial(cib_edits.set_node_attribute, **fields)
+    edit = partial(cib_edits.set_node_attribute, node=node, name=name, value=value)
     return _build(key, "remedy.attribute", edit, fields, target=node, pair=f"{name}={value}")
 
 
 def set_capacity(node: str, name: str, value: str) -> RemedyChange:
     """Set a node's utilization attribute."""
     fields = {"node": node, "name": name, "value": value}
-    edit = partial(cib_edits.set_node_attribute, tag="utilization", **fields)
+    edit = partial(cib_edits.set_node_attribute, tag="utilization", node=node, name=name, value=value)
     return _build("capacity", "remedy.utilization", edit, fields, target=node, pair=f"{name}={value}")
 
 

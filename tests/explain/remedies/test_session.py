@@ -167,7 +167,7 @@ def test_everything_is_said_in_both_languages(states: dict[str, Session], lang: 
     for session, node in product(states.values(), ["node1", "node2"]):
         answer = asked(session, "vip", node)
         texts = answer.format_notes(lang)
-        texts += [each.text(lang) for offer in answer.remedies for each in (*offer.changes, *offer.effects)]
+        texts += [each.describe(lang) for offer in answer.remedies for each in (*offer.changes, *offer.effects)]
         assert all(texts)
         if lang == "ja":
             assert [text for text in texts if find_english(text)] == []
