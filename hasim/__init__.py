@@ -6,6 +6,7 @@ matplotlib, pandas or ipywidgets lives in ``hasim.plotting`` and ``hasim.lab`` a
 
 from __future__ import annotations
 
+import logging
 from typing import TYPE_CHECKING, Any
 
 from hasim import host_files

@@ -23,7 +23,7 @@ pytestmark = pytest.mark.packaging
 
 ASK = """
 import hasim, sys
-from hasim.cli.lab import find_lessons_folder
+from hasim.course.notebooks import find_lessons_folder
 folder = find_lessons_folder()
 print(hasim.__file__)
 print(*sorted(path.relative_to(folder).as_posix() for path in folder.rglob("*.ipynb")), sep="\\n")

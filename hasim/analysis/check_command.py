@@ -13,18 +13,10 @@ from hasim.analysis.formatters.outages_json_junit import format_json, format_jun
 from hasim.analysis.formatters.outages_text import format_text
 from hasim.analysis.outage_report import OutageReport, build_report, build_static_report
 from hasim.analysis.outage_search import MAX_DEPTH, OutageSearch
-from hasim.i18n import LANGUAGES, translate
+from hasim.i18n import translate
 from hasim.importers import ImportedConfig, ImportMode
 
 FORMATS: Final = ("text", "json", "junit")
-LONG: Final = ["seconds=", "lang=", "format=", "baseline=", "save="]
-USAGE_TEXT: Final = (
-    "usage: hasim check FILE [--seconds N] [--lang en|ja] [--format text|json|junit] [--baseline FILE] [--save FOLDER]"
-    "\n"
-    "       hasim check OLD NEW [--lang en|ja] [--format text|json|junit] [--save FOLDER]"
-)
-FOR_ONE: Final = frozenset({"--seconds", "--baseline"})
-"""Options that say nothing of two files: only single faults are compared, and the old file is the baseline."""
 DEFAULT_SEARCH_SECONDS: Final = 15
 DIAGNOSIS_SECONDS: Final = 60
 """Minimum time budget for diagnoses and advisories."""
@@ -48,15 +40,6 @@ class CheckOutput:
     text: str
     files: Mapping[str, str] = field(default_factory=dict)
     failures: tuple[str, ...] = ()
-
-
-def parse_options(given: Mapping[str, str]) -> CheckOptions:
-    """The options as typed. ValueError for one that makes no sense."""
-    words = {name.removeprefix("--"): value for name, value in given.items()}
-    found = CheckOptions(float(words.pop("seconds", DEFAULT_SEARCH_SECONDS)), **words)
-    if found.lang not in LANGUAGES or found.format not in FORMATS or not found.seconds >= 0:
-        raise ValueError
-    return found
 
 
 def run_check(

@@ -1,107 +1,154 @@
-"""The command `hasim`: lessons, sessions, and the cluster's tools on a CIB file.
+"""The ``hasim`` command: lessons, saved sessions, configuration analysis, and the cluster tools on a CIB file.
 
-With `hasim.host_files` and the lab's launcher, this is the only code that touches the learner's real machine.
+Each subcommand is a module that defines ``EXAMPLES``, ``add_arguments(parser)`` and ``run(args)``. Only the module of
+the selected subcommand is imported.
 """
 
 from __future__ import annotations
 
+import logging
 import os
 import sys
-import traceback
-from collections.abc import Callable
+from collections.abc import Iterator
+from contextlib import contextmanager
 from importlib import import_module
+from textwrap import fill
 
 import hasim
 from hasim.cib import CibError, Unsupported
-from hasim.cli.console import CONFIG, INTERNAL_ERROR, INTERRUPTED, NO_INPUT, OK, UNIMPLEMENTED, fail
+from hasim.cli.arguments import ArgumentParser
+from hasim.cli.console import CommandError, ExitStatus, print_error
+
+logger = logging.getLogger(__name__)
 
 COMMANDS = {
-    "lab": ("hasim.cli.lab", "main"),
-    "link": ("hasim.cli.links", "main"),
-    "why": ("hasim.cli.cluster_analysis", "why"),
-    "check": ("hasim.cli.cluster_analysis", "check"),
-    "availability": ("hasim.cli.availability", "availability"),
-    "incident": ("hasim.cli.cluster_analysis", "incident"),
-    "play": ("hasim.cli.session_files", "play"),
-    "report": ("hasim.cli.session_files", "report"),
-    "film": ("hasim.cli.session_files", "film"),
-    "grade": ("hasim.cli.classroom", "grade"),
-    "class": ("hasim.cli.classroom", "class_"),
+    "lab": ("lab", "Open a lesson, or your own configuration, in JupyterLab."),
+    "why": ("why", "Explain the state of a resource or node in a CIB file."),
+    "check": ("check", "Find the faults that cause an outage, or compare two configurations."),
+    "availability": ("availability", "Estimate the downtime per year by Monte Carlo simulation."),
+    "incident": ("incident", "Write an HTML page that replays a real cluster's transitions."),
+    "play": ("play", "Replay a saved session and print its output."),
+    "report": ("report", "Write an HTML report of a saved session."),
+    "film": ("film", "Write a saved session as an animated SVG image."),
+    "grade": ("grade", "Grade the saved sessions of a class and write a CSV gradebook."),
+    "class": ("class_progress", "Show each learner's progress, from the autosaved sessions."),
+    "link": ("link", "Print links that open a lesson without an installation."),
 }
-"""The module and the function of each command, which is called with its arguments and returns the exit status."""
+"""The module and the summary of each subcommand."""
 
-HELP = """\
-hasim lab [LESSON] [--lang en|ja] [--tools crm|pcs] [--cib FILE]    open the lessons in JupyterLab, or your own cluster
-hasim why FILE [RESOURCE|NODE] [--lang en|ja]                       why it is as it is in a CIB file with its status
-hasim check FILE [--seconds N] [--format text|json|junit] ...       what takes this cluster down: every fault tried
-hasim check OLD NEW [--format text|json|junit] ...                  what a change makes better and worse
-hasim availability FILE [--years N] [--vary SETTING=A,B] ...        hours down in a year, and what they depend on
-hasim incident FOLDER... [-o FILE] [--lang en|ja]                   what a real cluster decided, as a film: from the
-                                                                    scheduler's inputs that its DC or a crm_report has
-hasim report FILE|LINK [-o FILE] [--lang en|ja]                     write an HTML report of a session file
-hasim film FILE|LINK [-o FILE] [--from N] [--to N] [--lang en|ja]   write what happened as one animated picture (SVG)
-hasim play [--json] FILE|LINK                                       replay a session file, or what a link carries
-hasim grade FOLDER... [--exam NUMBER] [-o FILE]                     grade the sessions of a class, as CSV
-hasim class FOLDER [--watch] [--lang en|ja]                         who is where, from the autosaves of a class
-hasim link [--owner O --name N] [--lesson L] [--hub URL]            links that open a lesson with nothing installed
-hasim PROGRAM ARGUMENTS                                             run one of the cluster's tools on a CIB file:
-                                                                    CIB_file=cib.xml hasim crm_mon -1rAf
-hasim --version | --help
+EPILOG = """\
+cluster tools:
+  hasim PROGRAM [ARGUMENTS] runs a tool on the CIB file named by CIB_file:
+    CIB_file=cib.xml hasim crm_mon -1rAf
+{programs}
 
-Programs: {programs}
+environment variables:
+  HASIM_DIALECT  version of the cluster tools: 1.1, 2.1 (default) or 3.0
+  HASIM_DEBUG    if set, print log messages and tracebacks on standard error
 
-HASIM_DIALECT (1.1, 2.1 or 3.0; default 2.1) says which generation's tools to be.
+Run 'hasim COMMAND --help' for the options and examples of a command.
 """
 
 
 def main(argv: list[str] | None = None) -> int:
-    """Run one command and return its exit status.
+    """Run the ``hasim`` command. It can be called repeatedly in one process.
 
-    3: the input uses something that hasim does not model. 70: a fault of hasim's own; set HASIM_DEBUG to see where.
+    Parameters
+    ----------
+    argv : list of str, optional
+        The arguments without the program name. Defaults to ``sys.argv[1:]``.
+
+    Returns
+    -------
+    int
+        The exit status: 0 on success, 3 if the input uses a feature that hasim does not simulate, 64 for invalid
+        arguments, 65 for invalid data, 66 for an unreadable file, 70 for a bug in hasim, 73 for an unwritable file
+        and 78 for an invalid CIB. The cluster tools return the same statuses as the real programs.
+
+    Examples
+    --------
+    >>> main(["--version"])  # doctest: +ELLIPSIS
+    hasim ...
+    0
     """
-    arguments = sys.argv[1:] if argv is None else list(argv)
+    with _log_to_stderr():
+        return int(_dispatch_and_report(sys.argv[1:] if argv is None else list(argv)))
+
+
+def _dispatch_and_report(arguments: list[str]) -> int:
     try:
-        return _run(arguments)
-    except Unsupported as error:
-        return fail(str(error), UNIMPLEMENTED)
-    except CibError as error:
-        return fail(str(error), CONFIG)
-    except BrokenPipeError:  # the reader has closed the pipe
+        return _dispatch(arguments)
+    except SystemExit as error:  # argparse has printed the help or the usage
+        return ExitStatus.USAGE if error.code else ExitStatus.OK
+    except BrokenPipeError:
         sys.stdout = open(os.devnull, "w")  # noqa: SIM115 - the interpreter flushes it at exit
-        return OK
-    except KeyboardInterrupt:  # before there was anything to tell
-        return INTERRUPTED
-    except OSError as error:  # a file that a program was told to use
-        return fail(f"{error.filename or arguments[0]}: {error.strerror or error}", NO_INPUT)
+        return ExitStatus.OK
+    except KeyboardInterrupt:
+        return ExitStatus.INTERRUPTED
     except Exception as error:
-        if os.environ.get("HASIM_DEBUG"):
-            traceback.print_exc()
-        return fail(f"internal fault: {type(error).__name__}: {error} (this is a bug in hasim)", INTERNAL_ERROR)
+        message, status = _describe_error(error, arguments[0])
+        level = logging.ERROR if status is ExitStatus.INTERNAL_ERROR else logging.DEBUG
+        logger.log(level, "hasim %s failed", arguments[0], exc_info=error)
+        print_error(message)
+        return status
 
 
-def _run(arguments: list[str]) -> int:
-    name, rest = (arguments[0], arguments[1:]) if arguments else ("--help", [])
-    if name in ("--help", "-h", "help"):
-        return _help()
-    if name == "--version":
-        print(f"hasim {hasim.__version__}")
-        return OK
+def _describe_error(error: Exception, command: str) -> tuple[str, ExitStatus]:
+    match error:
+        case CommandError():
+            return str(error), error.status
+        case Unsupported():
+            return str(error), ExitStatus.UNSUPPORTED
+        case CibError():
+            return str(error), ExitStatus.INVALID_CIB
+        case OSError():
+            return f"{error.filename or command}: {error.strerror or error}", ExitStatus.NO_INPUT
+    advice = "this is a bug in hasim; set HASIM_DEBUG=1 for the traceback"
+    return f"internal error: {type(error).__name__}: {error} ({advice})", ExitStatus.INTERNAL_ERROR
+
+
+def _dispatch(arguments: list[str]) -> int:
+    name, *rest = arguments or ["help"]
     if name in COMMANDS:
-        module, function = COMMANDS[name]
-        if rest[:1] in (["--help"], ["-h"]) and module.startswith(
-            __name__
-        ):  # the lab's commands have help of their own
-            return _help()
-        command: Callable[[list[str]], int] = getattr(import_module(module), function)
-        return command(rest)
-    from hasim.cli.cluster_tools import program
+        module_name, summary = COMMANDS[name]
+        command = import_module(f"{__name__}.{module_name}")
+        examples = "".join(f"\n  {line}" for line in command.EXAMPLES)
+        parser = ArgumentParser(f"hasim {name}", summary, f"examples:{examples}")
+        command.add_arguments(parser)
+        return int(command.run(parser.parse_intermixed_args(rest)))
+    if name == "help" or name.startswith("-"):
+        parser = _build_main_parser()
+        parser.parse_args(["--help"] if name == "help" else [name])
+        parser.error("a command is required")
+    from hasim.cli.cluster_tools import run_tool
 
-    return program(name, rest)
+    return run_tool(name, rest)
 
 
-def _help() -> int:
+def _build_main_parser() -> ArgumentParser:
     from hasim.tools import PROGRAMS
 
-    programs = [name for name in PROGRAMS if name.startswith(("crm", "cib", "attrd", "pcs"))]
-    print(HELP.format(programs=" ".join(programs)), end="")
-    return OK
+    programs = " ".join(name for name in PROGRAMS if name.startswith(("crm", "cib", "attrd", "pcs")))
+    listing = fill(f"Programs: {programs}", 78, initial_indent="  ", subsequent_indent="    ")
+    summary = "Learn and analyze Pacemaker and Corosync clusters with a simulator."
+    parser = ArgumentParser("hasim", summary, EPILOG.format(programs=listing))
+    parser.add_argument("--version", action="version", version=f"hasim {hasim.__version__}")
+    subparsers = parser.add_subparsers(title="commands", metavar="COMMAND")
+    for name, (_, description) in COMMANDS.items():
+        subparsers.add_parser(name, help=description)
+    return parser
+
+
+@contextmanager
+def _log_to_stderr() -> Iterator[None]:
+    """Print the package's log records during the block if HASIM_DEBUG is set."""
+    package_logger, handler = logging.getLogger("hasim"), logging.StreamHandler()
+    previous_level = package_logger.level
+    if os.environ.get("HASIM_DEBUG"):
+        package_logger.addHandler(handler)
+        package_logger.setLevel(logging.DEBUG)
+    try:
+        yield
+    finally:
+        package_logger.removeHandler(handler)
+        package_logger.setLevel(previous_level)

@@ -1,7 +1,6 @@
-"""A connection to the kernel that sends each message at once.
+"""A kernel websocket with ``TCP_NODELAY``.
 
-Jupyter's own leaves the small ones to TCP, which may keep the second one for 40 ms until the first is acknowledged: so
-long would a learner wait for the picture after every click.
+Without it, Nagle's algorithm and delayed acknowledgements add up to 40 ms to the response to every click.
 """
 
 from __future__ import annotations
@@ -11,11 +10,11 @@ import asyncio
 from jupyter_server.services.kernels.connection.channels import ZMQChannelsWebsocketConnection
 
 OPTION = f"--ServerApp.kernel_websocket_connection_class={__name__}.NoDelayConnection"
-"""What has a Jupyter server use it."""
+"""The command-line option that makes a Jupyter server use this connection class."""
 
 
 class NoDelayConnection(ZMQChannelsWebsocketConnection):
-    """Jupyter's connection without TCP's delay of small messages."""
+    """Jupyter's kernel connection with Nagle's algorithm disabled."""
 
     def connect(self) -> asyncio.Future[None] | None:
         """Handle a connection."""

@@ -1,61 +1,114 @@
-"""`hasim availability`: how long the services of a cluster are down in a year."""
+"""``hasim availability``: estimate the downtime per year of a configuration."""
 
 from __future__ import annotations
 
-from getopt import GetoptError, gnu_getopt
+from argparse import ArgumentTypeError, Namespace
 
+from hasim.analysis.availability.failure_rates import FailureRates, parse_rates
+from hasim.analysis.availability.report import (
+    AvailabilityOptions,
+    AvailabilityReport,
+    build_report,
+    format_json,
+    format_text,
+)
+from hasim.analysis.availability.sensitivity import SETTINGS
+from hasim.cli.arguments import ArgumentParser, make_number_type
 from hasim.cli.console import (
-    CANNOT_WRITE,
-    DATA,
-    NO_INPUT,
-    OK,
-    USAGE,
     Deadline,
-    ProgressBar,
+    ExitStatus,
     escape_control_characters,
-    fail,
+    report_read_errors,
+    report_write_errors,
+    show_progress,
+)
+from hasim.cli.input_files import (
+    CONFIG_HELP,
     load_config,
+)
+from hasim.importers import ConfigImportError
+
+EXAMPLES = (
+    "hasim availability cib.xml",
+    "hasim availability cib.xml --rates machine=2y/4h,link=never",
+    "hasim availability cib.xml --vary migration-threshold=1,3 -o downtime.svg",
 )
 
 
-def availability(arguments: list[str]) -> int:
-    """Play the years of a cluster; -o also draws them."""
-    from hasim.analysis.availability.report import (
-        LONG,
-        USAGE_TEXT,
-        build_report,
-        format_json,
-        format_text,
-        parse_options,
+def add_arguments(parser: ArgumentParser) -> None:
+    """Define the arguments of the command."""
+    defaults = AvailabilityOptions()
+    parser.add_argument("file", metavar="FILE", help=CONFIG_HELP)
+    parser.add_argument(
+        "--years", type=make_number_type(int), default=defaults.years, help="years to simulate (default: %(default)s)"
     )
-    from hasim.importers import ConfigImportError
+    parser.add_argument(
+        "--seconds", type=make_number_type(float), default=defaults.seconds, help="time limit (default: %(default)s)"
+    )
+    parser.add_argument("--seed", type=int, default=defaults.seed, help="random seed (default: %(default)s)")
+    parser.add_argument(
+        "--rates",
+        metavar="PART=MTTF/MTTR,...",
+        type=_parse_rates,
+        default=defaults.rates,
+        help="mean times to failure and to repair",
+    )
+    parser.add_argument(
+        "--vary",
+        metavar="SETTING=VALUE,...",
+        type=_parse_variation,
+        default=("", ()),
+        help=f"repeat the estimate for other values of one of: {', '.join(SETTINGS)}",
+    )
+    parser.add_argument("--format", choices=("text", "json"), default="text", help="output format (default: text)")
+    parser.add_argument("-o", "--output", metavar="FILE", type=_check_image_path, help="save a chart as SVG or PNG")
+    parser.add_language_option()
 
+
+def run(args: Namespace) -> ExitStatus:
+    """Print the estimate and optionally save its chart."""
+    setting, values = args.vary
+    options = AvailabilityOptions(
+        args.years, args.seconds, args.seed, args.rates, setting, values, args.lang, args.format
+    )
+    with report_read_errors(args.file, ConfigImportError, ValueError):
+        config = load_config(args.file, args.lang)
+        with show_progress("Simulating years") as progress:
+            report = build_report(config, options, Deadline, progress)
+    print(escape_control_characters(format_json(report) if args.format == "json" else format_text(report)), end="")
+    if args.output:
+        _save_chart(report, args.output, args.lang)
+    return ExitStatus.OK
+
+
+def _save_chart(report: AvailabilityReport, path: str, lang: str) -> None:
+    from matplotlib.figure import Figure
+
+    from hasim.plotting.availability import plot_availability, suggest_size
+
+    estimates = report.list_estimates()
+    figure = Figure(figsize=suggest_size(estimates), layout="constrained")
+    ax = plot_availability(estimates, ax=figure.add_subplot(), lang=lang)
+    with report_write_errors(path):
+        figure.savefig(path, dpi=150, metadata={"Title": ax.get_label()})
+
+
+def _parse_rates(text: str) -> FailureRates:
     try:
-        given, files = gnu_getopt(arguments, "o:", LONG)
-        options = dict(given)
-        target = options.pop("-o", "")
-        chosen = parse_options(options)
-    except (GetoptError, ValueError) as error:
-        return fail(f"{error}\n{USAGE_TEXT}" if str(error) else USAGE_TEXT, USAGE)
-    if len(files) != 1 or (target and not target.endswith((".svg", ".png"))):
-        return fail(USAGE_TEXT, USAGE)
-    try:
-        found = build_report(load_config(files[0], chosen.lang), chosen, Deadline, ProgressBar("plays"))
-    except OSError as error:
-        return fail(f"{files[0]}: {error.strerror or error}", NO_INPUT)
-    except (ConfigImportError, ValueError) as error:
-        return fail(f"{files[0]}: {error}", DATA)
-    print(escape_control_characters(format_json(found) if chosen.format == "json" else format_text(found)), end="")
-    if target:
-        from matplotlib.figure import Figure
+        return parse_rates(text)
+    except ValueError as error:
+        raise ArgumentTypeError(str(error)) from error
 
-        from hasim.plotting.availability import plot_availability, suggest_size
 
-        rows = found.list_estimates()
-        figure = Figure(figsize=suggest_size(rows), layout="constrained")
-        ax = plot_availability(rows, ax=figure.add_subplot(), lang=chosen.lang)
-        try:
-            figure.savefig(target, dpi=150, metadata={"Title": ax.get_label()})
-        except OSError as error:
-            return fail(f"{target}: {error.strerror or error}", CANNOT_WRITE)
-    return OK
+def _parse_variation(text: str) -> tuple[str, tuple[str, ...]]:
+    setting, _, listed = text.partition("=")
+    values = tuple(filter(None, listed.split(",")))
+    if setting not in SETTINGS or not values:
+        raise ArgumentTypeError(f"expected SETTING=VALUE,... with one of these settings: {', '.join(SETTINGS)}")
+    return setting, values
+
+
+def _check_image_path(path: str) -> str:
+    if not path.endswith((".svg", ".png")):
+        raise ArgumentTypeError("the name must end in .svg or .png")
+    return path

@@ -1,4 +1,4 @@
-"""`hasim PROGRAM`: the cluster's tools on a CIB file."""
+"""``hasim PROGRAM``: run a cluster tool on a CIB file."""
 
 from __future__ import annotations
 
@@ -7,26 +7,27 @@ import sys
 import time
 
 from hasim.cib import Dialect
-from hasim.cli.console import NO_INPUT, USAGE, fail, get_local_timezone
+from hasim.cli.console import CommandError, ExitStatus, get_local_timezone
 from hasim.host_files import HostFiles, read_text, write_text
 
 
-def program(name: str, arguments: list[str]) -> int:
+def run_tool(name: str, arguments: list[str]) -> int:
+    """Run a cluster tool on the file named by ``CIB_file``, and save the file if the tool changed the CIB."""
     from hasim.linux.programs import registry
     from hasim.linux.programs.context import ProgramContext
     from hasim.tools.cib_file import CibFile, DisconnectedAccess
 
     program = registry.lookup(name)
     if program is None:
-        return fail(f"no such command or program: {name} (hasim --help lists them)", USAGE)
+        raise CommandError(f"no such command or program: {name} (hasim --help lists them)", ExitStatus.USAGE)
     path = os.environ.get("CIB_file", "")
     try:
         dialect = Dialect.parse(os.environ.get("HASIM_DIALECT", "2.1"))
         cluster = CibFile(read_text(path)) if path else DisconnectedAccess()
     except OSError as error:
-        return fail(f"{path}: {error.strerror or error}", NO_INPUT)
+        raise CommandError(f"{path}: {error.strerror or error}", ExitStatus.NO_INPUT) from error
     except ValueError as error:
-        return fail(f"HASIM_DIALECT: {error}", USAGE)
+        raise CommandError(f"HASIM_DIALECT: {error}", ExitStatus.USAGE) from error
     context = ProgramContext(
         out=lambda text: print(text, end=""),
         err=lambda text: print(text, end="", file=sys.stderr),
@@ -34,7 +35,7 @@ def program(name: str, arguments: list[str]) -> int:
         cluster=cluster,
         clock=time.time,
         dialect=dialect,
-        stdin=_standard_input(name, arguments),
+        stdin=_read_stdin(name, arguments),
         environment=dict(os.environ),
         cwd=os.getcwd(),
         timezone=get_local_timezone(),
@@ -45,7 +46,7 @@ def program(name: str, arguments: list[str]) -> int:
     return status
 
 
-def _standard_input(name: str, arguments: list[str]) -> str:
+def _read_stdin(name: str, arguments: list[str]) -> str:
     """Read standard input, but only if the program needs it: reading an open pipe without a writer would block."""
-    wanted = {"-", "-p", "--xml-pipe"} & set(arguments) or (name == "crm" and len(arguments) < 2)
-    return "" if not wanted or sys.stdin is None or sys.stdin.isatty() else sys.stdin.read()
+    needs_stdin = {"-", "-p", "--xml-pipe"} & set(arguments) or (name == "crm" and len(arguments) < 2)
+    return "" if not needs_stdin or sys.stdin is None or sys.stdin.isatty() else sys.stdin.read()

@@ -1,4 +1,4 @@
-"""What the commands have in common: exit statuses, errors and progress on standard error, the time zone."""
+"""Exit statuses, error messages and progress output of the subcommands."""
 
 from __future__ import annotations
 
@@ -6,78 +6,131 @@ import os
 import re
 import sys
 import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from datetime import UTC, datetime, tzinfo
-from typing import TYPE_CHECKING
+from enum import IntEnum
 from zoneinfo import ZoneInfo
 
-from hasim.host_files import read_text
-
-if TYPE_CHECKING:
-    from hasim.importers import ImportedConfig
-
-OK, ERROR, UNIMPLEMENTED, USAGE, DATA, NO_INPUT, INTERNAL_ERROR, CANNOT_WRITE, CONFIG = 0, 1, 3, 64, 65, 66, 70, 73, 78
-INTERRUPTED = 130
 LOG_INTERVAL = 10
-"""Seconds between two lines in a log that say how far a command has come."""
+"""Seconds between progress lines when standard error is not a terminal."""
+REFRESH_INTERVAL = 0.1
+"""Seconds between updates of a progress bar."""
 
 
-def fail(line: str, status: int) -> int:
-    """Print an error and return the exit status."""
-    print(escape_control_characters(f"hasim: {line}"), file=sys.stderr)
-    return status
+class ExitStatus(IntEnum):
+    """Exit statuses of the subcommands. Those from 64 to 78 follow ``sysexits.h``."""
+
+    OK = 0
+    CHECK_FAILED = 1
+    UNSUPPORTED = 3
+    USAGE = 64
+    INVALID_DATA = 65
+    NO_INPUT = 66
+    INTERNAL_ERROR = 70
+    CANNOT_WRITE = 73
+    INVALID_CIB = 78
+    INTERRUPTED = 130
+
+
+class CommandError(Exception):
+    """Ends a subcommand with a one-line message and an exit status."""
+
+    def __init__(self, message: str, status: ExitStatus) -> None:
+        super().__init__(message)
+        self.status = status
+
+
+@contextmanager
+def report_read_errors(path: str, *invalid_data: type[Exception]) -> Iterator[None]:
+    """Convert an `OSError`, or one of the `invalid_data` exceptions, to a `CommandError` that names the file."""
+    try:
+        yield
+    except OSError as error:
+        raise CommandError(f"{error.filename or path}: {error.strerror or error}", ExitStatus.NO_INPUT) from error
+    except invalid_data as error:
+        raise CommandError(f"{path}: {error}", ExitStatus.INVALID_DATA) from error
+
+
+@contextmanager
+def report_write_errors(path: str) -> Iterator[None]:
+    """Convert an `OSError` to a `CommandError` that names the file."""
+    try:
+        yield
+    except OSError as error:
+        raise CommandError(f"{path}: {error.strerror or error}", ExitStatus.CANNOT_WRITE) from error
+
+
+def print_error(message: str) -> None:
+    """Print an error or a warning on standard error."""
+    print(escape_control_characters(f"hasim: {message}"), file=sys.stderr)
 
 
 def escape_control_characters(text: str) -> str:
-    r"""Make foreign text safe to print on this terminal: control characters are shown like ``\x1b``."""
-    return re.sub(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]", lambda found: f"\\x{ord(found[0]):02x}", text)
+    r"""Replace control characters with escapes such as ``\x1b``, so that untrusted text cannot drive the terminal."""
+    return re.sub(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]", lambda match: f"\\x{ord(match[0]):02x}", text)
 
 
-def load_config(path: str, lang: str, *, runs: bool = True) -> ImportedConfig:
-    """Take in a configuration; what of it is missing, and for what stand-ins act if it `runs`, is told on stderr."""
-    from hasim.importers import parse_config
+@contextmanager
+def show_progress(description: str) -> Iterator[Callable[[int, int], None]]:
+    """Yield a callback ``(completed, total)`` that draws a progress bar, or prints every 50th step to a log."""
+    with _open_progress_bar() as update:
 
-    taken = parse_config(read_text(path))
-    for line in taken.list_warnings(lang, runs=runs):
-        print(escape_control_characters(line if line.startswith(" ") else f"{path}: {line}"), file=sys.stderr)
-    return taken
+        def report(completed: int, total: int) -> None:
+            line = f"{description}: {completed} of {total}"
+            if update:
+                update(line, completed, total)
+            elif completed == total or completed % 50 == 0:
+                print(line, file=sys.stderr, flush=True)
 
-
-class ProgressBar:
-    """Prints progress on standard error: one line that is overwritten on a terminal, else a line every 50 steps."""
-
-    def __init__(self, verb: str) -> None:
-        self._verb = verb
-
-    def __call__(self, done: int, of: int) -> None:
-        if sys.stderr.isatty():
-            print(f"\rhasim {self._verb} {done} of {of}", end="\n" if done == of else "", file=sys.stderr, flush=True)
-        elif done == of or done % 50 == 0:
-            print(f"hasim {self._verb} {done} of {of}", file=sys.stderr, flush=True)
+        yield report
 
 
-class StatusLine:
-    """Says on standard error what is being done: on a terminal in one line that is overwritten, else now and then."""
+@contextmanager
+def show_status() -> Iterator[Callable[[str], None]]:
+    """Yield a callback that shows the current activity of a task of unknown length."""
+    started = last_logged = time.monotonic()
+    with _open_progress_bar() as update:
 
-    def __init__(self) -> None:
-        self._begun = self._last = time.monotonic()
+        def report(activity: str) -> None:
+            nonlocal last_logged
+            if update:
+                update(activity, 0, None)
+            elif (now := time.monotonic()) > last_logged + LOG_INTERVAL:
+                last_logged = now
+                minutes, seconds = divmod(int(now - started), 60)
+                print(f"{minutes}:{seconds:02} {activity}", file=sys.stderr, flush=True)
 
-    def __call__(self, words: str) -> None:
-        now = time.monotonic()
-        minutes, seconds = divmod(int(now - self._begun), 60)
-        if sys.stderr.isatty():
-            print(f"\r{minutes}:{seconds:02} {words}\x1b[K", end="", file=sys.stderr, flush=True)
-        elif now > self._last + LOG_INTERVAL:
-            self._last = now
-            print(f"{minutes}:{seconds:02} {words}", file=sys.stderr, flush=True)
+        yield report
 
-    def end(self) -> None:
-        """Makes room for the answer."""
-        if sys.stderr.isatty():
-            print("\r\x1b[K", end="", file=sys.stderr, flush=True)
+
+@contextmanager
+def _open_progress_bar() -> Iterator[Callable[[str, int, int | None], None] | None]:
+    """Yield a function that updates a Rich progress bar, or None if standard error is not a terminal."""
+    if not sys.stderr.isatty():
+        yield None
+        return
+    from rich.console import Console
+    from rich.progress import BarColumn, Progress, TextColumn, TimeElapsedColumn
+
+    columns = TimeElapsedColumn(), BarColumn(20), TextColumn("{task.description}", markup=False)
+    # No refresh thread: some commands fork worker processes while the bar is shown.
+    progress = Progress(*columns, console=Console(stderr=True), auto_refresh=False, transient=True)
+    task, last_drawn = progress.add_task("", total=None), 0.0
+
+    def update(description: str, completed: int, total: int | None) -> None:
+        nonlocal last_drawn
+        progress.update(task, description=escape_control_characters(description), completed=completed, total=total)
+        if time.monotonic() > last_drawn + REFRESH_INTERVAL:
+            last_drawn = time.monotonic()
+            progress.refresh()
+
+    with progress:
+        yield update
 
 
 class Deadline:
-    """Whether there is time left; it begins to run with the first question."""
+    """A callable that returns True until `seconds` have passed since its first call."""
 
     def __init__(self, seconds: float) -> None:
         self._seconds = seconds
@@ -90,7 +143,7 @@ class Deadline:
 
 
 def get_local_timezone() -> tzinfo:
-    """The time zone of the real machine, found as the real tools do: TZ, then /etc/localtime."""
+    """Return the host's time zone, from TZ or else /etc/localtime, as the real tools do."""
     name = os.environ.get("TZ", "").lstrip(":")
     try:
         if name:

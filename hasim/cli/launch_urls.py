@@ -1,4 +1,4 @@
-"""The addresses that open a lesson for somebody who has nothing installed: Binder, a hub, JupyterLite."""
+"""URLs that open a lesson on Binder, a JupyterHub or the JupyterLite site."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ class LaunchLinkError(ValueError):
 
 
 class LaunchLinks(NamedTuple):
-    """One link for each way; `hub` is "" if no hub was given."""
+    """One URL per service; `hub` is empty if no hub was given."""
 
     binder: str
     hub: str
@@ -30,14 +30,14 @@ class LaunchLinks(NamedTuple):
 def build_launch_links(
     owner: str, name: str, branch: str, notebook: str, *, hub: str = "", site: str = ""
 ) -> LaunchLinks:
-    """The links to a notebook of a published project, such as "en/01-failover.ipynb".
+    """Return the URLs of a notebook such as "en/01-failover.ipynb" in a published repository.
 
-    `hub` is the address of a JupyterHub that has nbgitpuller, `site` that of the JupyterLite site (default: the folder
-    `live` of the project's own pages). Raises WaysError for a name or an address that cannot be part of a link.
+    `hub` is a JupyterHub with nbgitpuller, and `site` the JupyterLite site (default: ``live`` on GitHub Pages).
+    Raises `LaunchLinkError` for an invalid name or URL.
     """
-    for each in (owner, name):
-        if not _NAME.fullmatch(each):
-            raise LaunchLinkError(f"not the name of an owner or a project: {each!r}")
+    for part in (owner, name):
+        if not _NAME.fullmatch(part):
+            raise LaunchLinkError(f"not the name of an owner or a project: {part!r}")
     if not branch or re.search(r"[\s~^:?*\[\\]|\.\.|^/|/$", branch):
         raise LaunchLinkError(f"not the name of a branch: {branch!r}")
     lesson = f"lab/tree/notebooks/{notebook}"
@@ -48,24 +48,24 @@ def build_launch_links(
 
 
 def build_pages_url(owner: str, name: str) -> str:
-    """The address of a published project's own pages."""
+    """Return the GitHub Pages URL of a repository."""
     return f"https://{owner.lower()}.{PAGES_DOMAIN}/{name}/"
 
 
 def _build_nbgitpuller_url(owner: str, name: str, branch: str, lesson: str, hub: str) -> str:
     """The link for a hub; nbgitpuller clones into a folder with the project's name, which the path must include."""
-    inside = lesson.replace("lab/tree/", f"lab/tree/{name}/", 1)
-    asked = {"repo": f"{GITHUB}/{owner}/{name}", "branch": branch, "urlpath": inside}
-    return f"{_validate_url(hub)}/hub/user-redirect/git-pull?{urlencode(asked)}"
+    cloned_path = lesson.replace("lab/tree/", f"lab/tree/{name}/", 1)
+    query = {"repo": f"{GITHUB}/{owner}/{name}", "branch": branch, "urlpath": cloned_path}
+    return f"{_validate_url(hub)}/hub/user-redirect/git-pull?{urlencode(query)}"
 
 
-def _validate_url(given: str) -> str:
-    if not re.fullmatch(r"https?://[^\s/?#]+(/[^\s?#]*)?", given):
-        raise LaunchLinkError(f"not the address of a server: {given!r} (such as https://hub.example.org)")
-    return given.rstrip("/")
+def _validate_url(url: str) -> str:
+    if not re.fullmatch(r"https?://[^\s/?#]+(/[^\s?#]*)?", url):
+        raise LaunchLinkError(f"not the address of a server: {url!r} (such as https://hub.example.org)")
+    return url.rstrip("/")
 
 
 def find_repository(text: str) -> tuple[str, str]:
-    """The owner and name of the repository that a project's description names; `PLACEHOLDER` if there is none."""
-    found = re.search(rf"{re.escape(GITHUB)}/([\w.-]+)/([\w.-]+)", text)
-    return (found[1], found[2]) if found else PLACEHOLDER
+    """Return the owner and name of the first GitHub repository in `text`, or `PLACEHOLDER`."""
+    match = re.search(rf"{re.escape(GITHUB)}/([\w.-]+)/([\w.-]+)", text)
+    return (match[1], match[2]) if match else PLACEHOLDER

@@ -1,4 +1,4 @@
-"""Processes that share the work of a long command, as many as there are processors."""
+"""A process pool for CPU-bound subcommands, with one worker per CPU."""
 
 from __future__ import annotations
 
@@ -14,27 +14,24 @@ from typing import Final
 
 
 def count_cpus() -> int:
-    """How many this process may use."""
+    """Return the number of CPUs that this process may use."""
     return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
 
 
 GC_THRESHOLDS: Final = (20_000, 10, 10)
-"""How often Python looks for unused objects, see :func:`gc.set_threshold`.
-
-These commands keep many objects, which it would go through in vain for an eighth of the time.
-"""
+"""Thresholds for `gc.set_threshold`. With the defaults, collections take an eighth of a search's time."""
 
 
 @contextmanager
 def open_process_pool() -> Iterator[Executor | None]:
-    """An executor for the block; None where one process is as good, or no other can be started, as in a browser."""
-    usual = gc.get_threshold()
+    """Yield an executor, or None if there is one CPU or processes cannot be started."""
+    previous = gc.get_threshold()
     gc.set_threshold(*GC_THRESHOLDS)
     try:
         with _open_executor() as executor:
             yield executor
     finally:
-        gc.set_threshold(*usual)
+        gc.set_threshold(*previous)
 
 
 @contextmanager
@@ -47,17 +44,17 @@ def _open_executor() -> Iterator[Executor | None]:
     except (ImportError, NotImplementedError, OSError):  # a system without semaphores
         yield None
         return
-    others = active_children()
+    existing = active_children()
     try:
         yield executor
     finally:
         executor.shutdown(wait=False, cancel_futures=True)
         for process in active_children():
-            if process not in others:  # what it still works on nobody needs
+            if process not in existing:  # Its pending results are no longer needed.
                 process.terminate()
 
 
 def _initialize_worker() -> None:
-    """Ctrl-C is for the command, which still needs these processes to explain what it has found."""
+    """Ignore Ctrl-C in workers: after an interrupt, the parent still needs them to explain its findings."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     gc.set_threshold(*GC_THRESHOLDS)

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from hasim.cli import lab
+from hasim.cli import lab, main
 from hasim.course import notebooks
 from hasim.importers import parse_config
 from scripts.browser import find_free_port
@@ -21,9 +21,8 @@ def opened(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[tuple[Path, 
     """What would have been opened in JupyterLab."""
     calls: list[tuple[Path, str]] = []
 
-    def note(folder: Path, notebook: Path) -> int:
+    def note(folder: Path, notebook: Path) -> None:
         calls.append((folder, notebook.as_posix()))
-        return 0
 
     monkeypatch.setattr(lab, "open_lab", note)
     monkeypatch.setenv("HASIM_LESSONS", str(tmp_path / "mine"))
@@ -32,42 +31,42 @@ def opened(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[tuple[Path, 
 
 
 def test_it_opens_the_first_lesson_in_a_copy(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
-    assert lab.main([]) == 0
+    assert main(["lab"]) == 0
     assert opened == [(tmp_path / "mine", "en/01-failover.ipynb")]
     assert (tmp_path / "mine" / "ja" / "01-failover.ipynb").exists()
 
 
 @pytest.mark.parametrize("name", ["1", "01", "failover", "01-failover", "01-failover.ipynb"])
 def test_a_lesson_is_found_by_number_and_name(opened: list[tuple[Path, str]], name: str) -> None:
-    assert lab.main([name, "--lang", "ja"]) == 0
+    assert main(["lab", name, "--lang", "ja"]) == 0
     assert opened[0][1] == "ja/01-failover.ipynb"
 
 
 def test_the_systems_language_is_the_default(opened: list[tuple[Path, str]], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("LC_ALL", "ja_JP.UTF-8")
-    assert lab.main([]) == 0
+    assert main(["lab"]) == 0
     assert opened[0][1] == "ja/01-failover.ipynb"
 
 
 def test_an_existing_copy_is_kept(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
-    lab.main([])
+    main(["lab"])
     own = tmp_path / "mine" / "en" / "01-failover.ipynb"
     own.write_text("my own notes")
     (tmp_path / "mine" / "ja" / "01-failover.ipynb").unlink()
-    assert lab.main([]) == 0
+    assert main(["lab"]) == 0
     assert own.read_text(encoding="utf-8") == "my own notes"
     assert (tmp_path / "mine" / "ja" / "01-failover.ipynb").exists()  # what is missing is brought back
 
 
 def test_the_originals_are_left_alone(opened: list[tuple[Path, str]]) -> None:
     before = {path: path.read_bytes() for path in notebooks.find_lessons_folder().rglob("*.ipynb")}
-    lab.main([])
+    main(["lab"])
     Path(opened[0][0], opened[0][1]).write_text("changed")
     assert {path: path.read_bytes() for path in notebooks.find_lessons_folder().rglob("*.ipynb")} == before
 
 
 def test_an_unknown_lesson_is_named(opened: list[tuple[Path, str]], capsys: pytest.CaptureFixture[str]) -> None:
-    assert lab.main(["knitting"]) == 64
+    assert main(["lab", "knitting"]) == 64
     names = ", ".join(notebooks.list_lessons("en"))
     assert capsys.readouterr().err == f"hasim: There is no lesson 'knitting'; the lessons are {names}.\n"
     assert opened == []
@@ -76,7 +75,7 @@ def test_an_unknown_lesson_is_named(opened: list[tuple[Path, str]], capsys: pyte
 def test_ones_own_cib_gets_a_notebook_with_a_board(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
     cib = tmp_path / "shop.xml"
     cib.write_text("<cib><configuration/><status/></cib>")
-    assert lab.main(["--cib", str(cib)]) == 0
+    assert main(["lab", "--cib", str(cib)]) == 0
     folder, notebook = opened[0]
     assert notebook == "en/own/shop.ipynb"
     source = json.loads((folder / notebook).read_text(encoding="utf-8"))["cells"][0]["source"]
@@ -98,26 +97,26 @@ def test_the_copy_is_without_passwords_and_as_private_as_the_file(
     source = tmp_path / "shop.txt"
     source.write_text(SECRETS, encoding="utf-8")
     source.chmod(0o600)
-    assert lab.main(["--configure", str(source)]) == 0
+    assert main(["lab", "--configure", str(source)]) == 0
     copy = opened[0][0] / "en" / "own" / "shop.txt"
     assert "SECRET" not in copy.read_text(encoding="utf-8")
     assert "region=eu-de" in copy.read_text(encoding="utf-8")
     assert copy.stat().st_mode & 0o777 == (0o666 if sys.platform == "win32" else 0o600)
     assert parse_config(copy.read_bytes()).cib.resources == parse_config(SECRETS).cib.resources
     copy.chmod(0o644)  # as an older hasim left it
-    assert lab.main(["--configure", str(source)]) == 0
+    assert main(["lab", "--configure", str(source)]) == 0
     assert copy.stat().st_mode & 0o777 == (0o666 if sys.platform == "win32" else 0o600)
 
 
 def test_a_copy_that_was_edited_stays(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
     cib = tmp_path / "shop.xml"
     cib.write_text("<cib><configuration><resources/></configuration></cib>")
-    assert lab.main(["--lang", "en", "--cib", str(cib)]) == 0
+    assert main(["lab", "--lang", "en", "--cib", str(cib)]) == 0
     folder, _ = opened[0]
     copy = folder / "en" / "own" / "shop.xml"
     copy.write_text("<cib><!-- edited --></cib>")
     for _ in range(2):
-        assert lab.main(["--lang", "en", "--cib", str(cib)]) == 0
+        assert main(["lab", "--lang", "en", "--cib", str(cib)]) == 0
     assert copy.read_text(encoding="utf-8") == "<cib><!-- edited --></cib>"
     assert [notebook for _, notebook in opened] == ["en/own/shop.ipynb", *["en/own/shop-2.ipynb"] * 2]
     assert (folder / "en" / "own" / "shop-2.xml").read_text(encoding="utf-8") == cib.read_text(encoding="utf-8")
@@ -130,7 +129,7 @@ def test_a_file_that_is_no_cib_is_refused(
     cib = tmp_path / "broken.xml"
     if text is not None:
         cib.write_text(text, encoding="utf-8")
-    assert lab.main(["--cib", str(cib)]) == status
+    assert main(["lab", "--cib", str(cib)]) == status
     assert capsys.readouterr().err.startswith("hasim: ")
     assert opened == []
 

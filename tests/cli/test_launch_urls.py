@@ -101,7 +101,7 @@ def test_the_command_says_what_is_wrong(wrong: list[str], capsys: pytest.Capture
 def test_without_an_owner_the_placeholder_is_named(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("hasim.cli.links.read_text", lambda path: "")  # A published clone has an owner.
+    monkeypatch.setattr("hasim.cli.link.read_text", lambda path: "")  # A published clone has an owner.
     assert 0 == main(["link"])
     said = capsys.readouterr()
     assert "OWNER/NAME" in said.out

@@ -156,7 +156,7 @@ def test_command_writes_report(session: Session, tmp_path: Path, capsys: pytest.
     source.write_text(session.dumps(), encoding="utf-8")
     assert main(["report", str(source), "-o", str(target), "--lang", "ja"]) == 0
     assert '<html lang="ja">' in target.read_text(encoding="utf-8")
-    assert f"writes {len(session.history)} of {len(session.history)}" in capsys.readouterr().err
+    assert f"Writing: {len(session.history)} of {len(session.history)}" in capsys.readouterr().err
     assert main(["report", str(source)]) == 0
     assert (tmp_path / "s.html").exists()
     assert main(["report", str(tmp_path / "missing.jsonl")]) == 66

@@ -9,18 +9,12 @@ from math import isfinite
 from typing import Any, Final
 
 from hasim.analysis.availability.estimate import AvailabilityEstimate, ConfidenceInterval, estimate_availability
-from hasim.analysis.availability.failure_rates import DAY, HOUR, YEAR, FailureRates, parse_rates, serialize_rates
-from hasim.analysis.availability.sensitivity import SETTINGS, vary_setting
+from hasim.analysis.availability.failure_rates import DAY, HOUR, YEAR, FailureRates, serialize_rates
+from hasim.analysis.availability.sensitivity import vary_setting
 from hasim.analysis.formatters.terminal import format_table, wrap_text
-from hasim.i18n import LANGUAGES, format_list, translate
+from hasim.i18n import format_list, translate
 from hasim.importers import ImportedConfig
 
-LONG: Final = ["years=", "seconds=", "seed=", "rates=", "vary=", "lang=", "format="]
-USAGE_TEXT: Final = (
-    "usage: hasim availability FILE [--years N] [--vary SETTING=VALUE,VALUE...] [--rates machine=2y/4h,link=never...]\n"
-    "                          [--seconds N] [--seed N] [--lang en|ja] [--format text|json] [-o PICTURE]\n"
-    f"SETTING: {', '.join(SETTINGS)}"
-)
 MIN_CAUSE_SHARE: Final = 0.01
 """Causes with a smaller share of the downtime are omitted from the text."""
 TEN: Final = 10
@@ -55,26 +49,6 @@ class AvailabilityReport:
     def list_estimates(self) -> list[tuple[str, AvailabilityEstimate]]:
         """List all estimates with their labels."""
         return [(translate("years.now", self.options.lang), self.current), *self.variants]
-
-
-def parse_options(given: Mapping[str, str]) -> AvailabilityOptions:
-    """The options as typed. ValueError, with a reason if there is a better one than the usage."""
-    words = {name.removeprefix("--"): value for name, value in given.items()}
-    setting, _, values = words.get("vary", "").partition("=")
-    found = AvailabilityOptions(
-        int(words.get("years", 1000)),
-        float(words.get("seconds", 60)),
-        int(words.get("seed", 1)),
-        parse_rates(words.get("rates", "")),
-        setting,
-        tuple(filter(None, values.split(","))),
-        words.get("lang", "en"),
-        words.get("format", "text"),
-    )
-    right = found.years > 0 and found.seconds > 0 and found.lang in LANGUAGES and found.format in ("text", "json")
-    if not right or bool(setting) != bool(found.values) or (setting and setting not in SETTINGS):
-        raise ValueError
-    return found
 
 
 def build_report(

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import bz2
 import json
+import shlex
 import sys
+from importlib import import_module
 from pathlib import Path
 
 import pytest
 
-from hasim import __version__
+from hasim import Session, __version__
 from hasim.cib import Cib, Element
-from hasim.cli import main
+from hasim.cli import COMMANDS, main
 from hasim.course import get_exercise
 
 BUNDLE = Element("bundle", {"id": "web-bundle"}, (Element("docker", {"image": "web", "replicas": "90"}),))
@@ -39,10 +41,62 @@ def test_help_lists_the_programs(capsys: pytest.CaptureFixture[str]) -> None:
     assert "crm_simulate" in capsys.readouterr().out
 
 
-@pytest.mark.parametrize("command", ["why", "check", "incident", "play", "grade"])
-def test_a_command_can_be_asked_for_help(command: str, capsys: pytest.CaptureFixture[str]) -> None:
+@pytest.mark.parametrize("command", COMMANDS)
+def test_help_has_examples_that_parse(
+    command: str, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
     assert 0 == main([command, "--help"])
-    assert f"hasim {command} " in capsys.readouterr().out
+    usage, _, examples = capsys.readouterr().out.partition("examples:\n")
+    assert f"hasim {command} " in usage
+    assert examples
+    monkeypatch.setattr(import_module(f"hasim.cli.{COMMANDS[command][0]}"), "run", lambda args: 42)
+    for example in examples.splitlines():
+        assert 42 == main(shlex.split(example.partition(">")[0])[1:]), example
+
+
+@pytest.mark.parametrize("command", COMMANDS)
+def test_unknown_option_is_a_usage_error(command: str, capsys: pytest.CaptureFixture[str]) -> None:
+    assert 64 == main([command, "file", "--no-such-option"])
+    assert "--no-such-option" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(
+    "arguments",
+    [["cib.xml", "httpd", "--lang=ja"], ["cib.xml", "--lang", "ja", "httpd"], ["--lang=ja", "cib.xml", "httpd"]],
+)
+def test_options_are_accepted_in_any_position(
+    arguments: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    Path("cib.xml").write_text(Session("tutorial").run("node1", "cibadmin -Q").stdout, encoding="utf-8")
+    assert 0 == main(["why", *arguments])
+    assert "httpd は" in capsys.readouterr().out
+
+
+def test_internal_error_is_logged_with_its_traceback(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], caplog: pytest.LogCaptureFixture
+) -> None:
+    monkeypatch.setattr("hasim.cli.play.run", lambda args: 1 / 0)
+    assert 70 == main(["play", "file"])
+    assert "ZeroDivisionError" in only_line(capsys)
+    assert "Traceback" in caplog.text
+    monkeypatch.setenv("HASIM_DEBUG", "1")
+    assert 70 == main(["play", "file"])
+    assert "Traceback" in capsys.readouterr().err
+
+
+def test_terminal_shows_a_progress_bar(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    file = tmp_path / "session.jsonl"
+    file.write_text('{"hasim": 1, "scenario": "bare"}\n{"wait": 1}\n', encoding="utf-8")
+    monkeypatch.setattr(sys.stderr, "isatty", lambda: True)
+    monkeypatch.setenv("TERM", "xterm")
+    assert 0 == main(["report", str(file)])
+    output = capsys.readouterr()
+    assert "Writing: 1 of 1" in output.err
+    assert "\x1b[" in output.err
+    assert f"{tmp_path / 'session.html'}\n" == output.out
 
 
 def test_an_unknown_program_is_named(capsys: pytest.CaptureFixture[str]) -> None:

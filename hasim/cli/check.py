@@ -1,0 +1,80 @@
+"""``hasim check``: search one configuration for outages, or compare two configurations."""
+
+from __future__ import annotations
+
+import os
+from argparse import Namespace
+
+from hasim.analysis.check_command import DEFAULT_SEARCH_SECONDS, FORMATS, CheckOptions, run_check
+from hasim.analysis.config_diff.report import run_comparison
+from hasim.analysis.formatters.outages_json_junit import parse_baseline
+from hasim.cli.arguments import ArgumentParser, make_number_type
+from hasim.cli.console import (
+    CommandError,
+    Deadline,
+    ExitStatus,
+    escape_control_characters,
+    report_read_errors,
+    report_write_errors,
+    show_progress,
+    show_status,
+)
+from hasim.cli.input_files import (
+    CONFIG_HELP,
+    load_config,
+)
+from hasim.cli.process_pool import open_process_pool
+from hasim.host_files import read_text, write_text
+from hasim.importers import ConfigImportError
+
+EXAMPLES = (
+    "hasim check cib.xml",
+    "hasim check cib.xml --format json > accepted.json",
+    "hasim check cib.xml --baseline accepted.json",
+    "hasim check old.xml new.xml",
+)
+
+
+def add_arguments(parser: ArgumentParser) -> None:
+    """Define the arguments of the command."""
+    parser.usage = "%(prog)s FILE [NEW] [options]"
+    parser.add_argument("file", metavar="FILE", help=CONFIG_HELP)
+    parser.add_argument("new", metavar="NEW", nargs="?", help="a changed configuration to compare with FILE")
+    parser.add_argument(
+        "--seconds",
+        type=make_number_type(float, allow_zero=True),
+        help=f"time limit for event sequences; single faults are always tried (default: {DEFAULT_SEARCH_SECONDS})",
+    )
+    parser.add_argument("--format", choices=FORMATS, default="text", help="output format (default: %(default)s)")
+    parser.add_argument(
+        "--baseline", metavar="FILE", default="", help="earlier JSON output whose findings are accepted"
+    )
+    parser.add_argument("--save", metavar="FOLDER", default="", help="write a session file for each finding")
+    parser.add_language_option()
+
+
+def run(args: Namespace) -> ExitStatus:
+    """Print the findings, and fail on a single point of failure, a finding not in the baseline, or a regression."""
+    if args.new and (args.seconds is not None or args.baseline):
+        raise CommandError("--seconds and --baseline do not apply to a comparison of two files", ExitStatus.USAGE)
+    seconds = DEFAULT_SEARCH_SECONDS if args.seconds is None else args.seconds
+    options = CheckOptions(seconds, args.lang, args.format, args.baseline, args.save)
+    with report_read_errors(args.baseline, ValueError):
+        accepted = parse_baseline(read_text(args.baseline)) if args.baseline else None
+    configs = []
+    for path in [args.file] if args.new is None else [args.file, args.new]:
+        with report_read_errors(path, ConfigImportError, ValueError):
+            configs.append(load_config(path, args.lang))
+    with report_read_errors(path, ConfigImportError, ValueError), open_process_pool() as executor:
+        if args.new:
+            with show_progress("Comparing") as progress:
+                output = run_comparison(configs[0], configs[1], options, progress)
+        else:
+            with show_status() as status:
+                output = run_check(configs[0], options, accepted, Deadline, status, executor)
+    for name, text in output.files.items():
+        with report_write_errors(name):
+            os.makedirs(args.save, exist_ok=True)
+            write_text(name, text, like=path)
+    print(escape_control_characters(output.text), end="")
+    return ExitStatus.CHECK_FAILED if output.failures else ExitStatus.OK

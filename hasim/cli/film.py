@@ -1,0 +1,54 @@
+"""``hasim film``: export a saved session as an animated SVG image."""
+
+from __future__ import annotations
+
+from argparse import Namespace
+
+from hasim.cli.arguments import ArgumentParser, make_number_type
+from hasim.cli.console import (
+    CommandError,
+    ExitStatus,
+    report_write_errors,
+)
+from hasim.cli.input_files import (
+    add_session_argument,
+    derive_output_path,
+    load_session,
+)
+from hasim.export.animated_svg import render_animated_svg
+from hasim.host_files import write_text
+from hasim.views.animation import build_animations
+
+EXAMPLES = (
+    "hasim film session.jsonl",
+    "hasim film session.jsonl --from 3 --to 5 -o failover.svg",
+)
+
+
+def add_arguments(parser: ArgumentParser) -> None:
+    """Define the arguments of the command."""
+    number = make_number_type(int, allow_zero=True)
+    add_session_argument(parser)
+    parser.add_argument("--from", dest="first", metavar="N", type=number, default=1, help="first input (default: 1)")
+    parser.add_argument("--to", dest="last", metavar="N", type=number, help="last input (default: the last)")
+    parser.add_argument("-o", "--output", metavar="FILE", help="output file (default: the session's name with .svg)")
+    parser.add_language_option(None, "the session's")
+
+
+def run(args: Namespace) -> ExitStatus:
+    """Write the image and print its path."""
+    session = load_session(args.session)
+    steps, lang = session.history, args.lang or session.lang
+    first, last = max(args.first, 1), len(steps) if args.last is None else args.last
+    before = steps[first - 2].world if 1 < first <= len(steps) else session.initial_world
+    animations = build_animations(before, steps[first - 1 : last], lang)
+    if not animations:
+        problem = f"nothing happened between its inputs {first} and {last}, of {len(steps)}"
+        raise CommandError(f"{args.session}: {problem}", ExitStatus.INVALID_DATA)
+    frames = [frame for animation in animations for frame in animation.frames]
+    image = render_animated_svg(frames, lang, " ".join(animation.summary for animation in animations))
+    path = args.output or derive_output_path(args.session, ".svg")
+    with report_write_errors(path):
+        write_text(path, image, like=args.session)
+    print(path)
+    return ExitStatus.OK

@@ -1,0 +1,66 @@
+"""``hasim grade``: grade the saved sessions of a class."""
+
+from __future__ import annotations
+
+import sys
+from argparse import Namespace
+from io import TextIOWrapper
+
+from hasim.cli.arguments import ArgumentParser, make_number_type
+from hasim.cli.console import (
+    CommandError,
+    ExitStatus,
+    print_error,
+    show_progress,
+)
+from hasim.course import load_exercises
+from hasim.course.exam import PRACTICE_EXAM, build_exam
+from hasim.course.grading.gradebook import BOM, format_gradebook, summarize_learning_gain
+from hasim.course.grading.runner import CPU_SECONDS, GradingOptions, grade_class
+from hasim.course.grading.submissions import find_submissions
+from hasim.host_files import write_text
+
+EXAMPLES = (
+    "hasim grade submissions -o grades.csv",
+    "hasim grade submissions --exam 7",
+)
+
+
+def add_arguments(parser: ArgumentParser) -> None:
+    """Define the arguments of the command."""
+    parser.add_argument("folders", metavar="FOLDER", nargs="+", help="contains one session file or folder per learner")
+    parser.add_argument("--exam", metavar="NUMBER", type=int, help="grade the exam with this number")
+    parser.add_argument(
+        "--seconds",
+        type=make_number_type(int),
+        default=CPU_SECONDS,
+        help="CPU time limit per session (default: %(default)s)",
+    )
+    parser.add_argument("-o", "--output", metavar="FILE", help="output file (default: standard output)")
+    parser.add_language_option()
+
+
+def run(args: Namespace) -> ExitStatus:
+    """Write the gradebook as CSV. If the output file cannot be written, print it instead."""
+    options = GradingOptions(args.exam or PRACTICE_EXAM, args.lang, args.seconds)
+    submissions = find_submissions(args.folders, args.lang)
+    if not submissions:
+        problem = "no session files (*.jsonl) there, and no folders of learners"
+        raise CommandError(f"{args.folders[0]}: {problem}", ExitStatus.NO_INPUT)
+    exam_tasks = [task.name for task in build_exam(options.exam)] if args.exam is not None else []
+    with show_progress("Grading") as progress:
+        learners = grade_class(submissions, options, exam_tasks, progress)
+    attempted = {grade.exercise for learner in learners for grade in learner.grades}
+    text = format_gradebook(learners, exam_tasks or [name for name in load_exercises() if name in attempted], args.lang)
+    if summary := summarize_learning_gain(learners, args.lang):
+        print(summary, file=sys.stderr)
+    if args.output:
+        try:
+            write_text(args.output, text)
+            return ExitStatus.OK
+        except OSError as error:
+            print_error(f"{args.output}: {error.strerror or error}; the table follows")
+    if isinstance(sys.stdout, TextIOWrapper):
+        sys.stdout.reconfigure(encoding="utf-8")
+    print(text.removeprefix(BOM) if sys.stdout.isatty() else text, end="")
+    return ExitStatus.CANNOT_WRITE if args.output else ExitStatus.OK

@@ -1,0 +1,66 @@
+"""Read the configuration files and saved sessions that subcommands take as arguments."""
+
+from __future__ import annotations
+
+import sys
+from typing import TYPE_CHECKING
+
+from hasim.cli.arguments import ArgumentParser
+from hasim.cli.console import escape_control_characters, print_error, report_read_errors, show_progress
+from hasim.host_files import read_text
+from hasim.session import Session, SessionError
+from hasim.session.autosave_journal import drop_partial_line
+from hasim.session.share_link import decode_link, is_link
+
+if TYPE_CHECKING:
+    from hasim.importers import ImportedConfig
+
+CONFIG_HELP = "CIB XML, crm configuration or pcs commands"
+
+
+def load_config(path: str, lang: str, *, runs: bool = True) -> ImportedConfig:
+    """Import a configuration file and print its warnings; those about stub agents only if the cluster `runs`."""
+    from hasim.importers import parse_config
+
+    config = parse_config(read_text(path))
+    for line in config.list_warnings(lang, runs=runs):
+        print(escape_control_characters(line if line.startswith(" ") else f"{path}: {line}"), file=sys.stderr)
+    return config
+
+
+def add_session_argument(parser: ArgumentParser) -> None:
+    """Add the positional argument for a saved session."""
+    parser.add_argument("session", metavar="SESSION", help="a session file (*.jsonl) or a share link")
+
+
+def load_session(source: str) -> Session:
+    """Replay a session file or share link, showing progress."""
+    with report_read_errors(source, SessionError, ValueError):
+        text = read_session_text(source)
+        with show_progress("Replaying") as progress:
+            session = Session.loads(text, progress)
+    warn_about_mismatch(source, session)
+    return session
+
+
+def read_session_text(source: str) -> str:
+    """Return the text of a session file or share link, without the partial last line of an interrupted autosave."""
+    if is_link(source):
+        return decode_link(source)
+    text = read_text(source, cut=True)
+    complete = drop_partial_line(text)
+    if complete != text:
+        print_error(f"{source}: its last line is cut off and was left out")
+    return complete
+
+
+def warn_about_mismatch(source: str, session: Session) -> None:
+    """Print a warning if the replay differs from the run that was saved."""
+    if mismatch := session.replay_mismatch:
+        difference = f"goes differently than when it was saved (by hasim {mismatch.version})"
+        print_error(f"{source}: from input {mismatch.input_count} on it {difference}")
+
+
+def derive_output_path(source: str, suffix: str) -> str:
+    """Return the default name of a file that is exported from a session."""
+    return ("session" if is_link(source) else source.removesuffix(".jsonl")) + suffix

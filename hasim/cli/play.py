@@ -1,0 +1,65 @@
+"""``hasim play``: replay a saved session."""
+
+from __future__ import annotations
+
+import json
+from argparse import Namespace
+
+from hasim.cli.arguments import ArgumentParser
+from hasim.cli.console import (
+    ExitStatus,
+    escape_control_characters,
+    report_read_errors,
+)
+from hasim.cli.input_files import (
+    add_session_argument,
+    read_session_text,
+    warn_about_mismatch,
+)
+from hasim.linux.time_formats import to_local_time
+from hasim.session import ReplayError, Session, SessionError
+
+EXAMPLES = (
+    "hasim play session.jsonl",
+    "hasim play --json session.jsonl > steps.json",
+)
+
+
+def add_arguments(parser: ArgumentParser) -> None:
+    """Define the arguments of the command."""
+    add_session_argument(parser)
+    parser.add_argument("--json", action="store_true", help="print one JSON object per input, with the cluster state")
+
+
+def run(args: Namespace) -> ExitStatus:
+    """Print the transcript of the session, or its steps as JSON."""
+    with report_read_errors(args.session, SessionError, ValueError):
+        try:
+            session = Session.loads(read_session_text(args.session))
+        except ReplayError as error:
+            if not args.json:
+                _print_transcript(error.partial_session)
+            raise
+    warn_about_mismatch(args.session, session)
+    if args.json:
+        print(json.dumps([step.to_json() for step in session.history], ensure_ascii=False))
+    else:
+        _print_transcript(session)
+    return ExitStatus.OK
+
+
+def _print_transcript(session: Session) -> None:
+    """Print each input with its output and events, then the final placement."""
+    for step in session.history:
+        fields = step.input.to_json()
+        if "run" in fields:
+            print(escape_control_characters(f"[root@{fields['at']} ~]# {fields['run']}"))
+            print(escape_control_characters(step.result.stdout + step.result.stderr), end="")
+        else:
+            summary = {name: value for name, value in fields.items() if name != "text"}
+            print(f"-- {json.dumps(summary, ensure_ascii=False)}")
+        for record in step.records:
+            when = to_local_time(step.world.start + record.time / 1000, step.world.timezone)
+            print(escape_control_characters(f"   {when:%H:%M:%S} {record.text}"))
+    for name, nodes in session.running().items():
+        print(escape_control_characters(f"{name}: {', '.join(nodes) or 'runs nowhere'}"))

@@ -1,0 +1,43 @@
+"""``hasim report``: export a saved session as an HTML report."""
+
+from __future__ import annotations
+
+from argparse import Namespace
+
+from hasim.cli.arguments import ArgumentParser
+from hasim.cli.console import (
+    ExitStatus,
+    report_write_errors,
+    show_progress,
+)
+from hasim.cli.input_files import (
+    add_session_argument,
+    derive_output_path,
+    load_session,
+)
+from hasim.export.report import render_report
+from hasim.host_files import write_text
+
+EXAMPLES = (
+    "hasim report session.jsonl",
+    "hasim report session.jsonl -o report.html --lang ja",
+)
+
+
+def add_arguments(parser: ArgumentParser) -> None:
+    """Define the arguments of the command."""
+    add_session_argument(parser)
+    parser.add_argument("-o", "--output", metavar="FILE", help="output file (default: the session's name with .html)")
+    parser.add_language_option(None, "the session's")
+
+
+def run(args: Namespace) -> ExitStatus:
+    """Write the report and print its path."""
+    session = load_session(args.session)
+    with show_progress("Writing") as progress:
+        page = render_report(session, args.lang or session.lang, progress=progress)
+    path = args.output or derive_output_path(args.session, ".html")
+    with report_write_errors(path):
+        write_text(path, page, like=args.session)
+    print(path)
+    return ExitStatus.OK

@@ -1,0 +1,48 @@
+"""``hasim why``: explain the state of a resource or node in a CIB file."""
+
+from __future__ import annotations
+
+import os
+from argparse import Namespace
+
+from hasim.cli.arguments import ArgumentParser
+from hasim.cli.console import (
+    CommandError,
+    ExitStatus,
+    get_local_timezone,
+    report_read_errors,
+)
+from hasim.cli.input_files import (
+    load_config,
+)
+from hasim.i18n import translate
+from hasim.importers import ConfigImportError
+from hasim.linux.shell_quoting import quote_command
+
+EXAMPLES = (
+    "hasim why cib.xml",
+    "hasim why cib.xml httpd --lang ja",
+)
+
+
+def add_arguments(parser: ArgumentParser) -> None:
+    """Define the arguments of the command."""
+    parser.add_argument("file", metavar="FILE", help="a CIB with its status section, as from cibadmin --query")
+    parser.add_argument(
+        "name", metavar="NAME", nargs="?", default="", help="a resource or node (default: all problems)"
+    )
+    parser.add_language_option()
+
+
+def run(args: Namespace) -> ExitStatus:
+    """Print the explanation, or one line per problem if no name is given."""
+    if os.path.isdir(args.file):
+        advice = translate("incident.folder", args.lang, folder=quote_command(args.file))
+        raise CommandError(f"{args.file}: {advice}", ExitStatus.USAGE)
+    with report_read_errors(args.file, ConfigImportError):
+        explainer = load_config(args.file, args.lang, runs=False).create_explainer(args.lang, get_local_timezone())
+    try:
+        print("\n".join(explainer.format_lines(args.name)))
+    except KeyError as error:
+        raise CommandError(f"{args.file}: {error.args[0]}", ExitStatus.USAGE) from error
+    return ExitStatus.OK
