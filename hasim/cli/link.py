@@ -13,7 +13,7 @@ from hasim.cli.console import (
 )
 from hasim.cli.lab import LESSON_HELP, resolve_lesson
 from hasim.cli.launch_urls import PLACEHOLDER, LaunchLinkError, build_launch_links, find_repository
-from hasim.course.notebooks import detect_system_language, find_lessons_folder
+from hasim.course.notebooks import detect_system_language, find_lessons_folder, resolve_lesson_language
 from hasim.host_files import read_text
 from hasim.i18n import translate
 
@@ -37,7 +37,7 @@ def add_arguments(parser: ArgumentParser) -> None:
 def run(args: Namespace) -> ExitStatus:
     """Print one link per service."""
     lang = args.lang or detect_system_language()
-    notebook = f"{lang}/{resolve_lesson(args.lesson, lang)}.ipynb"
+    notebook = f"{resolve_lesson_language(lang)}/{resolve_lesson(args.lesson, lang)}.ipynb"
     owner, name = args.owner or _find_repository()[0], args.name or _find_repository()[1]
     try:
         links = build_launch_links(owner, name, args.branch, notebook, hub=args.hub, site=args.site)
