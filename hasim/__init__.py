@@ -18,6 +18,7 @@ if TYPE_CHECKING:
 __all__ = ["Session", "__version__"]
 __version__ = "0.1.0"
 
+logging.getLogger(__name__).addHandler(logging.NullHandler())
 storage.set_storage(host_files.HostStorage())
 
 
