@@ -79,7 +79,7 @@ def test_interrupt_keeps_completed_years() -> None:
             raise KeyboardInterrupt
 
     assert estimate_availability(Session("tutorial"), 50, progress=stop).years == 3
-    assert estimate_availability(Session("tutorial"), 50, more=lambda: False).years == 1
+    assert estimate_availability(Session("tutorial"), 50, should_continue=lambda: False).years == 1
 
 
 def test_interval_without_outages_has_upper_bound() -> None:
