@@ -1,19 +1,20 @@
-"""The simulated cluster: Corosync, Pacemaker, and what they do as time passes.
+"""The simulated cluster stack: Corosync, Pacemaker and their behaviour over time.
 
-========= =====================================================================================================
-world     `World`, a frozen cluster with its machines, and `MutableCluster`, the mutable form in which one input is played
-stack     what Corosync and each daemon of a node hold in memory
-scheduler a pure function from a CIB and a time to the actions that the cluster needs
-daemons   CIB manager, attribute daemon, executor; the controller with elections, transitions and their results
-corosync  its configuration, membership, votes and quorum
-fencing   the fencer, fence devices and fence agents
-remote    nodes without Corosync, which a cluster node serves through a connection
-sbd       machines that reset themselves: shared disks, the daemon sbd, and the watchdog that it feeds
-agents    resource agents: what the executor runs to start, stop and monitor a resource
-rehearsal plays a transition on a copy of the CIB, without machines
-faults    faults that a user can cause; `settle` waits until the cluster has nothing left to do
-view      how a node sees the cluster; `access` is the interface for programs, `clients` what visitors see
-========= =====================================================================================================
+============== ==================================================================================
+world          `World`, the frozen state, and `MutableCluster`, to which one input is applied
+daemon_state   the in-memory state of each daemon on a node
+events         the types of scheduled events; `records` has those of the visible history
+scheduler      a pure function from a CIB and a time to a transition
+daemons        pacemakerd, CIB manager, attribute daemon, executor and controller
+corosync       configuration, membership and quorum
+fencing        the fencer, fence devices and fence agents
+remote         Pacemaker Remote nodes and guest nodes
+sbd            self-fencing by watchdog and shared disks
+agents         resource agents
+simulate       execution of a transition on a CIB without machines, as in ``crm_simulate``
+faults         fault injection; `settle` advances time until the cluster is idle
+cluster_status the status according to each node; `live_cluster` is the connection for the tools
+============== ==================================================================================
 """
 
 from hasim.linux import firewall as _firewall

@@ -1,4 +1,4 @@
-"""The state of a cluster for the outside: what each node's CIB says, and what really runs."""
+"""The status of a cluster as each node's CIB reports it, and the resources that are actually running."""
 
 from __future__ import annotations
 
@@ -48,8 +48,8 @@ class ClusterStatus:
     def settled(self) -> Table:
         """The roles in ``resources`` without those with an operation in progress."""
         return {
-            one: {node: role for node, role in places.items() if (one, node) not in self.changing}
-            for one, places in self.resources.items()
+            resource: {node: role for node, role in places.items() if (resource, node) not in self.changing}
+            for resource, places in self.resources.items()
         }
 
     _repr_pretty_ = display_text
@@ -71,25 +71,25 @@ class ClusterStatus:
 
 
 def get_node_cib(world: World | MutableCluster, node: str) -> Cib | None:
-    """The node's copy of the CIB; None if no CIB manager is running."""
+    """Return the node's copy of the CIB; None if no CIB manager is running."""
     return world.stacks[node].cib if node in world.stacks and world.machines[node].on else None
 
 
 def read_status(world: World, node: str) -> ClusterStatus | None:
-    """The state of the cluster according to a node; None if no CIB manager is running."""
+    """Return the state of the cluster according to a node; None if no CIB manager is running."""
     copy = get_node_cib(world, node)
     return read_cib_status(copy, int(world.now), world.timezone) if copy is not None else None
 
 
 def read_cib_status(copy: Cib, now: int, timezone: str = "UTC") -> ClusterStatus:
-    """The state of the cluster according to a copy of the CIB, at a time in epoch seconds."""
+    """Return the state of the cluster according to a copy of the CIB, at a time in epoch seconds."""
     return _cached(_CacheKey(copy, now, timezone))
 
 
 def read_statuses(world: World) -> dict[str, ClusterStatus]:
-    """The views of all nodes that have one, by name."""
-    found = {name: read_status(world, name) for name in sorted(world.nodes)}
-    return {name: one for name, one in found.items() if one is not None}
+    """Return the views of all nodes that have one, by name."""
+    statuses = {name: read_status(world, name) for name in sorted(world.nodes)}
+    return {name: status for name, status in statuses.items() if status is not None}
 
 
 class _CacheKey:
@@ -136,7 +136,7 @@ def _cached(key: _CacheKey) -> ClusterStatus:
 
 
 def _read_roles(leaf: Primitive) -> dict[str, str]:
-    """The roles of a resource by node; a failed resource that waits for its recovery has none."""
+    """Return the roles of a resource by node; a failed resource that waits for its recovery has none."""
     if leaf.failed or leaf.role <= Role.STOPPED:
         return {}
     role = Role.UNPROMOTED if leaf.role is Role.STARTED and leaf.top.promotable else leaf.role
@@ -205,20 +205,23 @@ def read_thresholds(copy: Cib, now: int, timezone: str = "UTC") -> dict[str, int
 
 
 def get_current_cib(world: World | MutableCluster) -> Cib | None:
-    """The present configuration: the CIB of the first node that has one, else the newest saved one."""
+    """Return the current configuration: the CIB of the first node that has one, else the newest saved one."""
     live = (get_node_cib(world, name) for name in sorted(world.nodes))
-    found = next((one for one in live if one is not None), None)
+    current = next((candidate for candidate in live if candidate is not None), None)
     saved = [stack.disk for stack in world.stacks.values() if stack.disk is not None]
-    return found or max(saved, key=lambda one: one.version, default=None)
+    return current or max(saved, key=lambda candidate: candidate.version, default=None)
 
 
 def find_running(world: World) -> dict[str, list[str]]:
-    """All configured primitives and the nodes on which each really runs, whatever the cluster believes."""
+    """Return all configured primitives and the nodes on which each really runs, whatever the cluster believes."""
     known = get_current_cib(world)
     if known is None:
         return {}
     instances = read_unique_instances(known, int(world.now), world.timezone)
-    return {one.id: _is_running_on(world, one, instances.get(one.id, ())) for one in list_primitives(known)}
+    return {
+        primitive.id: _is_running_on(world, primitive, instances.get(primitive.id, ()))
+        for primitive in list_primitives(known)
+    }
 
 
 def read_unique_instances(copy: Cib, now: int, timezone: str) -> dict[str, list[str]]:
@@ -227,7 +230,8 @@ def read_unique_instances(copy: Cib, now: int, timezone: str) -> dict[str, list[
     elements = (*copy.resources.walk(), *copy.rsc_defaults.walk())
     # Unpacking is slow, and no clone is unique without one of these options.
     if any(
-        one.get("name") in ("globally-unique", "clone-node-max") or one.get("replicas-per-host") for one in elements
+        element.get("name") in ("globally-unique", "clone-node-max") or element.get("replicas-per-host")
+        for element in elements
     ):
         for leaf in unpack_cached(copy, now, timezone).leaves():
             if leaf.unique and leaf.id != leaf.configured_id:
@@ -244,15 +248,14 @@ def _is_running_on(world: World, primitive: Element, instances: Iterable[str]) -
         return sorted(name for name, stack in world.stacks.items() if primitive.id in list_internal_resources(stack))
     variants = list_instance_parameters(primitive, instances)
     return sorted(
-        name for name, one in world.machines.items() if any(is_running(one, agent, each) for each in variants)
+        name
+        for name, machine in world.machines.items()
+        if any(is_running(machine, agent, variant) for variant in variants)
     )
 
 
 def compute_fingerprint(world: World) -> str:
-    """A checksum of the state that matters to people: which machines are on, what runs where, how often it failed.
-
-    The time and the output of tools do not count.
-    """
+    """Return a checksum of the power states, running resources and fail counts, ignoring time and tool output."""
     machines = {name: machine.on for name, machine in world.machines.items()}
     copies = {name: get_node_cib(world, name) for name in world.nodes}
     failures = {name: _transient(copy)[1] for name, copy in copies.items() if copy is not None}

@@ -1,7 +1,6 @@
-"""The cluster software of one node as frozen values: what each of its daemons holds in memory.
+"""The immutable in-memory state of the cluster daemons on one node.
 
-A daemon's state exists only while its process is alive. All other modules use :func:`update_stack` to replace parts of it on
-a stage.
+A daemon's state exists only while its process is alive. Use :func:`update_stack` to change it.
 """
 
 from __future__ import annotations
@@ -36,8 +35,8 @@ class CorosyncState:
     """A running Corosync; ``members`` are machine names in the order of their node ids.
 
     ``ring`` is (lowest node id, sequence number); ``expected`` and ``highest`` are votequorum's expected and highest
-    expected votes; ``waiting`` says that wait_for_all still prevents quorum. ``majority`` has the node ids of the last
-    membership that had quorum by votes. ``device`` says that the quorum device is connected to its arbiter, ``cast``
+    expected votes; ``waiting`` means that wait_for_all still prevents quorum. ``majority`` has the node ids of the last
+    membership that had quorum by votes. ``device`` means that the quorum device is connected to its arbiter, ``cast``
     that this node has the device's votes.
     """
 
@@ -68,7 +67,7 @@ class CorosyncState:
 
 @dataclass(frozen=True, slots=True)
 class PacemakerdState:
-    """A running pacemakerd; ``children`` maps roles to process IDs, ``connected`` says that it has a running Corosync.
+    """A running pacemakerd; ``children`` maps roles to process IDs, ``connected`` means that it has a running Corosync.
 
     ``columns`` has the process ID of a scheduler and the widths of the columns in its log, which only grow.
     """
@@ -153,7 +152,7 @@ class ExecutorState:
 class RemotedState:
     """A running pacemaker-remoted, which listens on ``port``; ``client`` is the cluster node that is connected to it.
 
-    ``leaving`` says that it was asked to end, and waits until the cluster has stopped everything on its node.
+    ``leaving`` means that it was asked to end, and waits until the cluster has stopped everything on its node.
     """
 
     pid: int
@@ -166,7 +165,7 @@ class RemotedState:
 class RemoteConnection:
     """A controller's connection to a Pacemaker Remote node.
 
-    ``broken`` says that the other end has closed it. ``awaited`` says that another controller is to take it over,
+    ``broken`` means that the other end has closed it. ``awaited`` means that another controller is to take it over,
     ``taken`` that this has happened.
     """
 
@@ -186,7 +185,7 @@ class TransientAttribute:
 
 @dataclass(frozen=True, slots=True)
 class AttrdState:
-    """The attribute daemon of one node; ``writer`` says that it was elected to write the values to the CIB."""
+    """The attribute daemon of one node; ``writer`` means that it was elected to write the values to the CIB."""
 
     pid: int
     writer: bool = False
@@ -198,7 +197,7 @@ class ActiveTransition:
     """A transition that the DC is executing; ``aborted`` is the reason to stop it, "" if it goes on.
 
     ``followers`` maps an action to the positions of the synapses that wait for it. ``open`` has the positions of the
-    synapses to check next, ``flying`` the actions in progress. ``last`` says that the DC itself leaves after the
+    synapses to check next, ``flying`` the actions in progress. ``last`` means that the DC itself leaves after the
     transition, ``look`` is the time (ms) of the next planned check.
     """
 
@@ -216,18 +215,18 @@ class ActiveTransition:
     look: int | None = None
 
     def in_flight(self) -> list[GraphAction]:
-        """The actions that were started and are not confirmed yet."""
+        """Return the actions that were started and are not confirmed yet."""
         return [self.graph.actions[number] for number in sorted(self.flying)]
 
 
 def create_active_transition(number: int, graph: Transition, source: str) -> ActiveTransition:
-    """A transition before its first action."""
+    """Return a transition before its first action."""
     followers: dict[int, list[int]] = {}
     for place, synapse in enumerate(graph.synapses):
         for number_before in synapse.inputs:
             followers.setdefault(number_before, []).append(place)
-    firm = {one: tuple(places) for one, places in followers.items()}
-    return ActiveTransition(number, graph, source, firm, frozenset(range(len(graph.synapses))))
+    frozen = {action_id: tuple(places) for action_id, places in followers.items()}
+    return ActiveTransition(number, graph, source, frozen, frozenset(range(len(graph.synapses))))
 
 
 @dataclass(frozen=True, slots=True)
@@ -294,10 +293,10 @@ class NodeStack:
 
 
 def list_internal_resources(stack: NodeStack) -> frozenset[str]:
-    """The resources that are no processes: started fence devices, and connections to Pacemaker Remote nodes."""
+    """Return the resources that are no processes: started fence devices, and connections to Pacemaker Remote nodes."""
     devices = stack.executor.devices if stack.executor is not None else frozenset()
     connections = stack.controller.connections if stack.controller is not None else {}
-    return devices | {name for name, one in connections.items() if not one.taken}
+    return devices | {name for name, connection in connections.items() if not connection.taken}
 
 
 def update_stack(stage: MutableCluster, node: str, **changes: Any) -> None:
@@ -306,17 +305,17 @@ def update_stack(stage: MutableCluster, node: str, **changes: Any) -> None:
 
 
 def get_corosync(stage: MutableCluster, node: str) -> CorosyncState:
-    """The running Corosync of a node; there must be one."""
-    found = stage.stacks[node].corosync
-    assert found is not None, f"no corosync on {node}"
-    return found
+    """Return the running Corosync of a node; there must be one."""
+    corosync = stage.stacks[node].corosync
+    assert corosync is not None, f"no corosync on {node}"
+    return corosync
 
 
 def get_controller(stage: MutableCluster, node: str) -> ControllerState:
-    """The running controller of a node; there must be one."""
-    found = stage.stacks[node].controller
-    assert found is not None, f"no controller on {node}"
-    return found
+    """Return the running controller of a node; there must be one."""
+    controller = stage.stacks[node].controller
+    assert controller is not None, f"no controller on {node}"
+    return controller
 
 
 def set_controller(stage: MutableCluster, node: str, **changes: Any) -> None:
@@ -334,6 +333,6 @@ def set_corosync(stage: MutableCluster, node: str, **changes: Any) -> None:
 
 
 def list_peers(stage: MutableCluster, node: str) -> list[str]:
-    """The members of the node's partition according to its Corosync, itself included; [] without Corosync."""
+    """Return the members of the node's partition according to its Corosync, itself included; [] without Corosync."""
     corosync = stage.stacks[node].corosync
     return list(corosync.members) if corosync else []

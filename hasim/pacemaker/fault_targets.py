@@ -1,9 +1,7 @@
-"""What a resource needs on a machine, and the command line that takes it away.
+"""Finding the process, address, mount or file whose removal stops a resource, and the command that removes it.
 
-It is the process, the address, the mount or the file without which the resource no longer runs.
-
-It works for any agent: it removes one thing after another from a copy of the machine, and asks the agent whether the
-resource still runs.
+This works for any agent: candidates are removed one by one from a copy of the machine until the agent reports
+that the resource is no longer running.
 """
 
 from __future__ import annotations
@@ -54,7 +52,7 @@ FaultTarget = Process | AddressTarget | StateFileTarget | MountTarget
 
 
 def find_fault_target(world: World, node: str, primitive: Element) -> FaultTarget | None:
-    """What the resource needs to run on the node; None if it does not run, or if no single loss would end it."""
+    """Return the target whose loss stops the resource on the node, or None if there is none or it is not running."""
     names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
     agent = find_agent(*names, world.stand_ins)
     machine, parameters = world.machines[node], read_parameters(primitive)
@@ -74,13 +72,13 @@ def _main_process(machine: Machine, name: str) -> Process | None:
 
 
 def _processes(machine: Machine) -> Iterator[tuple[FaultTarget, Machine]]:
-    """Each process with a copy of the machine that lacks it."""
+    """Return each process with a copy of the machine that lacks it."""
     for process in machine.processes.by_pid.values():
         yield process, replace(machine, processes=machine.processes.remove(process.pid))
 
 
 def _list_candidates(machine: Machine, parameters: Mapping[str, str]) -> Iterator[tuple[FaultTarget, Machine]]:
-    """Each address, mount and file that a resource might need, with a copy of the machine that lacks it."""
+    """Return each address, mount and file that a resource might need, with a copy of the machine that lacks it."""
     for interface in machine.interfaces:
         for address in interface.addresses:
             if not address.permanent:
@@ -94,7 +92,7 @@ def _list_candidates(machine: Machine, parameters: Mapping[str, str]) -> Iterato
 
 
 def find_pid_file(machine: Machine, process: Process) -> str:
-    """The file that contains a process's ID, preferably one named in its command line; "" if there is none."""
+    """Return the file that contains a process's ID, preferably one named in its command line, or ""."""
     text = str(process.pid)
     words = (word.strip("\"'") for word in process.command.split())
     for path in (*(word for word in words if word.startswith("/")), *sorted(machine.files.entries)):
@@ -105,7 +103,7 @@ def find_pid_file(machine: Machine, process: Process) -> str:
 
 
 def build_break_command(primitive: Element, node: str, world: World) -> str | None:
-    """The command that takes from a resource what it lives by on the node; None where there is no such command."""
+    """Return a command that removes the resource's fault target on the node, or None."""
     match find_fault_target(world, node, primitive):
         case Process() as process:
             return build_signal_command(process, world.machines[node], "9")
@@ -119,7 +117,7 @@ def build_break_command(primitive: Element, node: str, world: World) -> str | No
 
 
 def build_signal_command(process: Process, machine: Machine, signal: str) -> str:
-    """The command that sends a signal (``9``, ``STOP``) to a process, as a person would name the process."""
+    """Return the command that sends a signal (``9``, ``STOP``) to a process, as a person would name the process."""
     alike = machine.processes.find_by_name(process.name)
     if path := find_pid_file(machine, process):
         return f"kill -{signal} $(cat {quote_command(path)})"

@@ -44,7 +44,7 @@ def _power_off(stage: MutableCluster, where: Mapping[str, Any]) -> None:
 
 
 def _break_down(stage: MutableCluster, where: Mapping[str, Any]) -> None:
-    """A machine fails for good, its management board with it. Until ``power-on`` repairs it, nobody can start it."""
+    """Fail a machine together with its BMC, so that it cannot be started until ``power-on`` repairs it."""
     node = _node(stage, where)
     stage.record(FaultRecord(stage.time, node, f"{node} breaks down", fault="broken"))
     power_off(stage, node)
@@ -63,7 +63,7 @@ def _power_on(stage: MutableCluster, where: Mapping[str, Any]) -> None:
 def _make_network_fault(
     change: Callable[[Network, MutableCluster, Mapping[str, Any]], Network], fault: str
 ) -> Callable[..., None]:
-    """Make a fault from a function that only changes the network."""
+    """Wrap a function that changes the network as a fault."""
 
     def apply(stage: MutableCluster, where: Mapping[str, Any]) -> None:
         second = stage.network.second
@@ -89,7 +89,7 @@ def _disk(stage: MutableCluster, where: Mapping[str, Any]) -> tuple[str, str]:
 
 
 def _lose_disk(stage: MutableCluster, where: Mapping[str, Any]) -> None:
-    """Cut a machine's path to a shared disk; what it has written until then is on the disk."""
+    """Cut a machine's path to a shared disk, keeping the data written so far."""
     node, disk = _disk(stage, where)
     for name, directory in stage.storage.attached:
         if name == node:

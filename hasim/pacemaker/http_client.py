@@ -1,9 +1,8 @@
-"""A simulated client that requests the web page from the cluster's floating address once a second.
+"""A simulated HTTP client that requests the web page from the cluster's floating address once a second.
 
-A new request is made only after something has changed (see :meth:`hasim.linux.mutable_world.MutableWorld.schedule_dormant`), so an idle cluster
-costs nothing. Whenever the answer differs from the one before, a record of kind ``client`` is written; downtime is
-measured from these records. The client keeps using the address that has served it. Another configured address replaces
-it only once that one serves the page and the old one does not.
+Requests are dormant events, so an idle cluster costs nothing. A `ClientRecord` is written whenever the response
+changes, and downtime is measured from these records. The client switches to another configured address only once
+that address serves the page and the old one does not.
 """
 
 from __future__ import annotations
@@ -25,7 +24,7 @@ if TYPE_CHECKING:
     from hasim.pacemaker.world import World
 
 INTERVAL = 1000
-"""Ms between two requests."""
+"""Time in ms between two requests."""
 ADDRESS = "192.168.0.10"
 """The client's own address."""
 PORT, PATH = 80, "/"
@@ -44,7 +43,7 @@ class ClientResponse:
 
 @dataclass(frozen=True, slots=True)
 class ClientOutage:
-    """A period in which the page was not served correctly, in seconds since the start; ``stop_client`` is None if it lasts."""
+    """A period in which the page was not served correctly, in seconds since the start; ``end`` is None if it lasts."""
 
     start: float
     end: float | None
@@ -63,7 +62,7 @@ def start_client(world: World) -> World:
 
 
 def stop_client(world: World) -> World:
-    """Return the world without that client, for whoever sees for himself what is served, and has no time to lose."""
+    """Return the world without the client, which is faster for callers that inspect the services directly."""
     dormant = {
         key: event for key, event in world.dormant.items() if not isinstance(event.data, events.ClientRequestDue)
     }
@@ -84,12 +83,12 @@ def poll(stage: MutableCluster, event: ScheduledEvent[events.ClientRequestDue]) 
 
 
 def _get_response(stage: MutableCluster, last: ClientResponse | None) -> ClientResponse | None:
-    known = request_page(stage, last.address) if last is not None else None
-    if known is not None and known.seen == OK:
-        return known
+    retried = request_page(stage, last.address) if last is not None else None
+    if retried is not None and retried.seen == OK:
+        return retried
     address = find_floating_address(stage)
-    found = request_page(stage, address) if address else None
-    return found if known is None or (found is not None and found.seen == OK) else known
+    response = request_page(stage, address) if address else None
+    return response if retried is None or (response is not None and response.seen == OK) else retried
 
 
 def _record_response(stage: MutableCluster, answer: ClientResponse) -> None:
@@ -99,14 +98,14 @@ def _record_response(stage: MutableCluster, answer: ClientResponse) -> None:
 
 
 def find_floating_address(stage: MutableCluster) -> str:
-    """The first floating address in any node's CIB; "" if there is none."""
+    """Return the first floating address in any node's CIB, or ""."""
     for node in stage.nodes:
         cib = stage.stacks[node].cib
         for primitive in list_primitives(cib) if cib is not None else ():
             if primitive.get("type") in AGENTS:
-                found = (p.get("value") for g in primitive.all("instance_attributes") for p in g.all("nvpair")
+                addresses = (p.get("value") for g in primitive.all("instance_attributes") for p in g.all("nvpair")
                          if p.get("name") == "ip")  # fmt: skip
-                return next(found, None) or ""
+                return next(addresses, None) or ""
     return ""
 
 
@@ -136,17 +135,17 @@ def _has_address(stage: MutableCluster, name: str, address: str) -> bool:
 
 
 def find_client_outages(records: Iterable[EventRecord]) -> list[ClientOutage]:
-    """The outages in the records of a session; the different errors of one outage are joined by ", "."""
-    found: list[ClientOutage] = []
+    """Return the outages in the records of a session; the different errors of one outage are joined by ", "."""
+    periods: list[ClientOutage] = []
     for record in records:
         if not isinstance(record, ClientRecord):
             continue
         now, seen, address = record.time / 1000, record.seen, record.address
-        lasting = found[-1] if found and found[-1].end is None else None
+        lasting = periods[-1] if periods and periods[-1].end is None else None
         if lasting is not None:
             words = lasting.seen.split(", ")
             joined = lasting.seen if seen == OK or seen in words else f"{lasting.seen}, {seen}"
-            found[-1] = ClientOutage(lasting.start, now if seen == OK else None, joined, lasting.address)
+            periods[-1] = ClientOutage(lasting.start, now if seen == OK else None, joined, lasting.address)
         elif seen != OK:
-            found.append(ClientOutage(now, None, seen, address))
-    return found
+            periods.append(ClientOutage(now, None, seen, address))
+    return periods

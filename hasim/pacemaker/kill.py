@@ -55,7 +55,7 @@ def index_resources(cluster: WorkingSet) -> dict[str, Resource]:
 
 def find_kill_targets(world: World, resource: Resource, nodes: Sequence[str] = ()) -> Iterator[KillTarget]:
     """Yield the running primitives in stop order, or the containers of a bundle, on `nodes` or anywhere."""
-    leaves = [one.container for one in resource.replicas] if isinstance(resource, Bundle) else resource.leaves()
+    leaves = [replica.container for replica in resource.replicas] if isinstance(resource, Bundle) else resource.leaves()
     if resource.in_clone is not None:
         members = {leaf.configured_id for leaf in leaves}
         leaves = [leaf for leaf in resource.in_clone.leaves() if leaf.configured_id in members]
@@ -129,10 +129,10 @@ def _build_native_command(world: World, target: KillTarget) -> str | None:
 
 def _build_tree_kill(machine: Machine, process: Process) -> str:
     """Return a command that kills a process and its workers, which would otherwise keep serving."""
-    workers = {one.pid for one in machine.processes.by_pid.values() if one.parent == process.pid}
+    workers = {other.pid for other in machine.processes.by_pid.values() if other.parent == process.pid}
     if not workers:
         return build_signal_command(process, machine, "9")
-    if {one.pid for one in machine.processes.find_by_name(process.name)} == {process.pid, *workers}:
+    if {other.pid for other in machine.processes.find_by_name(process.name)} == {process.pid, *workers}:
         return quote_command("pkill", "-9", "-x", process.name)
     path = find_pid_file(machine, process)
     pid = f"$(cat {quote_command(path)})" if path else str(process.pid)
@@ -141,8 +141,12 @@ def _build_tree_kill(machine: Machine, process: Process) -> str:
 
 def _prepend_unmount(machine: Machine, pattern: str, command: str) -> str:
     """Unmount the matching devices before `command`, because a mounted device cannot be deactivated."""
-    busy = (one for one in reversed(list_mounts(machine)) if re.fullmatch(pattern, resolve_device(machine, one.device)))
-    return _join([*(quote_command("umount", "-l", one.directory) for one in busy), command])
+    busy = (
+        mount
+        for mount in reversed(list_mounts(machine))
+        if re.fullmatch(pattern, resolve_device(machine, mount.device))
+    )
+    return _join([*(quote_command("umount", "-l", mount.directory) for mount in busy), command])
 
 
 def _join(commands: Iterable[str]) -> str:

@@ -1,7 +1,4 @@
-"""The interface through which a program on one node reaches the live cluster.
-
-The methods are those of the shell's ClusterAccess; they work on the stage on which the program runs.
-"""
+"""The connection through which a program on one node reaches the live cluster; see :mod:`hasim.cib.connection`."""
 
 from __future__ import annotations
 
@@ -40,7 +37,7 @@ class DaemonUnreachableError(Exception):
 
 
 def _rebase_change(before: Cib, after: Cib, present: Cib) -> Cib:
-    """Repeat on the present CIB a change that was made to an older one, by whole sections."""
+    """Apply a change that was based on an older CIB to the current one, section by section."""
     for old, new in ((before.configuration, after.configuration), (before.status, after.status)):
         if new is not old:
             present = present.with_section(new)
@@ -76,7 +73,7 @@ class LiveCluster(FencerClient):
             raise self.error("cib", NOT_THERE)
 
     def query(self) -> Cib:
-        """The node's copy of the CIB."""
+        """Return the node's copy of the CIB."""
         self._require_cib()
         return get_cib(self.stage, self.node)
 
@@ -117,11 +114,11 @@ class LiveCluster(FencerClient):
         attributes.update(self.stage, self.node, host, name, old, delay=delay_ms, set_delay=True)
 
     def attribute_values(self, name: str) -> dict[str, str]:
-        """The attribute's values by node, as the attribute daemon holds them."""
+        """Return the attribute's values by node, as the attribute daemon holds them."""
         self._require_attrd()
         daemon = self.stage.stacks[self.node].attributes
-        found = daemon.attributes.get(name) if daemon else None
-        return dict(sorted(found.values.items())) if found else {}
+        attribute = daemon.attributes.get(name) if daemon else None
+        return dict(sorted(attribute.values.items())) if attribute else {}
 
     def refresh_attributes(self) -> None:
         """Have all attributes written to the CIB again."""
@@ -172,18 +169,18 @@ class LiveCluster(FencerClient):
         """Remove a node that has left the cluster: its state in the CIB and its transient attributes."""
         self._require_controller()
         cib = get_cib(self.stage, self.node)
-        state = next((one for one in cib.status.children if one.get("uname") == name), None)
+        state = next((state for state in cib.status.children if state.get("uname") == name), None)
         attributes.forget_host(self.stage, self.node, name)
         if state is not None:
             update_status(self.stage, self.node, lambda section: status_edits.drop_state(section, state.id))
 
     def designated_controller(self) -> str:
-        """The DC as the local controller knows it; "" if there is none."""
+        """Return the DC as the local controller knows it, or ""."""
         self._require_controller()
         return find_dc(self.stage, self.node)
 
     def controller_state(self, node: str) -> str:
-        """The state of a node's controller, such as S_IDLE."""
+        """Return the state of a node's controller, such as S_IDLE."""
         self._require_controller()
         controller = self.stage.stacks[node].controller if node in self._partition() else None
         if controller is None:
@@ -193,7 +190,7 @@ class LiveCluster(FencerClient):
     # -- the launcher and Corosync -----------------------------------------------------------------------------
 
     def launcher_state(self) -> str:
-        """What pacemakerd answers to a ping: running or shutting down."""
+        """Return pacemakerd's response to a ping: running or shutting down."""
         launcher = self.stage.stacks[self.local].launcher
         if launcher is None:
             raise self.error("pacemakerd", REFUSED)
@@ -204,14 +201,14 @@ class LiveCluster(FencerClient):
         return list(corosync.members) if corosync else []
 
     def list_known_peers(self) -> list[tuple[int, str, bool]]:
-        """Every node that Corosync has seen, as (node id, name, whether it is a member), sorted by id."""
+        """Return every node that Corosync has seen, as (node id, name, whether it is a member), sorted by id."""
         corosync = self.stage.stacks[self.node].corosync
         if corosync is None:
             raise self.error("corosync", REFUSED)
-        return sorted((one.node_id, one.name, one.joined) for one in corosync.seen.values())
+        return sorted((peer.node_id, peer.name, peer.joined) for peer in corosync.seen.values())
 
     def quorate(self) -> bool:
-        """Whether the local partition has quorum."""
+        """Return whether the local partition has quorum."""
         corosync = self.stage.stacks[self.node].corosync
         if corosync is None:
             raise self.error("corosync", REFUSED)

@@ -9,18 +9,18 @@ from hasim.pacemaker.scheduler.transition import PrimitiveReference
 
 
 def list_primitives(cib: Cib) -> list[Element]:
-    """All primitives of the configuration in document order, completed by their templates."""
+    """Return all primitives of the configuration in document order, completed by their templates."""
     return list_primitives_in(cib.resources)
 
 
 def list_primitives_in(resources: Element) -> list[Element]:
     """The same of a section with resources."""
-    templates = {one.id: one for one in resources.all("template")}
-    found = []
+    templates = {template.id: template for template in resources.all("template")}
+    result = []
     for element in resources.walk():
         if element.tag == "primitive":
-            found.append(_apply_template(element, templates))
-    return found
+            result.append(_apply_template(element, templates))
+    return result
 
 
 def _apply_template(primitive: Element, templates: dict[str, Element]) -> Element:
@@ -32,11 +32,13 @@ def _apply_template(primitive: Element, templates: dict[str, Element]) -> Elemen
 
 
 def find_primitive_reference(cib: Cib, resource: str) -> PrimitiveReference | None:
-    """The id and the agent of a primitive, found by its id or by that of an instance such as ``ping:1``."""
+    """Return the id and the agent of a primitive, found by its id or by that of an instance such as ``ping:1``."""
     name = resource.partition(":")[0]
-    for one in list_primitives(cib):
-        if one.id == name:
-            return PrimitiveReference(name, one.get("class") or "", one.get("type") or "", one.get("provider") or "")
+    for element in list_primitives(cib):
+        if element.id == name:
+            return PrimitiveReference(
+                name, element.get("class") or "", element.get("type") or "", element.get("provider") or ""
+            )
     return None
 
 
@@ -47,9 +49,9 @@ def list_instance_parameters(primitive: Element, instances: Iterable[str]) -> tu
 
 
 def read_parameters(primitive: Element) -> Mapping[str, str]:
-    """A primitive's parameters, plus its id as ``#id`` and its agent's type as ``#type``."""
-    found = {"#id": primitive.id, "#type": primitive.get("type") or ""}
+    """Return a primitive's parameters, plus its id as ``#id`` and its agent's type as ``#type``."""
+    values = {"#id": primitive.id, "#type": primitive.get("type") or ""}
     for group in primitive.all("instance_attributes"):
         for pair in group.all("nvpair"):
-            found.setdefault(pair.get("name") or "", pair.get("value") or "")
-    return found
+            values.setdefault(pair.get("name") or "", pair.get("value") or "")
+    return values

@@ -28,18 +28,18 @@ WATCHERS: Final = frozenset(
         *("HealthCPU", "HealthIOWait", "HealthSMART"),
     }
 )
-"""Types of agents that tell the cluster, or its administrators, something."""
+"""Agent types that only report to the cluster or its administrators."""
 ADDRESSES: Final = frozenset({"IPaddr2", "IPaddr", "IPv6addr", "IPsrcaddr"})
 STORAGE: Final = frozenset({"Filesystem", "LVM", "LVM-activate", "ZFS", "Raid1", "VirtualDomain", "Xen"})
 """Types of agents that let a machine write to a disk which others may reach too."""
 ASIDE: Final = ("/var/log/", "/var/lib/pacemaker/")
-"""Where files change all the time that no resource lives by."""
+"""Directories whose files change frequently and do not affect any resource."""
 DATABASES: Final = ("mysql", "mariadb", "pgsql", "postgresql", "oracle", "db2", "sybase", "sapdatabase", "mongod")
 """How the types of agents begin whose programs write data of their own."""
 
 
 class PartKind(StrEnum):
-    """What it is that runs on two machines: data that both write, an address that both answer for, or a program."""
+    """What a part provides, which determines the harm of running it twice: data, an address or a program."""
 
     DATA = "data"
     ADDRESS = "address"
@@ -81,7 +81,7 @@ class Service:
 
 @dataclass(frozen=True, slots=True)
 class ServiceState:
-    """Who serves a service at a moment: the machines where users find it, and what runs on more of them than may be."""
+    """The machines that provide a service at one moment, and the parts that are active on too many of them."""
 
     by: tuple[str, ...] = ()
     twice: PartKind | None = None
@@ -89,40 +89,44 @@ class ServiceState:
 
     @property
     def is_available(self) -> bool:
-        """Whether users get what they ask for."""
+        """Whether the service is working for its users."""
         return bool(self.by) and self.twice not in (PartKind.ADDRESS, PartKind.DATA)
 
 
 def find_services(world: World) -> tuple[Service, ...]:
-    """The services that are served now, each with the parts that run."""
+    """Return the services that are served now, each with the parts that run."""
     known = get_current_cib(world)
-    found = [_service(world, element, known) for element in known.resources.children] if known is not None else []
-    return tuple(each for each in found if each is not None)
+    candidates = [_service(world, element, known) for element in known.resources.children] if known is not None else []
+    return tuple(service for service in candidates if service is not None)
 
 
 def find_unserved(world: World) -> tuple[str, ...]:
-    """The names of those that are configured and served by nobody now, unless somebody has stopped them."""
-    known, served = get_current_cib(world), {each.name for each in find_services(world)}
+    """Return the names of configured services that are neither being served nor deliberately stopped."""
+    known, served = get_current_cib(world), {service.name for service in find_services(world)}
     if known is None:
         return ()
     served |= find_stopped_ids(known, int(world.now), world.timezone)
-    return tuple(one.id for one in known.resources.children if one.id not in served and _parts(world, one, known))
+    return tuple(
+        element.id for element in known.resources.children if element.id not in served and _parts(world, element, known)
+    )
 
 
 def find_stopped_ids(known: Cib, now: int, timezone: str = "UTC") -> set[str]:
-    """What somebody has stopped (target-role), by its ids."""
+    """Return the ids of the resources that are stopped by target-role."""
     return {
-        one.configured_id for one in unpack_cached(known, now, timezone).resources if one.target_role is Role.STOPPED
+        resource.configured_id
+        for resource in unpack_cached(known, now, timezone).resources
+        if resource.target_role is Role.STOPPED
     }
 
 
 def _service(world: World, element: Element, known: Cib) -> Service | None:
-    machines = [one for one in world.machines.values() if one.on]
+    machines = [machine for machine in world.machines.values() if machine.on]
     parts = [part for part in _parts(world, element, known) if _is_running(part, machines)]
     if not parts:
         return None
     clone = element.tag in ("clone", "master", "bundle")
-    promoted = sum(any(part.is_promoted(one) for part in parts) for one in machines)
+    promoted = sum(any(part.is_promoted(machine) for part in parts) for machine in machines)
     return Service(element.id, tuple(parts), clone, promoted)
 
 
@@ -131,10 +135,12 @@ def _is_running(part: ServicePart, machines: Collection[Machine]) -> bool:
 
 
 def _parts(world: World, element: Element, known: Cib) -> list[ServicePart]:
-    inside = {one.id for one in element.walk() if one.tag == "primitive"}
+    inside = {primitive.id for primitive in element.walk() if primitive.tag == "primitive"}
     unique = read_unique_instances(known, int(world.now), world.timezone)
     parts = (
-        read_part(one, world.stand_ins, unique.get(one.id, ())) for one in list_primitives(known) if one.id in inside
+        read_part(primitive, world.stand_ins, unique.get(primitive.id, ()))
+        for primitive in list_primitives(known)
+        if primitive.id in inside
     )
     return [part for part in parts if part is not None and part.has_clients]
 
@@ -180,8 +186,8 @@ def assess_service(
     """Determine which machines provide a service.
 
     A machine provides it if it is connected to the network and runs all of its parts or, for a promotable clone, a
-    promoted instance. The service is up (`ServiceState.well`) if there is such a machine, unless two machines hold the same
-    address or write the same data.
+    promoted instance. The service is up (`ServiceState.well`) if there is such a machine, unless two machines hold the
+    same address or write the same data.
     """
     needed = {part.id for part in service.parts}
     connected = tuple(name for name in activity if name not in unplugged)
@@ -238,5 +244,5 @@ class ServiceMonitor:
                 self._activity[name] = activity
         if changed:
             self._network = network
-            self._last = tuple(assess_service(each, self._activity, network.unplugged) for each in self.services)
+            self._last = tuple(assess_service(service, self._activity, network.unplugged) for service in self.services)
         return self._last

@@ -46,15 +46,15 @@ def settle(stage: MutableCluster) -> bool:
 
 
 def is_busy(stage: MutableCluster) -> bool:
-    """Whether there is any activity that will end by itself soon."""
+    """Return whether any transient activity is in progress."""
     return stage.has_pending(BACKGROUND) or any(busy(stage, node) for node in stage.machines)
 
 
 def _has_pending_monitor(stage: MutableCluster, begun: int) -> bool:
-    """Whether a recurring operation has not run since the time ``begun``."""
+    """Return whether a recurring operation has not run since the time ``begun``."""
     for node in stage.machines:
         executor, host = stage.stacks[node].executor, find_router_node(stage, node)
         served = host and stage.stacks[host].controller
-        if executor and served and any(one.ran < begun for one in executor.recurring.values()):
+        if executor and served and any(monitor.ran < begun for monitor in executor.recurring.values()):
             return True
     return False

@@ -18,11 +18,11 @@ MAX_GUESTS = 24
 def reject_unsupported(cib: Cib, machine: Machine, stand_ins: Collection[str] = ()) -> None:
     """Raise Unsupported for features and resource agents that hasim does not model in a running cluster.
 
-    An agent in ``stand_ins`` is allowed, as its stand-in acts for it. So is an agent that is not installed on
+    An agent in ``stand_ins`` is allowed, as its stub acts for it. So is an agent that is not installed on
     ``machine``: as in a real cluster, its operations will fail.
     """
-    for found in find_unsupported_features(cib):
-        raise found
+    for feature in find_unsupported_features(cib):
+        raise feature
     for primitive in list_primitives(cib):
         names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
         if find_agent(*names, stand_ins) is None and _is_installed(primitive, machine):
@@ -31,19 +31,21 @@ def reject_unsupported(cib: Cib, machine: Machine, stand_ins: Collection[str] = 
 
 
 def find_unsupported_features(cib: Cib) -> Iterator[Unsupported]:
-    """The features that the scheduler supports but no running cluster does."""
+    """Return the features that the scheduler supports but no running cluster does."""
     yield from _check_instance_count(cib)
 
 
 def _check_instance_count(cib: Cib) -> Iterator[Unsupported]:
     """Too many instances: the scheduler would need minutes for each decision."""
-    for clone in (one for one in cib.resources.walk() if one.tag in ("clone", "master")):
+    for clone in (element for element in cib.resources.walk() if element.tag in ("clone", "master")):
         if _get_clone_max(cib, clone) > MAX_CLONE_INSTANCES:
             yield Unsupported(
                 f"more than {MAX_CLONE_INSTANCES} instances of a clone in a running cluster", clone.tag, clone.id
             )
-    clones = [one for one in cib.resources.children if one.tag in ("clone", "master")]
-    single = sum(1 for one in cib.resources.children if one.tag not in ("clone", "master") for _ in _members(one))
+    clones = [element for element in cib.resources.children if element.tag in ("clone", "master")]
+    single = sum(
+        1 for element in cib.resources.children if element.tag not in ("clone", "master") for _ in _members(element)
+    )
     if single + sum(_get_clone_max(cib, clone) * len(list(_members(clone))) for clone in clones) > MAX_INSTANCES:
         yield Unsupported(f"more than {MAX_INSTANCES} instances of resources in a running cluster")
     if _count_guests(cib) > MAX_GUESTS:
@@ -51,34 +53,36 @@ def _check_instance_count(cib: Cib) -> Iterator[Unsupported]:
 
 
 def _count_guests(cib: Cib) -> int:
-    """How many machines the configuration may start within others."""
-    given = [one.get("replicas") or one.get("promoted-max") or "" for bundle in cib.resources.all("bundle")
-             for one in bundle.children if one.get("image") is not None]  # fmt: skip
-    guests = sum(1 for one in cib.resources.walk() if one.tag == "nvpair" and one.get("name") == "remote-node")
-    return guests + sum(int(text[:9]) if text.isdecimal() else 1 for text in given)
+    """Return how many machines the configuration may start within others."""
+    counts = [element.get("replicas") or element.get("promoted-max") or "" for bundle in cib.resources.all("bundle")
+             for element in bundle.children if element.get("image") is not None]  # fmt: skip
+    guests = sum(
+        1 for element in cib.resources.walk() if element.tag == "nvpair" and element.get("name") == "remote-node"
+    )
+    return guests + sum(int(text[:9]) if text.isdecimal() else 1 for text in counts)
 
 
 def _members(resource: Element) -> Iterator[Element]:
-    return (one for one in resource.walk() if one.tag == "primitive")
+    return (element for element in resource.walk() if element.tag == "primitive")
 
 
 def _get_clone_max(cib: Cib, clone: Element) -> int:
-    """The highest clone-max that may apply to a clone; by default the number of nodes."""
+    """Return the highest clone-max that may apply to a clone; by default the number of nodes."""
     places = [cib.configuration.first("rsc_defaults"), clone]
     pairs = (pair for place in places if place is not None for pair in place.walk() if pair.get("name") == "clone-max")
-    given = [int(text[:9]) for pair in pairs if (text := pair.get("value") or "").isdecimal()]
-    return max(given, default=len(cib.nodes.all("node")))
+    limits = [int(text[:9]) for pair in pairs if (text := pair.get("value") or "").isdecimal()]
+    return max(limits, default=len(cib.nodes.all("node")))
 
 
 def agent_file(agent_class: str, provider: str, type_: str) -> str | None:
-    """The path of an agent's file on a machine; None for a standard whose agents are not files."""
+    """Return the path of an agent's file on a machine; None for a standard whose agents are not files."""
     if agent_class == "ocf":
         return f"/usr/lib/ocf/resource.d/{provider}/{type_}"
     return f"/etc/init.d/{type_}" if agent_class == "lsb" else None
 
 
 def _is_installed(primitive: Element, machine: Machine) -> bool:
-    """Whether a real cluster would find the agent; those that are not files are assumed to be installed."""
+    """Return whether a real cluster would find the agent; those that are not files are assumed to be installed."""
     names = (primitive.get(name) or "" for name in ("class", "provider", "type"))
     path = agent_file(*names)
     return path is None or machine.find_file(path) is not None

@@ -1,8 +1,4 @@
-"""The world with the cluster software of its nodes: as a frozen value, and as a mutable stage.
-
-Machines and their programs only know :mod:`hasim.linux.world` and :mod:`hasim.linux.mutable_world`. Corosync, Pacemaker and all
-code about clusters use the two classes of this module, which extend those.
-"""
+"""The world extended with cluster software, in its frozen and mutable forms."""
 
 from __future__ import annotations
 
@@ -38,7 +34,7 @@ class ImportedStatus:
 
     def without(self, node: str, resource: str) -> ImportedStatus:
         """Return the facts without those about a resource on a node, after its clean-up."""
-        failures = {key: one for key, one in self.failures.items() if key[:2] != (node, resource)}
+        failures = {key: failure for key, failure in self.failures.items() if key[:2] != (node, resource)}
         scores = {name: text for name, text in self.promotion.get(resource, {}).items() if name != node}
         return ImportedStatus(failures, {**self.promotion, resource: scores})
 
@@ -47,10 +43,9 @@ class ImportedStatus:
 class World(world.World):
     """All machines with their cluster software.
 
-    ``stand_ins`` names the agents (``ocf:heartbeat:galera``) that a stand-in replaces, because hasim does not model
-    them or what they need on their servers. ``brought`` is for clusters that were started from a recorded status.
-    ``disks`` are the disks that all machines share for SBD, by their paths. ``setup_transitions`` records the
-    transitions that started the scenario's resources before time 0.
+    ``stand_ins`` names the agents (such as ``ocf:heartbeat:galera``) that are replaced by a stub. ``brought``
+    holds the status that an imported cluster started from. ``disks`` maps paths to the shared SBD disks.
+    ``setup_transitions`` records the transitions that started the scenario's resources before time 0.
     """
 
     stacks: Mapping[str, NodeStack] = field(default_factory=dict)
@@ -72,7 +67,7 @@ class MutableCluster(mutable_world.MutableWorld):
         self.disks: dict[str, SbdDisk] = dict(world.disks)
 
     def freeze(self, **more: Any) -> World:
-        """The present state as a frozen world."""
+        """Return the current state as a frozen world."""
         frozen = super().freeze(stacks=dict(self.stacks), brought=self.brought, disks=dict(self.disks), **more)
         assert isinstance(frozen, World)
         return frozen

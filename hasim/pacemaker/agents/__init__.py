@@ -1,27 +1,11 @@
-"""Resource agents: what the executor runs to start, stop and monitor a resource.
+"""Resource agents, which the executor runs to start, stop and monitor resources.
 
-To add one, write a module here with a class and its registration::
+To add one, subclass :class:`ResourceAgent` in a module of this package and decorate it with :func:`register_agent`.
+See ``docs/agents.md`` for an example.
 
-    @agent("ocf:heartbeat:Thing")
-    class Thing(Agent):
-        def running(self, machine, parameters):     # the real state, whatever the cluster believes
-            return machine.file("/run/thing") is not None
-
-        def monitor(self, call):
-            return Done(OK if self.running(call.machine, call.parameters) else NOT_RUNNING, after=50)
-
-        def start(self, call):
-            call.put(call.machine.with_file("/run/thing", ""))
-            return Done(OK, after=200)
-
-        def stop(self, call):
-            call.put(call.machine.without_file("/run/thing"))
-            return Done(OK, after=100)
-
-Every action returns :class:`ActionResult` (its exit status and its duration in ms) or :class:`ActionPending` (call it again later, in
-the phase given). It never waits, and uses nothing but its :class:`AgentCall`. ``start`` of a running resource and ``stop``
-of a stopped one return OK; a monitor of a stopped one returns NOT_RUNNING. The registration makes the agent known to
-the cluster, to crm and pcs, and to clusters made from a user's own CIB.
+An action never blocks. It returns an :class:`ActionResult` with its exit status and duration, or an
+:class:`ActionPending` to be called again later. Starting a running resource and stopping a stopped one return OK;
+monitoring a stopped one returns NOT_RUNNING.
 """
 
 from hasim.pacemaker.agents.base import (

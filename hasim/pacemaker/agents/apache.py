@@ -52,7 +52,7 @@ class Apache(ResourceAgent):
         return parameters.get("configfile", CONFIG)
 
     def pid(self, machine: Machine, parameters: Mapping[str, str]) -> int:
-        """The process ID from the pid file if that process is alive, else 0."""
+        """Return the process ID from the pid file if that process is alive, else 0."""
         path = self._config(parameters)
         if machine.find_file(path) is None:
             return 0
@@ -74,7 +74,7 @@ class Apache(ResourceAgent):
         return any(path in process.command for process in processes) or self.is_running(machine, parameters)
 
     def _validate(self, call: AgentCall) -> str:
-        """Why the agent cannot run (no program or no configuration file); "" if it can."""
+        """Return why the agent cannot run (no program or no configuration file); "" if it can."""
         binary = call.parameters.get("httpd", BINARY)
         if call.machine.find_file(binary) is None:
             return "apache httpd program not found"
@@ -167,7 +167,7 @@ class Apache(ResourceAgent):
         return ActionPending(phase, FORCED)
 
     def _find_orphans(self, call: AgentCall) -> list[int]:
-        """The process IDs of httpd processes with this configuration file that run without their parent."""
+        """Return the process IDs of httpd processes with this configuration file that run without their parent."""
         path = self._config(call.parameters)
         named = call.machine.processes.find_by_name("httpd")
         return [process.pid for process in named if path in process.command]

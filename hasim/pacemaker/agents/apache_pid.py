@@ -12,31 +12,31 @@ _DIRECTIVE = re.compile(r"^\s*(ServerRoot|PidFile|Include(?:Optional)?)\s+\"?([^
 DEFAULT_ROOT, DEFAULT_FILE = "/etc/httpd", "run/httpd.pid"
 _DEPTH = 4
 _ASIDE = "/var/log/", "/run/", "/var/lib/pacemaker/"
-"""What changes all the time, and where hardly anybody has a configuration."""
+"""Directories that change frequently and rarely hold configuration files."""
 
 
 _cache: dict[tuple[str, str], tuple[FileSystem, tuple[str, ...], str]] = {}
-"""For a machine and a configuration file: the files in which it was read, those that do not matter, what was found."""
+"""Cache by machine and configuration file: the file system that was read, its irrelevant paths, and the result."""
 
 
 def find_pid_file(machine: Machine, config: str) -> str:
-    """The absolute path of the pid file, the last directive of that name deciding.
+    """Return the absolute path of the pid file, the last directive with that name deciding.
 
     It is asked for with every check, so nothing is read again while only logs and pid files have changed.
     """
     key = machine.name, config
     files, aside, path = _cache.get(key, (None, (), ""))
     if files is None or not files.has_same_entries(machine.files, *aside):
-        found, read = {"serverroot": DEFAULT_ROOT, "pidfile": DEFAULT_FILE}, list[str]()
-        _read(machine, config, found, read, _DEPTH)
-        path = _absolute(found["pidfile"], found["serverroot"])
-        aside = () if any(f"{_resolve(machine, one)}/".startswith(_ASIDE) for one in read) else _ASIDE
+        directives, read = {"serverroot": DEFAULT_ROOT, "pidfile": DEFAULT_FILE}, list[str]()
+        _read(machine, config, directives, read, _DEPTH)
+        path = _absolute(directives["pidfile"], directives["serverroot"])
+        aside = () if any(f"{_resolve(machine, source)}/".startswith(_ASIDE) for source in read) else _ASIDE
     _cache[key] = machine.files, aside, path
     return path
 
 
 def _resolve(machine: Machine, path: str) -> str:
-    """Where a path leads; itself where it leads nowhere."""
+    """Resolve symbolic links; a dangling path is returned unchanged."""
     try:
         return machine.files.resolve(path)
     except OSError:
@@ -47,7 +47,7 @@ def _absolute(path: str, root: str) -> str:
     return path if path.startswith("/") else f"{root.rstrip('/')}/{path}"
 
 
-def _read(machine: Machine, path: str, found: dict[str, str], read: list[str], depth: int) -> None:
+def _read(machine: Machine, path: str, directives: dict[str, str], read: list[str], depth: int) -> None:
     """Read a file and those that it includes; `read` gets the paths of all files and folders that were looked at."""
     read.append(path)
     file = machine.find_file(path)
@@ -55,17 +55,17 @@ def _read(machine: Machine, path: str, found: dict[str, str], read: list[str], d
         return
     for match in _DIRECTIVE.finditer(str(file.content)):
         name, value = match[1].lower(), match[2]
-        if name in found:
-            found[name] = value
+        if name in directives:
+            directives[name] = value
         else:
-            pattern = _absolute(value, found["serverroot"])
+            pattern = _absolute(value, directives["serverroot"])
             read.append(pattern.rpartition("/")[0])
-            for one in _matching(machine, pattern):
-                _read(machine, one, found, read, depth - 1)
+            for included in _matching(machine, pattern):
+                _read(machine, included, directives, read, depth - 1)
 
 
 def _matching(machine: Machine, pattern: str) -> list[str]:
     folder, _, name = pattern.rpartition("/")
     if not machine.files.is_dir(folder):
         return []
-    return [f"{folder}/{one}" for one in machine.files.listdir(folder) if fnmatchcase(one, name)]
+    return [f"{folder}/{entry}" for entry in machine.files.listdir(folder) if fnmatchcase(entry, name)]

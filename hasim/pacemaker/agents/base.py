@@ -20,10 +20,7 @@ DEFAULT_TIMEOUT = 20
 
 @dataclass(frozen=True, slots=True)
 class ActionResult:
-    """The action ends with exit status ``rc`` in ``after`` ms; ``reason`` is the exit reason that it prints.
-
-    ``status`` is the execution status (op-status): 0 if the agent ran to its end.
-    """
+    """The result of an action: exit status ``rc`` and exit ``reason``, available in ``after`` ms."""
 
     rc: int
     reason: str = ""
@@ -33,7 +30,7 @@ class ActionResult:
 
 @dataclass(frozen=True, slots=True)
 class ActionPending:
-    """The action is not finished: call it again in ``after`` ms, with this phase."""
+    """An unfinished action, to be called again with ``phase`` in ``after`` ms."""
 
     phase: str
     after: int
@@ -44,11 +41,7 @@ ActionOutcome = ActionResult | ActionPending
 
 @dataclass(frozen=True, slots=True)
 class AgentCall:
-    """One call of an agent.
-
-    ``phase`` is "" on the first call, then the one of the agent's last :class:`ActionPending`; ``begun`` is when the action
-    began, in ms. ``by_hand`` is true if a person runs the action directly, without the cluster.
-    """
+    """One invocation of a resource agent."""
 
     stage: MutableCluster
     node: str
@@ -59,7 +52,7 @@ class AgentCall:
 
     @property
     def machine(self) -> Machine:
-        """The machine that the agent runs on, in its present state."""
+        """The machine that the agent runs on, in its current state."""
         return self.stage.machines[self.node]
 
     def set_machine(self, machine: Machine) -> None:
@@ -83,16 +76,16 @@ class AgentCall:
 
 
 class ResourceAgent:
-    """The base class of agents; a subclass has a method of a :class:`AgentCall` for each action that it supports.
+    """Base class of resource agents. Each supported action is a method that takes an :class:`AgentCall`.
 
-    ``wide`` says that a monitor looks at more than its own machine, ``in_executor`` that the resource is no process on
-    the machine but only known to the executor. ``reloadable`` names the parameters that can change without a restart;
-    it is None for an agent without a reload action. ``fits_any_server`` says that every server has, or can be given,
-    all that the agent needs; in a cluster made from a user's own CIB, other agents are replaced by a stand-in.
+    ``wide`` is true if a monitor depends on other machines, ``in_executor`` if the resource exists only in the
+    executor. ``reloadable`` names the parameters that can change without a restart, and is None without a reload
+    action. ``fits_any_server`` is true if any server can meet the agent's requirements; in imported clusters,
+    other agents are replaced by a stub.
 
-    The tools read the rest: ``parameters``, which of them are ``required``, and the ``timeouts`` in seconds that the
-    agent advises for its actions (:data:`DEFAULT_TIMEOUT` for the others). ``has_metadata`` is False if the tools
-    have metadata of the agent only on a machine that has its file, because it comes with a package of its own.
+    The remaining attributes are metadata for the tools: ``parameters``, the ``required`` ones, and the advised
+    ``timeouts`` in seconds (default :data:`DEFAULT_TIMEOUT`). ``has_metadata`` is false if the metadata is only
+    available where the agent's own package is installed.
     """
 
     wide: ClassVar[bool] = False
@@ -105,7 +98,7 @@ class ResourceAgent:
     timeouts: ClassVar[Mapping[str, int]] = {}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether the resource really runs on that machine, whatever the cluster believes."""
+        """Return whether the resource is actually running on the machine, regardless of the CIB."""
         raise LookupError(f"{type(self).__name__} cannot tell whether it runs")
 
     def is_serving(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
@@ -113,11 +106,11 @@ class ResourceAgent:
         return self.is_running(machine, parameters)
 
     def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether it is truly promoted there; never, for an agent that knows no promotion."""
+        """Return whether the resource is actually promoted on the machine."""
         return False
 
     def actions(self) -> dict[str, int]:
-        """The actions that the agent implements, each with its advised timeout in seconds."""
+        """Return the actions that the agent implements, each with its advised timeout in seconds."""
         return {name: self.timeouts.get(name, DEFAULT_TIMEOUT) for name in ACTIONS if hasattr(self, name)}
 
     def execute(self, call: AgentCall) -> ActionOutcome:
@@ -144,17 +137,17 @@ def register_agent(*names: str) -> Callable[[type[ResourceAgent]], type[Resource
 
 
 def format_agent_name(agent_class: str, provider: str, type_: str) -> str:
-    """The full name of an agent, such as ``ocf:heartbeat:apache`` or ``systemd:httpd``."""
+    """Return the full name of an agent, such as ``ocf:heartbeat:apache`` or ``systemd:httpd``."""
     return f"{agent_class}:{provider}:{type_}" if provider else f"{agent_class}:{type_}"
 
 
 def list_agents() -> Mapping[str, ResourceAgent]:
-    """All agents by name whose modules are loaded; ``systemd:*`` means all agents of that standard."""
+    """Return all agents by name whose modules are loaded; ``systemd:*`` means all agents of that standard."""
     return dict(_agents)
 
 
 def find_agent(agent_class: str, provider: str, type_: str, stand_ins: Collection[str] = ()) -> ResourceAgent | None:
-    """The agent of that name, or its stand-in if the name is in ``stand_ins``; None if it is not installed."""
+    """Return the agent with this name, its stub if it is in ``stand_ins``, or None if it is not installed."""
     name = format_agent_name(agent_class, provider, type_)
     if name in stand_ins:
         return _agents[FENCE_STUB if agent_class == "stonith" else "stand-in"]
@@ -162,5 +155,5 @@ def find_agent(agent_class: str, provider: str, type_: str, stand_ins: Collectio
 
 
 def is_running(machine: Machine, kind: ResourceAgent, parameters: Mapping[str, str]) -> bool:
-    """Whether a resource really runs on a machine; false if the machine is off."""
+    """Return whether a resource really runs on a machine; false if the machine is off."""
     return machine.on and kind.is_running(machine, parameters)

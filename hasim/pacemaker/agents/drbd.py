@@ -1,4 +1,4 @@
-"""drbd: a replicated device whose Primary may write. Its promotion scores tell where the good data is."""
+"""The DRBD agent: a replicated block device whose promotion scores reflect which replicas are up to date."""
 
 from __future__ import annotations
 
@@ -45,11 +45,11 @@ class Drbd(ResourceAgent):
     timeouts: ClassVar[Mapping[str, int]] = {"start": 240, "stop": 100, "promote": 90, "demote": 90, "notify": 90}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether the local copy is up, in any role."""
+        """Return whether the local copy is up, in any role."""
         return drbd_state.load(machine, parameters.get("drbd_resource", "")).role != DOWN
 
     def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """While its copy may be written."""
+        """Return whether the local replica is Primary."""
         return drbd_state.load(machine, parameters.get("drbd_resource", "")).role == PRIMARY
 
     def _name(self, call: AgentCall) -> str:
@@ -80,7 +80,7 @@ class Drbd(ResourceAgent):
         return ActionResult(PROMOTED if role == PRIMARY else OK, after=QUICK)
 
     def _mark_diverged(self, call: AgentCall) -> None:
-        """Mark the data as diverged if this Primary has lost its peer, because it goes on writing."""
+        """Mark the data as diverged if this Primary keeps writing without its peer."""
         name = self._name(call)
         if self._get_replica(call).role == PRIMARY and not drbd_state.list_connected_peers(call.stage, call.node, name):
             drbd_state.diverge(call.stage, call.node, name)
@@ -137,7 +137,7 @@ class Drbd(ResourceAgent):
 
     def _is_mounted(self, call: AgentCall) -> bool:
         device = drbd_state.get_device(call.machine, self._name(call))
-        return any(one.device == device for one in list_mounts(call.machine))
+        return any(mount.device == device for mount in list_mounts(call.machine))
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Take the local copy down; it is marked as outdated if a connected peer stays Primary."""

@@ -34,12 +34,12 @@ class Dummy(ResourceAgent):
     reloadable = frozenset({"passwd", "fake", "op_sleep", "fail_start_on", "envfile"})
 
     def state_file(self, machine: Machine, parameters: Mapping[str, str]) -> str:
-        """The path of the state file: the parameter `state`, else a name made from the resource's id."""
+        """Return the path of the state file: the parameter `state`, else a name made from the resource's id."""
         directory = machine.dialect.state_directory if self.directory == "/run" else self.directory
         return parameters.get("state") or f"{directory}/{type(self).__name__}-{parameters.get('#id', '')}.state"
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether the state file exists."""
+        """Return whether the state file exists."""
         return machine.find_file(self.state_file(machine, parameters)) is not None
 
     def _path(self, call: AgentCall) -> str:
@@ -119,7 +119,7 @@ class HeartbeatDummy(Dummy):
     reloadable = frozenset({"fake"})
 
     def state_file(self, machine: Machine, parameters: Mapping[str, str]) -> str:
-        """The path of the state file: the parameter `state`, else a name made from the resource's id."""
+        """Return the path of the state file: the parameter `state`, else a name made from the resource's id."""
         return parameters.get("state") or f"{self.directory}/Dummy-{parameters.get('#id', '')}.state"
 
     def monitor(self, call: AgentCall) -> ActionOutcome:

@@ -1,4 +1,4 @@
-"""Filesystem: a mount. The classic victim of a split brain: two machines that write to one disk."""
+"""The Filesystem agent, which mounts a device and detects concurrent mounts of a non-cluster file system."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from hasim.pacemaker.records import DoubleMountRecord
 
 START, MONITOR, STOP = 180, 60, 120
 GIVE_UP = 6000
-"""Ms for which the agent tries to unmount something busy."""
+"""Time in ms for which the agent tries to unmount something busy."""
 NEEDED = ("/usr/sbin/modprobe", "/usr/sbin/fuser")
 """The programs that the agent asks for before any action, in packages that a small installation may lack."""
 CLUSTER_AWARE = frozenset({"gfs2", "ocfs2", "nfs", "nfs4", "cifs", "smbfs", "glusterfs", "ceph", "tmpfs", "none"})
@@ -39,12 +39,12 @@ SINGLE = frozenset({"ext4", "ext4dev", "ext3", "reiserfs", "reiser4", "xfs", "jf
 
 
 def fail_missing_device(device: str) -> ActionResult:
-    """How a start ends where the machine has no such device."""
+    """Return the result of a start whose device does not exist."""
     return ActionResult(NOT_INSTALLED, f"Couldn't find device [{device}]. Expected /dev/??? to exist", 40)
 
 
 def fail_mount(device: str, directory: str) -> ActionResult:
-    """How a start ends when the device cannot be mounted."""
+    """Return the result of a start whose device cannot be mounted."""
     return ActionResult(ERROR, f"Couldn't mount device [{device}] as {directory}", START)
 
 
@@ -59,11 +59,11 @@ class Filesystem(ResourceAgent):
     )  # fmt: skip
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether something is mounted on the directory."""
+        """Return whether something is mounted on the directory."""
         return find_mount(machine, parameters.get("directory", "")) is not None
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
-        """The error for a missing parameter `device` or `directory`, or for a program that is not installed."""
+        """Return the error for a missing parameter `device` or `directory`, or for a program that is not installed."""
         if not call.parameters.get("device"):
             return ActionResult(NOT_CONFIGURED, "Please set OCF_RESKEY_device to the device to be managed", 30)
         if not call.parameters.get("directory"):
@@ -88,7 +88,7 @@ class Filesystem(ResourceAgent):
         return ActionResult(OK, after=MONITOR)
 
     def _is_readable(self, call: AgentCall, device: str) -> bool:
-        """Whether the device can be read: its disk may be out of reach though it is mounted."""
+        """Return whether the device can be read: its disk may be out of reach though it is mounted."""
         place = get_volume_key(call.stage, call.node, device)
         return is_block_device(call.machine, device) and can_reach(call.stage, call.node, place)
 
@@ -121,7 +121,7 @@ class Filesystem(ResourceAgent):
         return ActionResult(OK, after=START)
 
     def _is_unsafe_clone(self, call: AgentCall) -> ActionResult | None:
-        """A clone is refused for a file system that only one machine may mount, unless it is mounted read-only."""
+        """Return whether the resource is a clone of a file system that only one machine may mount."""
         fstype, options = call.parameters.get("fstype") or "", (call.parameters.get("options") or "").split(",")
         cloned = int(call.request.meta.get("CRM_meta_clone_max") or 0) > 0
         if not cloned or fstype not in SINGLE or "ro" in options or is_true(call.parameters.get("force_clones")):
@@ -136,7 +136,7 @@ class Filesystem(ResourceAgent):
             return
         others = [name for name, machine in call.stage.machines.items() if name != call.node and machine.on]
         for name in others:
-            if any(one.device == mount.device for one in list_mounts(call.stage.machines[name])):
+            if any(other.device == mount.device for other in list_mounts(call.stage.machines[name])):
                 text = f"{mount.device} is mounted on {name} and {call.node} at the same time: its data is destroyed"
                 call.stage.record(
                     DoubleMountRecord(call.stage.time, call.node, text, device=mount.device, nodes=[name, call.node])

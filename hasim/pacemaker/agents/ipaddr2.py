@@ -1,4 +1,4 @@
-"""IPaddr2: an additional address on an interface. It looks at its own machine only and detects no duplicates."""
+"""The IPaddr2 agent, which adds an address to an interface. It does not detect duplicates on other machines."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ class IPaddr2(ResourceAgent):
     parameters = ("ip", "nic", "cidr_netmask", "broadcast", "iflabel", "arp_count", "arp_interval", "arp_bg")
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether an interface has the address."""
+        """Return whether an interface has the address."""
         return self._find_holder(machine, parameters) is not None
 
     def _find_holder(self, machine: Machine, parameters: Mapping[str, str]) -> NetworkInterface | None:

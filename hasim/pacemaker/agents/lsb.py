@@ -1,4 +1,4 @@
-"""The class lsb: an init script. What a script is taken to do is run a daemon of its own name; ``status`` finds it."""
+"""The lsb resource class. An init script is assumed to run a daemon with the same name."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ class InitScript(ResourceAgent):
         return [p.pid for p in machine.processes.find_by_name(script) if p.data.get("script") == script]
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether the script's daemon is alive."""
+        """Return whether the script's daemon is alive."""
         return bool(self._daemon(machine, parameters.get("#type", "")))
 
     def _missing(self, call: AgentCall) -> bool:

@@ -48,11 +48,11 @@ class Pgsql(ResourceAgent):
     )  # fmt: skip
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether the server's process is alive."""
+        """Return whether the server's process is alive."""
         return self._server(machine, parameters) is not None
 
     def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """While the server is a primary."""
+        """Return whether the server is a primary."""
         pid = self._server(machine, parameters)
         process = machine.find_process(pid) if pid else None
         return process is not None and process.data["role"] == "primary"
@@ -61,10 +61,10 @@ class Pgsql(ResourceAgent):
         return parameters.get("pgdata") or DATA
 
     def _server(self, machine: Machine, parameters: Mapping[str, str]) -> int | None:
-        found = (
+        pids = (
             p.pid for p in machine.processes.find_by_name("postgres") if p.data.get("pgdata") == self._data(parameters)
         )
-        return next(found, None)
+        return next(pids, None)
 
     def _replicates(self, call: AgentCall) -> bool:
         return call.parameters.get("rep_mode", "none") in ("async", "sync", "slave")
@@ -73,7 +73,7 @@ class Pgsql(ResourceAgent):
         return f"{call.parameters.get('tmpdir') or TMP}/PGSQL.lock"
 
     def _role(self, call: AgentCall, node: str = "") -> str:
-        """The role of the server on a node, ``primary`` or ``standby``; "" if it does not run."""
+        """Return the role of the server on a node, ``primary`` or ``standby``; "" if it does not run."""
         machine = call.stage.machines[node or call.node]
         pid = self._server(machine, call.parameters) if machine.on else None
         process = machine.find_process(pid) if pid else None
@@ -90,7 +90,7 @@ class Pgsql(ResourceAgent):
             call.set_machine(call.machine.with_file(path, f"{position}\n", now=call.stage.now))
 
     def _find_primary(self, call: AgentCall) -> str:
-        """The first node with a primary that this node can reach over the network; "" if there is none."""
+        """Return the first node with a primary that this node can reach over the network, or ""."""
         reachable = (n for n in call.stage.nodes if n != call.node and call.stage.network.is_connected(call.node, n))
         return next((name for name in reachable if self._role(call, name) == "primary"), "")
 

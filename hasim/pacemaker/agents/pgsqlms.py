@@ -1,4 +1,4 @@
-"""pgsqlms (PAF): PostgreSQL servers that start as standbys; the primary's monitor says who may succeed it."""
+"""The pgsqlms agent (PAF): PostgreSQL servers start as standbys, and the primary's monitor scores its successors."""
 
 from __future__ import annotations
 
@@ -49,17 +49,17 @@ class Pgsqlms(ResourceAgent):
         return (parameters.get("pgdata") or "/var/lib/pgsql/data").rstrip("/")
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether the server's process is alive."""
+        """Return whether the server's process is alive."""
         return postgres.find_server(machine, self._data(parameters)) is not None
 
     def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """While the server is a primary."""
+        """Return whether the server is a primary."""
         return postgres.get_role(machine, self._data(parameters)) == PRIMARY
 
     # -- checks --------------------------------------------------------------------------------------------------------
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
-        """The error for missing programs, or a data directory that is no standby's of this node."""
+        """Return the error for missing programs, or a data directory that is no standby's of this node."""
         data, bindir = self._data(call.parameters), call.parameters.get("bindir") or "/usr/bin"
         if call.machine.find_file(f"{bindir}/pg_ctl") is None:
             return ActionResult(NOT_INSTALLED, f"{bindir}/pg_ctl does not exist", QUICK)
@@ -72,7 +72,7 @@ class Pgsqlms(ResourceAgent):
         return None
 
     def _state(self, call: AgentCall) -> int:
-        """The exit status of a monitor: after a crash the data directory tells what the server was."""
+        """Return the exit status of a monitor; after a crash, the role is read from the data directory."""
         data = self._data(call.parameters)
         role = postgres.get_role(call.machine, data)
         if role:
@@ -83,7 +83,7 @@ class Pgsqlms(ResourceAgent):
         return {IN_PRODUCTION: FAILED_PROMOTED, IN_RECOVERY: ERROR}.get(left, NOT_RUNNING)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Tell the role; the primary also gives all other nodes their promotion scores."""
+        """Report the role. The primary also sets the promotion scores of all other nodes."""
         lacking = self._validate(call)
         if lacking:
             return lacking
@@ -99,7 +99,11 @@ class Pgsqlms(ResourceAgent):
         """Score the standbys by name, since all have the same data here; who is not connected may not be promoted."""
         members = call.stage.stacks[call.node].corosync
         others = [node for node in (members.members if members else ()) if node != call.node]
-        linked = [one for one in others if postgres.follow(call.stage, one, self._data(call.parameters)) == call.node]
+        linked = [
+            standby
+            for standby in others
+            if postgres.follow(call.stage, standby, self._data(call.parameters)) == call.node
+        ]
         for place, node in enumerate(sorted(linked)):
             self._score(call, str(BEST - STEP * place), node)
         for node in others:

@@ -1,4 +1,4 @@
-"""ping: counts the hosts that answer and tells the attribute daemon. Losing them all is no failure of its own."""
+"""The ping agent, which stores the number of reachable hosts in a node attribute. A count of 0 is not a failure."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ OVERHEAD = 100
 
 
 def is_pingable(stage: MutableCluster, node: str, address: str) -> bool:
-    """Whether the host with this address or name answers a ping from ``node``."""
+    """Return whether the host with this address or name answers a ping from ``node``."""
     machine = stage.machines[node]
     if address in (node, "localhost", "127.0.0.1") or address in machine.addresses:
         return True
@@ -44,9 +44,9 @@ def is_pingable(stage: MutableCluster, node: str, address: str) -> bool:
 
 def _read_timeout(call: AgentCall, hosts: int, attempts: int) -> int:
     """Seconds to wait for a host that does not answer; by default its share of the operation's timeout."""
-    given = call.parameters.get("timeout", "")
+    timeout = call.parameters.get("timeout", "")
     share = (call.request.timeout or 20_000) // max(hosts, 1) // max(attempts, 1) // 1100
-    seconds = _number(given, 0) if given else share
+    seconds = _number(timeout, 0) if timeout else share
     return 5 if seconds < 1 else 300 if seconds > 1000 else seconds
 
 
@@ -65,7 +65,7 @@ class Ping(ResourceAgent):
         return parameters.get("pidfile") or f"{machine.dialect.state_directory}/ping-{parameters.get('name', 'pingd')}"
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether the pid file exists."""
+        """Return whether the pid file exists."""
         return machine.find_file(self._pid_file(machine, parameters)) is not None
 
     def _ping_hosts(self, call: AgentCall) -> tuple[int, int]:

@@ -40,7 +40,7 @@ class AnythingAgent(ResourceAgent):
         return pid if machine.find_process(pid) is not None else None
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether the process named in the pid file is alive."""
+        """Return whether the process named in the pid file is alive."""
         return self._process(machine, parameters, parameters.get("#id", "")) is not None
 
     def _pid(self, call: AgentCall) -> int | None:
@@ -78,7 +78,7 @@ class StateFileAgent(ResourceAgent):
         return f"/run/resource-agents/{type(self).__name__}-{resource}.state"
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether the state file exists."""
+        """Return whether the state file exists."""
         return machine.find_file(self._path(parameters.get("#id", ""))) is not None
 
     def _is_up(self, call: AgentCall) -> bool:
@@ -123,7 +123,7 @@ class MailTo(StateFileAgent):
 
 @register("ocf:heartbeat:Delay")
 class DelayAgent(StateFileAgent):
-    """ocf:heartbeat:Delay: every action takes as many seconds as its parameter says."""
+    """ocf:heartbeat:Delay: each action takes a configurable number of seconds."""
 
     parameters = ("startdelay", "stopdelay", "mondelay")
 

@@ -39,11 +39,11 @@ class Stateful(ResourceAgent):
         return str(file.content).strip() if file else ""
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether the state file exists."""
+        """Return whether the state file exists."""
         return machine.find_file(self._path(machine, parameters)) is not None
 
     def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """By the word in its state file."""
+        """Return whether the state file contains the promoted role."""
         file = machine.find_file(self._path(machine, parameters))
         return file is not None and str(file.content).strip().lower() in PROMOTED_WORDS
 

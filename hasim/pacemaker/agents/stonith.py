@@ -1,4 +1,4 @@
-"""The class stonith: a fence device as a resource. Starting it has it watched; it does not make it usable.
+"""The stonith resource class. Starting a fence device only enables its monitoring.
 
 The devices themselves, and what they do to machines, are in :mod:`hasim.pacemaker.fencing`.
 """
@@ -34,7 +34,7 @@ from hasim.pacemaker.fencing.agents import (
 NOT_EXECUTED = 4
 """The execution status of an operation that could not be requested."""
 QUICK = 1
-"""The duration in ms of operations that the executor answers by itself."""
+"""Duration in ms of operations that do not run the fence agent."""
 NO_FENCER = "Lost connection to fencer"
 
 
@@ -46,7 +46,7 @@ class StonithResource(ResourceAgent):
     in_executor: ClassVar[bool] = True
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Always false: a fence device is no process on the machine, only the executor knows that it is started."""
+        """Return False: a started fence device exists only in the executor."""
         return False
 
     def _executor(self, call: AgentCall) -> ExecutorState | None:

@@ -1,9 +1,9 @@
-"""The stand-in: replaces an agent that hasim does not model, and behaves like it as far as the cluster can see.
+"""The stub agent, which replaces any agent that hasim does not model.
 
-It starts, stops, monitors, promotes and migrates a process with the agent's name. It assumes that everything the real
-program needs on its servers (files, data, a license) is there, except what other resources of the cluster have to bring
-there first (:mod:`~hasim.pacemaker.agents.prerequisites`). So it fails only without these, or if its process is killed. A
-node's promotion score comes from the recorded status if there is one, else it has a fixed value.
+It starts, stops, monitors, promotes and migrates a process named after the agent. The requirements of the real
+program (files, data, a license) are assumed to be met, except for storage that other resources provide (see
+:mod:`~hasim.pacemaker.agents.prerequisites`). It therefore fails only without that storage or if its process is
+killed. Promotion scores come from the imported status if there is one, and are fixed otherwise.
 """
 
 from __future__ import annotations
@@ -38,13 +38,13 @@ from hasim.pacemaker.scheduler.unpack.upgrade import upgrade_resource
 QUICK, START, STOP, TURN = 50, 500, 300, 200
 AGAIN = 1000
 PATIENCE = {"LVM-activate": 300, "LVM": 10_000}
-"""Ms after which an agent no longer tries to stop what is in use; others try until their timeout."""
+"""Time in ms after which an agent gives up stopping a busy device; other agents retry until their timeout."""
 UNPROMOTED_SCORE, PROMOTED_SCORE = "5", "10"
 FOLDER = "/run/resource-agents"
 
 
 def pid_file(resource: str) -> str:
-    """The path of the file with the process ID of a resource."""
+    """Return the path of the file with the process ID of a resource."""
     return f"{FOLDER}/{resource}.pid"
 
 
@@ -53,20 +53,20 @@ class StubAgent(ResourceAgent):
     """Acts under any agent's name; of a promotable clone, the promoted instance has the higher promotion score."""
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether a process of the resource, or of one of its instances, is alive."""
+        """Return whether a process of the resource, or of one of its instances, is alive."""
         name = parameters.get("#id", "")
         owners = (str(process.data.get("resource", "")) for process in machine.processes.by_pid.values())
         return any(name in (owner, owner.partition(":")[0]) for owner in owners)
 
     def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """While a process of the resource that was promoted lives."""
+        """Return whether a promoted process of the resource is alive."""
         name, processes = parameters.get("#id", ""), machine.processes.by_pid.values()
-        mine = (one for one in processes if str(one.data.get("resource", "")).partition(":")[0] == name)
-        return any(one.data.get("promoted") for one in mine)
+        own = (process for process in processes if str(process.data.get("resource", "")).partition(":")[0] == name)
+        return any(process.data.get("promoted") for process in own)
 
     def _process(self, call: AgentCall) -> Process | None:
-        found = call.machine.processes.find_by_name(call.request.type)
-        return next((one for one in found if one.data.get("resource") == call.request.resource), None)
+        processes = call.machine.processes.find_by_name(call.request.type)
+        return next((process for process in processes if process.data.get("resource") == call.request.resource), None)
 
     def _update_score(self, call: AgentCall, promoted: bool | None) -> None:
         """Set this node's promotion score; with None for `promoted`, delete it because the resource is stopped."""
@@ -80,9 +80,9 @@ class StubAgent(ResourceAgent):
             attributes.update(call.stage, call.node, call.node, f"master-{resource}", score)
 
     def _get_guest(self, call: AgentCall) -> Mapping[str, object]:
-        """The machine that the process runs: a virtual machine that is a guest node, or a bundle's container."""
-        found = read_guest_spec(call.request.meta) or read_container_spec(call.parameters)
-        return {INSIDE: found, MOVED: call.request.operation == "migrate_from"} if found is not None else {}
+        """Return the machine that the process runs: a virtual machine that is a guest node, or a bundle's container."""
+        guest = read_guest_spec(call.request.meta) or read_container_spec(call.parameters)
+        return {INSIDE: guest, MOVED: call.request.operation == "migrate_from"} if guest is not None else {}
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return PROMOTED or OK if the process is alive, else NOT_RUNNING."""
@@ -118,9 +118,9 @@ class StubAgent(ResourceAgent):
         return ActionResult(ERROR if self._process(call) else OK, after=STOP)
 
     def _check_in_use(self, call: AgentCall) -> ActionOutcome | None:
-        """What storage does while something on the machine needs it; None if nothing does.
+        """Return the outcome of stopping storage that is in use, or None if it is not.
 
-        Filesystem ends the processes and tries again, as DRBD does without ending any; LVM gives up at some time.
+        Filesystem kills the users and retries, DRBD retries without killing them, and LVM eventually gives up.
         """
         needed_by = find_dependent_processes(call)
         if not needed_by:
@@ -149,14 +149,16 @@ class StubAgent(ResourceAgent):
         )
 
     def _is_promotion_blocked(self, call: AgentCall) -> bool:
-        """Whether DRBD refuses a second Primary: it is connected to one, and the clone is to have no more."""
+        """Return whether DRBD refuses a second Primary: it is connected to one, and the clone is to have no more."""
         name = call.request.resource.partition(":")[0]
         if call.request.type != "drbd" or _find_promotable(call).get(name, 1) > 1:
             return False
         others = (
-            one for one in call.stage.machines if one != call.node and call.stage.network.is_connected(call.node, one)
+            peer
+            for peer in call.stage.machines
+            if peer != call.node and call.stage.network.is_connected(call.node, peer)
         )
-        return any(self.is_promoted(call.stage.machines[one], {"#id": name}) for one in others)
+        return any(self.is_promoted(call.stage.machines[peer], {"#id": name}) for peer in others)
 
     def demote(self, call: AgentCall) -> ActionOutcome:
         """Demote the running process; NOT_RUNNING if there is none."""
@@ -167,7 +169,7 @@ class StubAgent(ResourceAgent):
         return ActionResult(OK, after=QUICK)
 
     def migrate_to(self, call: AgentCall) -> ActionOutcome:
-        """Stop the resource on the source node; a machine in it goes on running until the target has taken it over."""
+        """Stop the resource on the source node; a machine in it keeps running until the target has taken it over."""
         return ActionResult(OK, after=STOP) if self._get_guest(call) else self.stop(call)
 
     def migrate_from(self, call: AgentCall) -> ActionOutcome:
@@ -192,7 +194,7 @@ class ContainerAgent(StubAgent):
 
 
 def _read_promotion_score(recorded: Mapping[str, str] | None, node: str, promoted: bool) -> str | None:
-    """The promotion score of an instance, None if it has none.
+    """Return the promotion score of an instance, None if it has none.
 
     If the recorded status has promotion scores, the promoted instance gets the highest of them, and any other instance
     the one recorded for its node: an instance that could not be promoted still cannot. Only if that is the highest
@@ -208,7 +210,7 @@ def _read_promotion_score(recorded: Mapping[str, str] | None, node: str, promote
 
 
 def _number(score: str) -> int:
-    """A score as a number; an instance without a score counts as -1, as it cannot be promoted."""
+    """Return a score as a number; an instance without a score counts as -1, as it cannot be promoted."""
     return parse_score(score, -1)
 
 
@@ -220,12 +222,12 @@ def _find_promotable(call: AgentCall) -> Mapping[str, int]:
 
 @cache_by_identity(16)
 def _promotable_in(resources: Element) -> Mapping[str, int]:
-    found = {}
+    limits = {}
     for clone in filter(None, map(upgrade_resource, resources.walk())):
         meta = {
             pair.get("name"): pair.get("value") for block in clone.all("meta_attributes") for pair in block.children
         }
         if clone.tag == "clone" and is_true(meta.get("promotable")):
             most = parse_score(meta.get("promoted-max") or meta.get("master-max"), 1)
-            found.update({inner.id: most for inner in clone.walk() if inner.tag == "primitive"})
-    return found
+            limits.update({inner.id: most for inner in clone.walk() if inner.tag == "primitive"})
+    return limits

@@ -31,7 +31,7 @@ class SystemdUnit(ResourceAgent):
         return name if "." in name else f"{name}.service"
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether the unit is active."""
+        """Return whether the unit is active."""
         return machine.is_active(self._unit(parameters.get("#type", "")))
 
     def _state(self, call: AgentCall) -> str:
@@ -50,7 +50,7 @@ class SystemdUnit(ResourceAgent):
         return ActionResult(OK if state == "active" else NOT_RUNNING, after=ASK)
 
     def _is_restarting(self, call: AgentCall) -> bool:
-        """Whether the unit only waits for its RestartSec, before systemd starts it again."""
+        """Return whether the unit only waits for its RestartSec, before systemd starts it again."""
         return systemd.get_state(call.machine, self._unit(call.request.type)).sub == "auto-restart"
 
     def start(self, call: AgentCall) -> ActionOutcome:

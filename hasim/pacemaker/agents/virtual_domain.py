@@ -26,7 +26,7 @@ from hasim.pacemaker.remote.guest import INSIDE, read_guest_spec
 
 QUICK, START, MIGRATION = 150, 2500, 3500
 RESERVE = 5000
-"""Ms before the timeout of a stop at which the agent no longer waits for the guest, but switches it off."""
+"""Time in ms before the timeout of a stop at which the agent no longer waits for the guest, but switches it off."""
 
 
 @register_agent("ocf:heartbeat:VirtualDomain")
@@ -42,11 +42,11 @@ class VirtualDomain(ResourceAgent):
         return machine.files.read(path) if machine.files.is_file(path) else ""
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether the domain of the configuration file runs."""
+        """Return whether the domain of the configuration file runs."""
         return find_process(machine, parse_name(self._xml(machine, parameters))) is not None
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
-        """The error for a missing parameter, program or configuration file; a stop without a file is right."""
+        """Return the error for a missing parameter, program or configuration file; a stop without a file is right."""
         if "config" not in call.parameters:
             return ActionResult(NOT_CONFIGURED, "config: required parameter not set", QUICK)
         if call.machine.find_file("/usr/bin/virsh") is None:
@@ -114,7 +114,7 @@ class VirtualDomain(ResourceAgent):
         return ActionPending("shutdown", 1000)
 
     def migrate_to(self, call: AgentCall) -> ActionOutcome:
-        """Move the running domain to the other node; if that does not take it, it goes on here."""
+        """Migrate the running domain; if the target rejects it, it keeps running here."""
         lacking, name = self._validate(call), self._name(call)
         target = call.request.meta.get("CRM_meta_migrate_target", "")
         if lacking:

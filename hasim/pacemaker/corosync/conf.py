@@ -19,7 +19,7 @@ LOOPBACK = "127.0.0.1"
 
 
 def is_loopback(address: str) -> bool:
-    """Whether it is a loopback address, which other machines cannot reach."""
+    """Return whether it is a loopback address, which other machines cannot reach."""
     return address.startswith("127.")
 
 
@@ -40,12 +40,12 @@ class ConfSection:
     sections: tuple[ConfSection, ...] = ()
 
     def first(self, name: str) -> ConfSection:
-        """The first inner block of that name, or an empty one."""
-        return next((one for one in self.sections if one.name == name), ConfSection(name))
+        """Return the first inner block with that name, or an empty one."""
+        return next((section for section in self.sections if section.name == name), ConfSection(name))
 
     def all(self, name: str) -> list[ConfSection]:
-        """All inner blocks of that name."""
-        return [one for one in self.sections if one.name == name]
+        """Return all inner blocks with that name."""
+        return [section for section in self.sections if section.name == name]
 
     def number(self, key: str, default: int = 0) -> int:
         """A key's value as a whole number, or the default if the key is absent. Raises ConfError for anything else."""
@@ -200,7 +200,7 @@ _LEAST = {"join": "join timeout", "merge": "merge timeout", "downcheck": "downch
 
 
 def _check_corosync_3(totem: ConfSection) -> None:
-    """Check what only Corosync 3 checks."""
+    """Run the checks that are specific to Corosync 3."""
     if totem.keys.get("transport", "knet") not in ("udp", "udpu", "knet"):
         raise ConfError("Invalid transport type. Should be udpu, udp or knet")
     mode, warning = totem.keys.get("link_mode", "passive"), totem.number("token_warning", 75)
@@ -266,7 +266,7 @@ def read_conf(text: str, dialect: Dialect) -> CorosyncConf:
 
 
 def _count_links(totem: ConfSection, nodes: tuple[NodeEntry, ...], dialect: Dialect) -> int:
-    """The number of rings or links. Raises ConfError if the nodes or the transport do not have that many."""
+    """Return the number of rings or links. Raises ConfError if the nodes or the transport do not have that many."""
     having = [node for node in nodes if node.second]
     count = 2 if having else 1 if nodes else max(len(totem.all("interface")), 1)
     if dialect.has_corosync_2:
@@ -290,7 +290,7 @@ def _count_links(totem: ConfSection, nodes: tuple[NodeEntry, ...], dialect: Dial
 
 
 def _read_device(quorum: ConfSection, nodes: tuple[NodeEntry, ...]) -> DeviceConf | None:
-    """The quorum device; by default it has one vote less than all nodes together."""
+    """Return the quorum device; by default it has one vote less than all nodes together."""
     section = quorum.first("device")
     if not section.keys.get("model"):
         return None
@@ -307,7 +307,7 @@ def _read_device(quorum: ConfSection, nodes: tuple[NodeEntry, ...]) -> DeviceCon
 
 
 def _logfile(logging: ConfSection) -> str:
-    """The log file, or "" if corosync does not write to one."""
+    """Return the log file, or "" if corosync does not write to one."""
     return logging.keys.get("logfile", "") if logging.keys.get("to_logfile") == "yes" else ""
 
 
@@ -340,7 +340,7 @@ def _check_quorum(quorum: ConfSection, device: DeviceConf | None, nodes: tuple[N
 
 
 def _read_token(totem: ConfSection, nodes: int, dialect: Dialect) -> int:
-    """The effective token timeout in ms: longer by the coefficient for each node beyond the second."""
+    """Return the effective token timeout in ms: longer by the coefficient for each node beyond the second."""
     token = totem.number("token", 1000 if dialect.has_corosync_2 else 3000)
     if token == 0:
         token = 1000 if dialect.has_corosync_2 else 3000
@@ -353,7 +353,7 @@ def _read_token(totem: ConfSection, nodes: int, dialect: Dialect) -> int:
 
 
 def _read_multicast_group(totem: ConfSection, interface: ConfSection) -> str:
-    """The multicast group (address or cluster name, and port); only nodes with the same one hear each other."""
+    """Return the multicast group (address or cluster name, and port), which must match for nodes to communicate."""
     address = interface.keys.get("mcastaddr") or totem.keys.get("cluster_name", "")
     return f"{address}:{interface.keys.get('mcastport', '5405')}"
 
@@ -383,7 +383,7 @@ def _check_totem(totem: ConfSection, dialect: Dialect) -> None:
 
 
 def derive_node_id(address: str) -> int:
-    """The node id that corosync derives from an IPv4 address: its 32 bits as a number.
+    """Return the node id that corosync derives from an IPv4 address: its 32 bits as a number.
 
     >>> node_id_of("192.168.0.201")
     3232235721

@@ -34,7 +34,7 @@ class ConfKey:
     dialects: frozenset[Dialect] = frozenset(Dialect)
 
     def is_unsupported(self, value: str, dialect: Dialect) -> bool:
-        """Whether hasim does not model this value of the key."""
+        """Return whether hasim does not model this value of the key."""
         return self.part is KeySupport.REFUSED and dialect in self.dialects and value not in self.idle
 
 

@@ -19,9 +19,9 @@ from hasim.pacemaker.records import KillRecord
 from hasim.pacemaker.world import MutableCluster
 
 STARTUP = 400
-"""Ms from the start of the process until it forms a ring of its own."""
+"""Time in ms from the start of the process until it forms a single-node ring."""
 STOPPING = 100
-"""Ms from SIGTERM to the end of an orderly shutdown."""
+"""Time in ms from SIGTERM to the end of an orderly shutdown."""
 SOFTDOG = 6000
 """The watchdog's timeout in ms: it resets the machine this long after the death of a Corosync that had opened it."""
 
@@ -31,7 +31,7 @@ CONFIG_ERROR, SERVICE_ERROR = 8, 20
 
 @on(ProcessStarted)
 def start(stage: MutableCluster, event: ScheduledEvent[ProcessStarted]) -> None:
-    """Read the configuration of a new corosync process, which then exits with an error or goes on starting."""
+    """Read the configuration of a new corosync process, which exits if it is invalid."""
     if event.data.name != "corosync":
         return
     node, pid = event.node, event.data.pid
@@ -73,7 +73,7 @@ def _conf(stack: NodeStack) -> CorosyncConf | None:
 
 @on(events.CorosyncReady)
 def on_ready(stage: MutableCluster, event: ScheduledEvent[events.CorosyncReady]) -> None:
-    """Form a ring of this node alone when Corosync has started; from then on it hears other nodes."""
+    """Form a single-node ring when Corosync has started, and begin communicating with other nodes."""
     corosync = stage.stacks[event.node].corosync
     if corosync is None or corosync.pid != event.data.pid:
         return
@@ -85,7 +85,7 @@ def on_ready(stage: MutableCluster, event: ScheduledEvent[events.CorosyncReady])
 
 
 def _rejects_itself(stage: MutableCluster, corosync: CorosyncState) -> bool:
-    """Whether Corosync waits forever for its own token.
+    """Return whether Corosync waits forever for its own token.
 
     With udp and udpu, Corosync 3 sends from 127.0.0.1 if the nodelist gives its node any loopback address, but drops
     packets from an address that is not in the nodelist.
@@ -96,7 +96,7 @@ def _rejects_itself(stage: MutableCluster, corosync: CorosyncState) -> bool:
 
 @on(ProcessSignalled)
 def on_signal(stage: MutableCluster, event: ScheduledEvent[ProcessSignalled]) -> None:
-    """Begin an orderly shutdown on SIGTERM, SIGINT, SIGHUP or SIGQUIT; the other nodes are told at once."""
+    """Begin an orderly shutdown on SIGTERM, SIGINT, SIGHUP or SIGQUIT; the other nodes are told immediately."""
     corosync = stage.stacks[event.node].corosync
     if event.data.name != "corosync" or event.data.signal not in (1, 2, 3, 15) or corosync is None:
         return
@@ -143,14 +143,14 @@ def on_power_loss(stage: MutableCluster, event: ScheduledEvent[MachineOff]) -> N
 
 @on(NetworkChanged)
 def on_network_change(stage: MutableCluster, event: ScheduledEvent[NetworkChanged]) -> None:
-    """Check again which nodes hear each other after a change of a cable, network split, firewall or interface."""
+    """Update the membership after a change of a cable, network split, firewall or interface."""
     for node in stage.nodes:
         _log_link_changes(stage, node)
     update_membership(stage)
 
 
 def _log_link_changes(stage: MutableCluster, node: str) -> None:
-    """Log the links that have failed or are back, if a node has several: the membership then goes on without a word."""
+    """Log failed and restored links of a node with redundant links, since the membership does not change."""
     corosync = stage.stacks[node].corosync
     links = count_links(stage, node)
     if corosync is None or links < 2:

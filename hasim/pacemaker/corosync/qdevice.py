@@ -1,8 +1,8 @@
 """The quorum device: corosync-qdevice on each node asks an arbiter (qnetd) whether its partition gets the votes.
 
 It runs on every node whose corosync.conf has a ``quorum.device`` of model net. The arbiter can be any host of the
-network. It answers at once when the membership changes. Nodes notice that it is gone by missing heartbeats, and that it
-is back at the next attempt to connect.
+network. It answers immediately when the membership changes. Nodes notice that it is gone by missing heartbeats, and
+that it is back at the next attempt to connect.
 """
 
 from __future__ import annotations
@@ -21,12 +21,12 @@ Partition = tuple[str, ...]
 
 
 def get_loss_delay(device: DeviceConf) -> int:
-    """Ms from the loss of the arbiter until its votes are gone: two heartbeat intervals."""
+    """Return the time in ms from the loss of the arbiter until its votes are gone: two heartbeat intervals."""
     return 2 * device.timeout * 8 // 10
 
 
 def get_reconnect_delay(device: DeviceConf) -> int:
-    """Ms from the return of the arbiter until a node has its votes again."""
+    """Return the time in ms from the return of the arbiter until a node has its votes again."""
     return device.timeout // 2
 
 
@@ -39,7 +39,7 @@ class PartitionInfo:
 
 
 def can_reach_qnetd(stage: MutableCluster, node: str) -> bool:
-    """Whether this node's corosync-qdevice can reach its arbiter."""
+    """Return whether this node's corosync-qdevice can reach its arbiter."""
     corosync = stage.stacks[node].corosync
     if corosync is None or corosync.conf.device is None or not stage.machines[node].on:
         return False
@@ -51,7 +51,7 @@ def gives_vote(stage: MutableCluster, node: str, group: Partition, groups: Seque
     corosync = stage.stacks[node].corosync
     if corosync is None or corosync.conf.device is None or not can_reach_qnetd(stage, node):
         return False
-    sides = [_describe_partition(stage, one) for one in groups]
+    sides = [_describe_partition(stage, partition) for partition in groups]
     return choose_partition(corosync.conf.device, sides, len(corosync.conf.nodes)) == _describe_partition(stage, group)
 
 
@@ -61,7 +61,7 @@ def _describe_partition(stage: MutableCluster, group: Partition) -> PartitionInf
 
 
 def choose_partition(device: DeviceConf, sides: Sequence[PartitionInfo], nodes: int) -> PartitionInfo | None:
-    """The partition that gets the votes, or None. ``nodes`` is the size of the nodelist.
+    """Return the partition that gets the votes, or None. ``nodes`` is the size of the nodelist.
 
     With ffsplit it is the largest partition, which must have at least half of the nodes; with lms the largest that is
     connected to the arbiter. Among equally large ones it is the one with more connected nodes, then the tie breaker's.

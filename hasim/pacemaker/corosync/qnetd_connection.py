@@ -1,4 +1,4 @@
-"""Makes quorum devices notice when their arbiter (the qnetd host) becomes unreachable or reachable again."""
+"""Detection of a lost or restored connection between a quorum device and its arbiter (qnetd)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What Corosync reads from files and from the machine when it starts, and the errors with which it gives up."""
+"""The files and interfaces that Corosync reads at start-up, and the resulting errors."""
 
 from __future__ import annotations
 
@@ -81,7 +81,7 @@ def _find_unsupported(stage: MutableCluster, node: str, conf: CorosyncConf) -> I
 
 
 def _version(machine: Machine) -> str | None:
-    """The config_version in a machine's corosync.conf; None if the file is missing or invalid."""
+    """Return the config_version in a machine's corosync.conf; None if the file is missing or invalid."""
     file = machine.find_file(PATH)
     try:
         return None if file is None else parse(str(file.content)).first("totem").keys.get("config_version", "0")
@@ -126,7 +126,7 @@ def _key(stage: MutableCluster, node: str, conf: CorosyncConf) -> str:
 
 
 def _entry(stage: MutableCluster, node: str, conf: CorosyncConf) -> NodeEntry | None:
-    return next((one for one in conf.nodes if is_entry_for(stage, node, one, node)), None)
+    return next((candidate for candidate in conf.nodes if is_entry_for(stage, node, candidate, node)), None)
 
 
 def _node_id(stage: MutableCluster, node: str, conf: CorosyncConf, bound: str) -> int:
@@ -135,12 +135,12 @@ def _node_id(stage: MutableCluster, node: str, conf: CorosyncConf, bound: str) -
 
 
 def _by_interface(stage: MutableCluster, conf: CorosyncConf) -> bool:
-    """Whether the local address comes from an interface: only Corosync 2 without a nodelist does that."""
+    """Return whether the local address comes from an interface: only Corosync 2 without a nodelist does that."""
     return stage.dialect.has_corosync_2 and not conf.nodes
 
 
 def _find_bind_address(stage: MutableCluster, node: str, conf: CorosyncConf) -> str:
-    """The local address that Corosync uses: from the nodelist, or of an interface in the network of bindnetaddr.
+    """Return the local address that Corosync uses: from the nodelist, or of an interface in the network of bindnetaddr.
 
     It is a loopback address if no interface matches, or if /etc/hosts maps the machine's own name to one.
     """
@@ -152,7 +152,7 @@ def _find_bind_address(stage: MutableCluster, node: str, conf: CorosyncConf) -> 
             return own
         return LOOPBACK if stage.dialect.has_corosync_2 else named
     machine = stage.machines[node]
-    held = [address for one in machine.interfaces if one.name != "lo" for address in one.addresses]
+    held = [address for interface in machine.interfaces if interface.name != "lo" for address in interface.addresses]
     fitting = [address.ip for address in held if _is_in_network(address, conf.network)]
     return own if own in fitting else (fitting[0] if fitting else LOOPBACK)
 

@@ -1,8 +1,8 @@
-"""Membership: which Corosyncs hear each other, and when they form a new ring.
+"""Totem membership: which nodes can communicate, and when they form a new ring.
 
-Code that changes who can hear whom (a process, a cable, a firewall) calls :func:`update_membership`. The loss of a node is
-noticed after the token and consensus timeouts, an orderly leave or a new node at once. Then all nodes of the partition
-get the same new ring at the same moment.
+Code that changes connectivity (a process, a cable, a firewall) must call :func:`update_membership`. The loss of a
+node is detected after the token and consensus timeouts; an orderly leave or a new node is detected immediately.
+All nodes of a partition install the new ring at the same time.
 """
 
 from __future__ import annotations
@@ -23,73 +23,73 @@ from hasim.pacemaker.records import MembershipRecord
 from hasim.pacemaker.world import MutableCluster
 
 LEAVE = 60
-"""Ms from an announced leave to the new ring."""
+"""Time in ms from an announced leave to the new ring."""
 ROTATION = 60
 """The last token arrived this long (ms) before the loss, so the loss is noticed that much sooner."""
 MERGE = 300
-"""Ms from the first message of a new node to the common ring."""
+"""Time in ms from the first message of a new node to the common ring."""
 RELINK = 1400
 """The same, in ms, if the link between the nodes had been lost."""
 
 
-def can_communicate(stage: MutableCluster, one: str, other: str) -> bool:
-    """Whether two running Corosyncs can reach each other and accept each other's messages."""
-    if one == other:
+def can_communicate(stage: MutableCluster, node: str, other: str) -> bool:
+    """Return whether two running Corosyncs can reach each other and accept each other's messages."""
+    if node == other:
         return True
-    a, b = stage.stacks[one].corosync, stage.stacks[other].corosync
+    a, b = stage.stacks[node].corosync, stage.stacks[other].corosync
     if a is None or b is None or not (a.ring[1] and b.ring[1]):
         return False
     if is_loopback(a.bound) or is_loopback(b.bound):
         return False
     return (
-        _has_working_link(stage, one, other)
+        _has_working_link(stage, node, other)
         and _is_compatible(a, b)
-        and _is_listed(stage, one, other)
-        and _is_listed(stage, other, one)
+        and _is_listed(stage, node, other)
+        and _is_listed(stage, other, node)
     )
 
 
-def _has_working_link(stage: MutableCluster, one: str, other: str) -> bool:
-    """Whether one of the links that both have works: it does not matter how many are left."""
-    links = range(min(count_links(stage, one), count_links(stage, other)))
-    return any(is_link_up(stage, one, other, link) for link in links)
+def _has_working_link(stage: MutableCluster, node: str, other: str) -> bool:
+    """Return whether one of the links that both have works: it does not matter how many are left."""
+    links = range(min(count_links(stage, node), count_links(stage, other)))
+    return any(is_link_up(stage, node, other, link) for link in links)
 
 
 def count_links(stage: MutableCluster, node: str) -> int:
-    """The number of rings or links of a node's Corosync."""
+    """Return the number of rings or links of a node's Corosync."""
     corosync = stage.stacks[node].corosync
     return min(corosync.conf.links, len(stage.network.links)) if corosync else 0
 
 
-def is_link_up(stage: MutableCluster, one: str, other: str, link: int) -> bool:
-    """Whether packets pass between two machines in the network of a link."""
+def is_link_up(stage: MutableCluster, node: str, other: str, link: int) -> bool:
+    """Return whether packets pass between two machines in the network of a link."""
     network = stage.network.links[link]
-    for name in (one, other):
+    for name in (node, other):
         machine = stage.machines[name]
         if not machine.on or machine.firewall or network.addresses[name] not in machine.addresses:
             return False
-    return network.is_connected(one, other)
+    return network.is_connected(node, other)
 
 
 def _is_compatible(a: CorosyncState, b: CorosyncState) -> bool:
-    """Whether both have the same transport, multicast group and, if messages are signed, the same key."""
+    """Return whether both have the same transport, multicast group and, if messages are signed, the same key."""
     if (a.conf.transport, a.conf.cipher, a.conf.hash, a.key) != (b.conf.transport, b.conf.cipher, b.conf.hash, b.key):
         return False
     return a.conf.transport != "udp" or a.conf.group == b.conf.group
 
 
-def _is_listed(stage: MutableCluster, one: str, other: str) -> bool:
-    """Whether `one` accepts the other node: always with multicast, else only if its nodelist has it."""
-    corosync = stage.stacks[one].corosync
+def _is_listed(stage: MutableCluster, node: str, other: str) -> bool:
+    """Return whether `one` accepts the other node: always with multicast, else only if its nodelist has it."""
+    corosync = stage.stacks[node].corosync
     if corosync is None or corosync.conf.transport == "udp":
         return True
-    return any(is_entry_for(stage, one, entry, other) for entry in corosync.conf.nodes)
+    return any(is_entry_for(stage, node, entry, other) for entry in corosync.conf.nodes)
 
 
 def is_entry_for(stage: MutableCluster, reader: str, entry: NodeEntry, node: str) -> bool:
-    """Whether an entry of `reader`'s nodelist means `node`: by its address, or by a name that resolves to it.
+    """Return whether an entry of `reader`'s nodelist refers to `node`, by address or by name.
 
-    A machine knows its own name, whatever /etc/hosts says. Names that are not in /etc/hosts are resolved by other
+    A machine resolves its own name regardless of /etc/hosts. Names missing from /etc/hosts are resolved by other
     means.
     """
     address = lookup_hosts_file(stage, reader, entry.address)
@@ -99,9 +99,10 @@ def is_entry_for(stage: MutableCluster, reader: str, entry: NodeEntry, node: str
 
 
 def find_partitions(stage: MutableCluster) -> list[tuple[str, ...]]:
-    """The groups of nodes that all hear each other, each in the order of node ids.
+    """Return the groups of nodes that can all communicate, each sorted by node id.
 
-    If hearing is not transitive (one of three connections is cut), the node with the lowest id forms its group first.
+    If connectivity is not transitive (one of three connections is cut), the node with the lowest id forms its
+    group first.
     """
     running = [n for n in stage.nodes if (c := stage.stacks[n].corosync) is not None and c.ring[1]]
     rest = sorted(running, key=lambda n: _id(stage, n))
@@ -109,7 +110,7 @@ def find_partitions(stage: MutableCluster) -> list[tuple[str, ...]]:
     while rest:
         group: list[str] = []
         for name in rest:
-            if all(can_communicate(stage, name, one) for one in group):
+            if all(can_communicate(stage, name, member) for member in group):
                 group.append(name)
         groups.append(tuple(group))
         rest = [name for name in rest if name not in group]
@@ -122,7 +123,7 @@ def _id(stage: MutableCluster, node: str) -> int:
 
 
 def update_membership(stage: MutableCluster, orderly: str = "") -> None:
-    """Compare who hears whom with the present rings, and schedule the new rings that follow."""
+    """Compare the connectivity with the current rings, and schedule new rings where they differ."""
     for group in find_partitions(stage):
         rings = {name: set(_members(stage, name)) for name in group}
         if all(members == set(group) for members in rings.values()):
@@ -163,7 +164,7 @@ def _seen(stage: MutableCluster, node: str) -> list[KnownPeer]:
 
 
 def _needs_relink(stage: MutableCluster, group: tuple[str, ...]) -> bool:
-    """Whether knet first has to detect that its links to known nodes are up again, which takes longer."""
+    """Return whether knet first has to detect that its links to known nodes are up again, which takes longer."""
     knet = any(c.conf.transport == "knet" for n in group if (c := stage.stacks[n].corosync))
     return knet and all({seen.name for seen in _seen(stage, name)} >= set(group) for name in group)
 
@@ -240,7 +241,7 @@ def form_ring(stage: MutableCluster, group: tuple[str, ...], announced: str = ""
 
 
 def _update_known_peers(old: CorosyncState, group: tuple[str, ...], ids: list[int]) -> dict[str, KnownPeer]:
-    seen = {name: replace(one, joined=name in group) for name, one in old.seen.items()}
+    seen = {name: replace(peer, joined=name in group) for name, peer in old.seen.items()}
     for name, number in zip(group, ids, strict=True):
         before = old.seen.get(name)
         if before is None:
@@ -278,9 +279,9 @@ def _log_ring(
     ring_id = f"{new.ring[0]:x}.{new.ring[1]:x}"
     members = " ".join(ids[m] for m in new.members)
     if not stage.dialect.has_corosync_2:
-        for word, found in (("members", members), ("joined", come), ("left", gone)):
-            if found:
-                log_corosync(stage, node, "QUORUM", f"Sync {word}[{len(found.split())}]: {found}")
+        for word, listed in (("members", members), ("joined", come), ("left", gone)):
+            if listed:
+                log_corosync(stage, node, "QUORUM", f"Sync {word}[{len(listed.split())}]: {listed}")
     log_corosync(stage, node, "TOTEM", f"A new membership ({ring_id}) was formed.{changes}")
     if gone and left != [announced]:
         log_corosync(stage, node, "TOTEM", f"Failed to receive the leave message. failed: {gone}")
@@ -301,7 +302,7 @@ def set_expected_votes(stage: MutableCluster, members: Sequence[str], votes: int
     for name in members:
         old = stage.stacks[name].corosync
         if old is not None:
-            ids = [old.seen[one].node_id for one in old.members]
+            ids = [old.seen[member].node_id for member in old.members]
             new = recalculate_quorum(replace(old, expected=votes), old.members, ids)
             update_stack(stage, name, corosync=new)
             stage.emit(events.MembershipChanged(joined=(), left=(), quorum_changed=new.quorate != old.quorate), name)

@@ -1,7 +1,7 @@
 """Counts the votes of a partition and decides whether it has quorum, as votequorum(5) describes it.
 
-The functions are pure: they take a :class:`~hasim.pacemaker.daemon_state.CorosyncState` and return a changed one or a fact about
-it.
+The functions are pure: they take a :class:`~hasim.pacemaker.daemon_state.CorosyncState` and return a changed one or a
+fact about it.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from hasim.pacemaker.daemon_state import CorosyncState
 
 
 def count_votes(corosync: CorosyncState, members: Sequence[str], ids: Sequence[int]) -> int:
-    """The votes of these members according to this node's nodelist; a node that is not in it has one vote."""
+    """Return the votes of these members according to this node's nodelist; a node that is not in it has one vote."""
     votes: dict[str | int, int] = {}
     for entry in corosync.conf.nodes:
         votes[entry.name or entry.address] = entry.votes
@@ -25,9 +25,9 @@ def count_votes(corosync: CorosyncState, members: Sequence[str], ids: Sequence[i
 def recalculate_quorum(
     corosync: CorosyncState, members: tuple[str, ...], ids: Sequence[int], *, orderly: bool = False
 ) -> CorosyncState:
-    """Return the Corosync with new members, and with its votes and quorum calculated anew.
+    """Return the Corosync with new members, and with its votes and quorum calculated again.
 
-    ``orderly`` says that the missing members announced their leave; with allow_downscale, this lowers the expected
+    ``orderly`` means that the missing members announced their leave; with allow_downscale, this lowers the expected
     votes.
     """
     conf = corosync.conf
@@ -63,17 +63,17 @@ def adopt_expected_votes(corosync: CorosyncState, quorate: CorosyncState) -> Cor
 
 
 def device_votes(corosync: CorosyncState) -> int:
-    """The number of votes that the quorum device can give; 0 without one."""
+    """Return the number of votes that the quorum device can give; 0 without one."""
     return corosync.conf.device.votes if corosync.conf.device else 0
 
 
 def has_tie_breaker(conf: CorosyncConf) -> bool:
-    """Whether auto_tie_breaker has an effect: with an odd number of votes, only together with wait_for_all."""
+    """Return whether auto_tie_breaker has an effect: with an odd number of votes, only together with wait_for_all."""
     return conf.auto_tie_breaker and (conf.wait_for_all or conf.votes % 2 == 0)
 
 
 def _wins_tie(corosync: CorosyncState, ids: Sequence[int], total: int, expected: int) -> bool:
-    """Whether the partition has exactly half of the votes and contains the node that breaks the tie.
+    """Return whether the partition has exactly half of the votes and contains the node that breaks the tie.
 
     That node is chosen among those that last had quorum together: the lowest or highest id, or the first of a
     configured list.
@@ -85,12 +85,12 @@ def _wins_tie(corosync: CorosyncState, ids: Sequence[int], total: int, expected:
         return max(corosync.majority) in ids
     if wanted == "lowest":
         return min(corosync.majority) in ids
-    listed = (int(one) for one in wanted.split() if one.isdecimal())
-    return next((one for one in listed if one in corosync.majority), 0) in ids
+    listed = (int(node_id) for node_id in wanted.split() if node_id.isdecimal())
+    return next((node_id for node_id in listed if node_id in corosync.majority), 0) in ids
 
 
 def can_lower_expected_votes(corosync: CorosyncState) -> bool:
-    """Whether last_man_standing may lower the expected votes to the present ones.
+    """Return whether last_man_standing may lower the expected votes to the present ones.
 
     All nodes must have one vote each. From 2 votes to 1 it is only possible with auto_tie_breaker.
     """
@@ -102,22 +102,22 @@ def can_lower_expected_votes(corosync: CorosyncState) -> bool:
 
 
 def lower_expected_votes(corosync: CorosyncState) -> CorosyncState:
-    """Lower the expected votes to those of the present members, after the last_man_standing window."""
+    """Lower the expected votes to those of the current members, after the last_man_standing window."""
     ids = [corosync.seen[name].node_id for name in corosync.members]
     lowered = replace(corosync, expected=corosync.total, highest=corosync.total, majority=tuple(ids))
     return recalculate_quorum(lowered, corosync.members, ids)
 
 
 def can_set_expected_votes(corosync: CorosyncState, votes: int) -> bool:
-    """Whether an administrator may set the expected votes to this number.
+    """Return whether an administrator may set the expected votes to this number.
 
-    It must not be lower than the present votes, nor so high that the partition would lose its quorum.
+    It must not be lower than the current votes, nor so high that the partition would lose its quorum.
     """
     return votes >= corosync.total >= votes // 2 + 1
 
 
 def list_flags(corosync: CorosyncState) -> list[str]:
-    """The words of corosync-quorumtool's Flags line, in its order."""
+    """Return the words of corosync-quorumtool's Flags line, in its order."""
     conf = corosync.conf
     choice = {
         "2Node": corosync.two_node,

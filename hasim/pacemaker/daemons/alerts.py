@@ -1,4 +1,4 @@
-"""Alerts: the programs in the section ``read_alerts`` of the CIB, which are told of events by ``CRM_alert_...`` variables.
+"""Alerts: the agents in the CIB's ``alerts`` section, which receive events in ``CRM_alert_...`` variables.
 
 The controller of each node sends alerts about nodes and fencing and about the operations of its own executor; the
 attribute daemon that writes to the CIB sends those about attributes. Without a ``select``, an alert gets all but the
@@ -27,11 +27,11 @@ from hasim.pacemaker.fencing.state import FenceOperation, FencePhase
 from hasim.pacemaker.world import MutableCluster
 
 SENT = 10
-"""Ms from an event until the program is run."""
+"""Time in ms from an event until the program is run."""
 FORMAT = "%H:%M:%S.%06N"
-"""How CRM_alert_timestamp is written unless the alert's meta attribute timestamp-format says otherwise."""
+"""Default of the meta-attribute timestamp-format, for CRM_alert_timestamp."""
 USUAL = frozenset({"nodes", "fencing", "resources"})
-"""What an alert is told of without a selection."""
+"""The kinds of events that an alert without ``select`` receives."""
 STATUSES = {CANCELLED: "Cancelled", TIMED_OUT: "Timed Out", MISSING: "Not installed"}
 
 
@@ -49,18 +49,18 @@ class Alert:
 
 
 def read_alerts(stage: MutableCluster, node: str) -> Iterator[Alert]:
-    """The alerts of a node's CIB that are enabled, one for each recipient."""
+    """Return the alerts of a node's CIB that are enabled, one for each recipient."""
     cib = stage.stacks[node].cib
     section = cib.configuration.first("alerts") if cib is not None else None
     for alert in section.all("alert") if section is not None else ():
         meta, own = _pairs(alert, "meta_attributes"), _pairs(alert, "instance_attributes")
         kinds, names = _read_selection(alert)
         recipients: list[Element | None] = [*alert.all("recipient")]
-        for one in recipients or [None]:
-            inner = {**meta, **(_pairs(one, "meta_attributes") if one is not None else {})}
-            environment = {**own, **(_pairs(one, "instance_attributes") if one is not None else {})}
+        for recipient in recipients or [None]:
+            inner = {**meta, **(_pairs(recipient, "meta_attributes") if recipient is not None else {})}
+            environment = {**own, **(_pairs(recipient, "instance_attributes") if recipient is not None else {})}
             if is_true(inner.get("enabled", "true")):
-                value = (one.get("value") or "") if one is not None else ""
+                value = (recipient.get("value") or "") if recipient is not None else ""
                 form = inner.get("timestamp-format", FORMAT)
                 yield Alert(alert.id, alert.get("path") or "", value, kinds, names, environment, form)
 
@@ -71,18 +71,18 @@ def _pairs(element: Element, tag: str) -> dict[str, str]:
 
 
 def _read_selection(alert: Element) -> tuple[frozenset[str], frozenset[str]]:
-    """The kinds of events that an alert selects, and the attributes if it selects some by name."""
+    """Return the kinds of events that an alert selects, and the attributes if it selects some by name."""
     select = alert.first("select")
     if select is None:
         return USUAL, frozenset()
-    kinds = frozenset(one.tag.removeprefix("select_") for one in select.children)
+    kinds = frozenset(child.tag.removeprefix("select_") for child in select.children)
     chosen = select.first("select_attributes")
-    names = (one.get("name") or "" for one in chosen.all("attribute")) if chosen is not None else ()
+    names = (child.get("name") or "" for child in chosen.all("attribute")) if chosen is not None else ()
     return kinds or USUAL, frozenset(names)
 
 
 def send(stage: MutableCluster, node: str, kind: str, values: Mapping[str, object], attribute: str = "") -> None:
-    """Have the executor of a node run all alerts that are told of such an event; ``kind`` is as in a selection."""
+    """Run all alerts that select events of this kind on the node's executor."""
     for alert in read_alerts(stage, node):
         executor = stage.stacks[node].executor
         if executor is None or kind not in alert.kinds:
@@ -91,7 +91,7 @@ def send(stage: MutableCluster, node: str, kind: str, values: Mapping[str, objec
             continue
         number = executor.alerts + 1
         update_stack(stage, node, executor=replace(executor, alerts=number))
-        told = {
+        common = {
             "kind": {"nodes": "node", "resources": "resource", "attributes": "attribute"}.get(kind, kind),
             "version": stage.machines[node].packages.get("pacemaker", "2").partition("-")[0],
             "node_sequence": number,
@@ -101,14 +101,14 @@ def send(stage: MutableCluster, node: str, kind: str, values: Mapping[str, objec
             **({"recipient": alert.recipient} if alert.recipient else {}),
             **values,
         }
-        variables = {f"CRM_alert_{name}": str(value) for name, value in told.items()}
+        variables = {f"CRM_alert_{name}": str(value) for name, value in common.items()}
         stage.schedule(
             SENT, events.AlertDue(alert=alert.id, path=alert.path, variables={**alert.environment, **variables}), node
         )
 
 
 def _format_time(stage: MutableCluster, form: str) -> str:
-    """The present time in a format of date(1), with %N for nanoseconds and %06N for microseconds."""
+    """Return the current time in a format of date(1), with %N for nanoseconds and %06N for microseconds."""
     moment = to_local_time(stage.now, stage.timezone)
     micro = f"{moment.microsecond:06d}"
     return moment.strftime(form.replace("%06N", micro).replace("%03N", micro[:3]).replace("%N", f"{micro}000"))
@@ -132,7 +132,7 @@ def run(stage: MutableCluster, event: ScheduledEvent[events.AlertDue]) -> None:
 
 @on(events.MembershipChanged)
 def _alert_membership(stage: MutableCluster, event: ScheduledEvent[events.MembershipChanged]) -> None:
-    """Tell of nodes that have joined or are lost, on each node that sees it."""
+    """Send alerts about nodes that joined or were lost, on each node that sees the change."""
     corosync = stage.stacks[event.node].corosync
     if stage.stacks[event.node].controller is None or corosync is None:
         return
@@ -144,18 +144,18 @@ def _alert_membership(stage: MutableCluster, event: ScheduledEvent[events.Member
 
 @on(events.OperationCompleted)
 def _alert_operation(stage: MutableCluster, event: ScheduledEvent[events.OperationCompleted]) -> None:
-    """Tell of the result of an operation, unless it is a probe with the result that was expected."""
+    """Send alerts about the result of an operation, except for probes with the expected result."""
     result: OperationResult = event.data.result
     request = result.request
     if request.operation == "monitor" and not request.interval and result.rc == request.target:
         return
-    said = describe_rc(result.rc) if result.status == COMPLETE else STATUSES.get(result.status, "Error")
+    description = describe_rc(result.rc) if result.status == COMPLETE else STATUSES.get(result.status, "Error")
     values = {
         "node": event.node,
         "rsc": request.resource,
         "task": request.operation,
         "interval": request.interval,
-        "desc": said,
+        "desc": description,
         "status": result.status,
         "rc": result.rc,
         "target_rc": request.target,
@@ -166,12 +166,12 @@ def _alert_operation(stage: MutableCluster, event: ScheduledEvent[events.Operati
 
 @on(events.FencingEnded)
 def _alert_fencing(stage: MutableCluster, event: ScheduledEvent[events.FencingEnded]) -> None:
-    """Tell of the end of a fencing operation, on every node that hears of it."""
+    """Send alerts about a fencing result, on every node that receives it."""
     done: FenceOperation = event.data.operation
     corosync = stage.stacks[event.node].corosync
-    said = "OK" if done.phase is FencePhase.DONE else done.reason
+    outcome = "OK" if done.phase is FencePhase.DONE else done.reason
     by = f"{done.delegate or '<no-one>'} for {done.client}@{done.origin}"
-    text = f"Operation {done.action} of {done.target} by {by}: {said} (ref={done.id})"
+    text = f"Operation {done.action} of {done.target} by {by}: {outcome} (ref={done.id})"
     values = {"node": done.target, "task": done.action, "desc": text, "rc": 0 if done.phase is FencePhase.DONE else 1}
     for name in corosync.members if corosync else ():
         if stage.stacks[name].controller is not None:
@@ -180,7 +180,7 @@ def _alert_fencing(stage: MutableCluster, event: ScheduledEvent[events.FencingEn
 
 @on(events.AttributeWritten)
 def _alert_attribute(stage: MutableCluster, event: ScheduledEvent[events.AttributeWritten]) -> None:
-    """Tell of attributes whose values were written to the CIB."""
+    """Send alerts about attributes that were written to the CIB."""
     corosync = stage.stacks[event.node].corosync
     name = event.data.name
     for node, text in event.data.changes.items():

@@ -1,7 +1,7 @@
 """The attribute daemons: transient node attributes, their dampening, and how they are written to the CIB.
 
 All daemons of a partition hold the same values. A changed value of an attribute with a delay (re)starts its timer; when
-the timer expires, the values of all nodes are written together. Without a delay they are written at once.
+the timer expires, the values of all nodes are written together. Without a delay they are written immediately.
 
 One daemon is the writer. When it is lost, the others elect a new one, which first writes all values that they hold. So
 values reappear that had been removed from the CIB, such as those of a node whose controller had died.
@@ -31,15 +31,15 @@ LAST_FAILURE = "last-failure-"
 
 
 def list_attrd_nodes(stage: MutableCluster, node: str) -> list[str]:
-    """The nodes of the partition that have a running attribute daemon, this node included."""
+    """Return the nodes of the partition that have a running attribute daemon, this node included."""
     return [name for name in list_peers(stage, node) if stage.stacks[name].attributes is not None]
 
 
 def get_value(stage: MutableCluster, node: str, host: str, name: str) -> str | None:
-    """The value of an attribute for ``host``, as the daemon on ``node`` holds it; None if it is not set."""
+    """Return the value of an attribute for ``host``, as the daemon on ``node`` holds it; None if it is not set."""
     daemon = stage.stacks[node].attributes
-    found = daemon.attributes.get(name) if daemon else None
-    return found.values.get(host) if found else None
+    attribute = daemon.attributes.get(name) if daemon else None
+    return attribute.values.get(host) if attribute else None
 
 
 def expand(text: str, old: str | None) -> str:
@@ -75,7 +75,7 @@ def update(
     """Set an attribute of ``host`` through the daemon on ``node``; the value None deletes it.
 
     ``delay`` (ms) is used if the attribute is new, or with ``set_delay``; if only the delay changes, the values are
-    written at once. ``cause`` is the reason for deleting a fail count, for the record.
+    written immediately. ``cause`` is the reason for deleting a fail count, for the record.
 
     The daemon sends the change to all members, itself included. While the ring has lost its token, the change waits;
     then it reaches the members that are left.
@@ -126,7 +126,7 @@ def on_update_delivered(stage: MutableCluster, event: ScheduledEvent[events.Attr
 def _set(
     stage: MutableCluster, node: str, host: str, name: str, text: str | None, current: TransientAttribute, cause: str
 ) -> None:
-    values = {one: kept for one, kept in current.values.items() if one != host}
+    values = {owner: kept for owner, kept in current.values.items() if owner != host}
     if text is not None:
         values[host] = text
     if current.delay == 0:
@@ -140,19 +140,19 @@ def _set(
 
 def _store(stage: MutableCluster, node: str, name: str, attribute: TransientAttribute) -> None:
     """Store an attribute in every daemon of the partition."""
-    for one in list_attrd_nodes(stage, node):
-        daemon = stage.stacks[one].attributes
+    for peer in list_attrd_nodes(stage, node):
+        daemon = stage.stacks[peer].attributes
         if daemon is not None:
-            update_stack(stage, one, attributes=replace(daemon, attributes={**daemon.attributes, name: attribute}))
+            update_stack(stage, peer, attributes=replace(daemon, attributes={**daemon.attributes, name: attribute}))
 
 
 def _log(stage: MutableCluster, node: str, host: str, name: str, old: str | None, new: str | None, delay: int) -> None:
     wait = f"{delay // 1000}s" if delay else "no"
     text = f"Setting {name}[{host}]: {old or '(unset)'} -> {new or '(unset)'} | from {host} with {wait} write delay"
-    for one in list_attrd_nodes(stage, node):
-        daemon = stage.stacks[one].attributes
+    for peer in list_attrd_nodes(stage, node):
+        daemon = stage.stacks[peer].attributes
         pid = daemon.pid if daemon else 0
-        log_pacemaker(stage, one, daemon_name(stage.dialect, "attrd"), pid, "update_attr_on_host", text)
+        log_pacemaker(stage, peer, daemon_name(stage.dialect, "attrd"), pid, "update_attr_on_host", text)
 
 
 @on(events.DampeningExpired)
@@ -192,13 +192,13 @@ def write(stage: MutableCluster, node: str, name: str, cause: str = "lost") -> N
 
 
 def _read_from_cib(states: list[Element], name: str) -> dict[str, str | None]:
-    """The values of an attribute in the CIB, by node."""
-    found: dict[str, str | None] = {}
+    """Return the values of an attribute in the CIB, by node."""
+    values: dict[str, str | None] = {}
     for state in states:
         pairs = state.find("transient_attributes", "instance_attributes")
         children = pairs.children if pairs is not None else ()
-        found[state.get("uname") or ""] = next((p.get("value") for p in children if p.get("name") == name), None)
-    return found
+        values[state.get("uname") or ""] = next((p.get("value") for p in children if p.get("name") == name), None)
+    return values
 
 
 def _record(stage: MutableCluster, node: str, name: str, changes: Mapping[str, str | None], cause: str) -> None:
@@ -207,8 +207,8 @@ def _record(stage: MutableCluster, node: str, name: str, changes: Mapping[str, s
             record_fail_count(stage, node, host, name, "failure" if text is not None else cause)
     elif not name.startswith(LAST_FAILURE):
         for host, text in changes.items():
-            said = f"{name} of {host} is now {text}" if text is not None else f"{name} of {host} is deleted"
-            stage.record(AttributeRecord(stage.time, host, said, name=name, value=text))
+            message = f"{name} of {host} is now {text}" if text is not None else f"{name} of {host} is deleted"
+            stage.record(AttributeRecord(stage.time, host, message, name=name, value=text))
 
 
 def record_fail_count(stage: MutableCluster, node: str, host: str, name: str, cause: str) -> None:
@@ -221,7 +221,7 @@ def record_fail_count(stage: MutableCluster, node: str, host: str, name: str, ca
 
 
 def sum_fail_counts(cib: Cib, host: str, resource: str) -> int:
-    """The sum of a resource's fail counts on a host over all its operations, at most INFINITY."""
+    """Return the sum of a resource's fail counts on a host over all its operations, at most INFINITY."""
     total = 0
     for state in cib.status.all("node_state"):
         pairs = state.find("transient_attributes", "instance_attributes") if state.get("uname") == host else None
@@ -242,18 +242,18 @@ def write_all(stage: MutableCluster, node: str) -> None:
 
 def forget_host(stage: MutableCluster, node: str, host: str) -> None:
     """Remove all attributes of a host from the daemons in the partition of ``node``."""
-    for one in list_attrd_nodes(stage, node):
-        daemon = stage.stacks[one].attributes
-        if daemon is None or one == host:
+    for peer in list_attrd_nodes(stage, node):
+        daemon = stage.stacks[peer].attributes
+        if daemon is None or peer == host:
             continue
         kept = {name: _without(attribute, host) for name, attribute in daemon.attributes.items()}
-        update_stack(stage, one, attributes=replace(daemon, attributes=kept))
+        update_stack(stage, peer, attributes=replace(daemon, attributes=kept))
 
 
 def _without(attribute: TransientAttribute, host: str) -> TransientAttribute:
     if host not in attribute.values:
         return attribute
-    return replace(attribute, values={one: text for one, text in attribute.values.items() if one != host})
+    return replace(attribute, values={owner: text for owner, text in attribute.values.items() if owner != host})
 
 
 def _elect_writer(stage: MutableCluster, node: str) -> None:
@@ -304,16 +304,16 @@ def merge(stage: MutableCluster, node: str) -> None:
     """Let all daemons of a partition have the same values; each one's own values count for its node."""
     names = list_attrd_nodes(stage, node)
     merged: dict[str, TransientAttribute] = {}
-    for one in names:
-        daemon = stage.stacks[one].attributes
+    for peer in names:
+        daemon = stage.stacks[peer].attributes
         for name, attribute in (daemon.attributes if daemon else {}).items():
             known = merged.get(name, TransientAttribute(attribute.delay, {}, attribute.timer))
-            own = {host: text for host, text in attribute.values.items() if host == one or host not in names}
+            own = {host: text for host, text in attribute.values.items() if host == peer or host not in names}
             merged[name] = replace(known, values={**known.values, **own})
-    for one in names:
-        daemon = stage.stacks[one].attributes
+    for peer in names:
+        daemon = stage.stacks[peer].attributes
         if daemon is not None:
-            update_stack(stage, one, attributes=replace(daemon, attributes=merged))
+            update_stack(stage, peer, attributes=replace(daemon, attributes=merged))
 
 
 @on(events.AttrdExited)
@@ -323,9 +323,9 @@ def on_exit(stage: MutableCluster, event: ScheduledEvent[events.AttrdExited]) ->
     In the CIB its attributes stay until a new daemon clears them, so a node that is shutting down is not asked to do so
     again.
     """
-    for one in list_attrd_nodes(stage, event.node):
-        forget_host(stage, one, event.node)
-        _elect_writer(stage, one)
+    for peer in list_attrd_nodes(stage, event.node):
+        forget_host(stage, peer, event.node)
+        _elect_writer(stage, peer)
         break
 
 

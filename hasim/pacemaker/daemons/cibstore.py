@@ -1,4 +1,4 @@
-"""The CIB managers: each node has a copy of the CIB, and all copies within a partition are kept the same.
+"""The CIB managers, which keep the copies of the CIB within a partition synchronised.
 
 Copies in step are the same object, so a change is made once and stored on every node that shares it. A node that was
 separated keeps its own copy until it joins again and gets the one that the DC chooses.
@@ -20,15 +20,15 @@ SCHEMAS = {Dialect.V1_1: "pacemaker-2.10", Dialect.V2_1: "pacemaker-3.9", Dialec
 
 
 def create_empty_cib(dialect: Dialect) -> Cib:
-    """The CIB of a node that has never had one."""
+    """Return the CIB of a node that has never had one."""
     return Cib.empty(FEATURE_SETS[dialect], SCHEMAS[dialect])
 
 
 def get_cib(stage: MutableCluster, node: str) -> Cib:
-    """The node's copy of the CIB. A CIB manager must be running there."""
-    found = stage.stacks[node].cib
-    assert found is not None, f"no CIB manager on {node}"
-    return found
+    """Return the node's copy of the CIB. A CIB manager must be running there."""
+    cib = stage.stacks[node].cib
+    assert cib is not None, f"no CIB manager on {node}"
+    return cib
 
 
 def start_manager(stage: MutableCluster, node: str) -> None:
@@ -57,7 +57,7 @@ def _save(stage: MutableCluster, nodes: list[str], cib: Cib) -> None:
 
 
 def list_synced_nodes(stage: MutableCluster, node: str) -> list[str]:
-    """The nodes of the partition that have the same copy of the CIB as this node, itself included."""
+    """Return the nodes of the partition that have the same copy of the CIB as this node, itself included."""
     cib = stage.stacks[node].cib
     return [name for name in list_peers(stage, node) or [node] if stage.stacks[name].cib is cib]
 
@@ -92,9 +92,9 @@ def update_root(stage: MutableCluster, node: str, **values: str) -> None:
 
 
 def update_configuration(stage: MutableCluster, node: str, cib: Cib, client: str, user: str) -> bool:
-    """Store a changed CIB with a new version and a note of who changed it; return whether anything was new.
+    """Store a changed CIB with a new version and its author; return whether anything changed.
 
-    It tells "configuration" if the configuration has changed, else "status-written".
+    Emits `ConfigurationChanged` if the configuration has changed, and `StatusChanged` otherwise.
     """
     old = get_cib(stage, node)
     if cib.configuration == old.configuration:
@@ -126,7 +126,7 @@ def _written(stage: MutableCluster) -> str:
 
 
 def find_newest(stage: MutableCluster, nodes: list[str], own: str) -> str:
-    """The node with the newest copy of the CIB; on a tie ``own`` wins, then the first one."""
+    """Return the node with the newest copy of the CIB; on a tie ``own`` wins, then the first one."""
     return max(nodes, key=lambda name: (get_cib(stage, name).version, name == own))
 
 

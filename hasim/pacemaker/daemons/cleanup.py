@@ -18,11 +18,11 @@ from hasim.pacemaker.scheduler.transition import PrimitiveReference
 from hasim.pacemaker.world import MutableCluster
 
 REPLY = 40
-"""Ms from a request to the controller's reply."""
+"""Time in ms from a request to the controller's reply."""
 
 
 def request_delete(stage: MutableCluster, asker: str, resource: str, node: str) -> None:
-    """Ask a node's controller to delete a resource's history; the asker gets one reply."""
+    """Ask a node's controller to delete a resource's history; it sends one reply."""
     stage.schedule(REPLY // 2, events.HistoryDeletionRequested(resource=resource, asker=asker), node)
 
 
@@ -66,10 +66,10 @@ def record_failure(stage: MutableCluster, event: ScheduledEvent[events.ResourceF
     controller = stage.stacks[host].controller if host else None
     if controller is not None:
         key = f"0:-1:0:{controller.uuid}"
-        asked = OperationRequest(
+        request = OperationRequest(
             reference.id, reference.agent_class, reference.provider, reference.type, "asyncmon", 0, 0, key, 0
         )
-        outcome = OperationResult(asked, 1, COMPLETE, "Simulated failure", stage.time, 0)
+        outcome = OperationResult(request, 1, COMPLETE, "Simulated failure", stage.time, 0)
         stage.emit(events.OperationCompleted(result=outcome), node)
     stage.schedule(REPLY // 2, events.ControllerReplied(), event.data.asker)
 

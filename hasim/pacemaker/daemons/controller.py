@@ -20,10 +20,10 @@ from hasim.pacemaker.daemons.pacemakerd import daemon_name, get_child_pid
 from hasim.pacemaker.world import MutableCluster
 
 STARTUP, RETRY = 130, 1100
-"""Ms until a new controller is connected, and the additional time if the CIB manager is not yet running."""
+"""Time in ms until a new controller is connected, and the additional time if the CIB manager is not yet running."""
 EXIT = 20
 ESCALATION = 20 * 60_000
-"""Ms that a controller waits for the DC's permission to exit, unless shutdown-escalation is set."""
+"""Time in ms that a controller waits for the DC's permission to exit, unless shutdown-escalation is set."""
 DC_STATES = frozenset(
     {"S_INTEGRATION", "S_FINALIZE_JOIN", "S_POLICY_ENGINE", "S_TRANSITION_ENGINE", "S_IDLE", "S_RELEASE_DC"}
 )
@@ -61,33 +61,33 @@ def set_state(stage: MutableCluster, node: str, state: str, why: str = "") -> No
     if reason is None:
         log(stage, node, "do_state_transition", text, "info")
     else:
-        given, cause, origin = reason.split()
-        log(stage, node, "do_state_transition", f"{text} | input={given} cause={cause} origin={origin}")
+        fsa_input, cause, origin = reason.split()
+        log(stage, node, "do_state_transition", f"{text} | input={fsa_input} cause={cause} origin={origin}")
 
 
 def is_dc(stage: MutableCluster, node: str) -> bool:
-    """Whether the controller of this node is the DC."""
+    """Return whether the controller of this node is the DC."""
     controller = stage.stacks[node].controller
     return controller is not None and controller.state in DC_STATES
 
 
 def list_controllers(stage: MutableCluster, node: str) -> list[str]:
-    """The nodes of the partition whose controllers have started, by node id."""
-    found = []
+    """Return the nodes of the partition whose controllers have started, by node id."""
+    ranked = []
     for name in list_peers(stage, node):
         controller = stage.stacks[name].controller
         if controller is not None and controller.state != "S_STARTING":
-            found.append(name)
-    return found
+            ranked.append(name)
+    return ranked
 
 
 def find_dc(stage: MutableCluster, node: str) -> str:
-    """The DC of the node's partition, or "" if there is none."""
+    """Return the DC of the node's partition, or "" if there is none."""
     return next((name for name in list_controllers(stage, node) if is_dc(stage, name)), "")
 
 
 def get_cluster_option(stage: MutableCluster, node: str, name: str, default: str) -> str:
-    """The value of a cluster property in the node's copy of the CIB."""
+    """Return the value of a cluster property in the node's copy of the CIB."""
     cib = stage.stacks[node].cib
     for group in cib.crm_config.all("cluster_property_set") if cib else []:
         for pair in group.all("nvpair"):
@@ -111,7 +111,7 @@ def on_start(stage: MutableCluster, event: ScheduledEvent[events.ControllerStart
 
 
 def _is_too_early(stage: MutableCluster, node: str) -> bool:
-    """Whether the CIB manager has just died together with the controller, and is only starting again."""
+    """Return whether the CIB manager has just died together with the controller, and is only starting again."""
     launcher, based = (
         stage.stacks[node].launcher,
         stage.machines[node].find_process(get_child_pid(stage, node, "based")),
@@ -146,7 +146,7 @@ def add_nodes(stage: MutableCluster, node: str) -> None:
     if corosync is None:
         return
     cib = get_cib(stage, node)
-    known = {one.id for one in cib.nodes.children}
+    known = {element.id for element in cib.nodes.children}
     names = {seen.node_id: name for name, seen in corosync.seen.items()}
     by_address = {address: name for name, address in stage.network.addresses.items()}
     for entry in corosync.conf.nodes:
@@ -160,7 +160,7 @@ def add_nodes(stage: MutableCluster, node: str) -> None:
 
 
 def dc_deadtime(stage: MutableCluster, node: str) -> int:
-    """How long (ms) a controller waits for a DC before it starts an election."""
+    """Return how long (ms) a controller waits for a DC before it starts an election."""
     return parse_duration(get_cluster_option(stage, node, "dc-deadtime", "20s")) or 20_000
 
 
@@ -186,7 +186,7 @@ def shutdown(stage: MutableCluster, event: ScheduledEvent[events.ControllerShutd
     """Shut the controller down, as pacemakerd requests; the DC must first stop all resources on the node.
 
     While a DC is being elected, or has not gathered the nodes yet, the request waits for it. If there is neither a DC
-    nor an election, the controller exits at once.
+    nor an election, the controller exits immediately.
     """
     node = event.node
     controller = stage.stacks[node].controller
@@ -223,7 +223,7 @@ def request_shutdown(stage: MutableCluster, node: str) -> None:
 
 @on(events.ControllerExitDue)
 def leave(stage: MutableCluster, event: ScheduledEvent[events.ControllerExitDue]) -> None:
-    """End the controller's process in an orderly way."""
+    """End the controller's process cleanly."""
     controller = stage.stacks[event.node].controller
     if controller is None or controller.pid != event.data.pid:
         return

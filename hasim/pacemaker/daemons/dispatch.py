@@ -42,7 +42,7 @@ TOLD = MOVING | {"start", "migrate_from"}
 NOT_CONNECTED = 8
 """The execution status of an operation that could not be passed to a Pacemaker Remote node."""
 RESEND = 500
-"""Ms after which a result that could not be delivered from a Pacemaker Remote node is sent again."""
+"""Time in ms after which a result that could not be delivered from a Pacemaker Remote node is sent again."""
 
 
 @on(events.ActionDispatched)
@@ -86,9 +86,9 @@ def _submit_operation(stage: MutableCluster, dc: str, run: ActiveTransition, act
     if request.meta.get("CRM_meta_record_pending") != "false" and request.operation != "notify":
         _record_pending(stage, node, request)
     if request.operation in TOLD:
-        said = f"{request.operation} of {request.resource} on {node} begins"
+        message = f"{request.operation} of {request.resource} on {node} begins"
         stage.record(
-            OperationStartRecord(stage.time, node, said, resource=request.resource, operation=request.operation)
+            OperationStartRecord(stage.time, node, message, resource=request.resource, operation=request.operation)
         )
     if executor.submit(stage, node, request, known=known) < 0:
         confirm(stage, dc, run.number, action.id, failed=True)
@@ -99,7 +99,7 @@ def _word(request: OperationRequest) -> str:
 
 
 def build_request(stage: MutableCluster, dc: str, run: ActiveTransition, action: GraphAction) -> OperationRequest:
-    """The executor's request for an action of the graph."""
+    """Return the executor's request for an action of the graph."""
     primitive = action.primitive
     assert primitive is not None, f"{action.operation_key} has no resource"
     meta = {name: text for name, text in action.attributes.items() if name.startswith("CRM_meta_")}
@@ -250,21 +250,23 @@ def _store(stage: MutableCluster, node: str, outcome: OperationResult) -> None:
 def _log_result(stage: MutableCluster, host: str, node: str, outcome: OperationResult, updates: int) -> None:
     request = outcome.request
     timed_out = outcome.status == executor.TIMED_OUT
-    said = {executor.TIMED_OUT: "Timed Out", executor.MISSING: "Not installed"}.get(
+    summary = {executor.TIMED_OUT: "Timed Out", executor.MISSING: "Not installed"}.get(
         outcome.status, describe_rc(outcome.rc)
     )
     after = f" after {request.timeout // 1000}s" if timed_out else ""
     reason = f" ({outcome.reason})" if outcome.reason else ""
     confirmed = "unconfirmed" if request.interval else "confirmed"
-    text = f"Result of {_word(request)} operation for {request.resource} on {node}: {said}{after}{reason}"
+    text = f"Result of {_word(request)} operation for {request.resource} on {node}: {summary}{after}{reason}"
     end = f"CIB update {updates}, graph action {confirmed}; call={request.call} key={request.name}"
     end += "" if timed_out else f" rc={outcome.rc}"
     log(stage, host, "log_executor_event", f"{text} | {end}", "error" if timed_out else "notice")
-    bad = is_failure(outcome)
-    record_type = MonitorFailureRecord if bad and request.interval else OperationRecord
-    if outcome.status == COMPLETE or bad:
-        text = f"{_word(request)} of {request.resource} on {node}: {said}"
+    has_failed = is_failure(outcome)
+    record_type = MonitorFailureRecord if has_failed and request.interval else OperationRecord
+    if outcome.status == COMPLETE or has_failed:
+        text = f"{_word(request)} of {request.resource} on {node}: {summary}"
         operation = request.resource, request.operation, request.interval
         stage.record(
-            record_type(stage.time, node, text, *operation, outcome.rc, outcome.status, outcome.reason, bad, said)
+            record_type(
+                stage.time, node, text, *operation, outcome.rc, outcome.status, outcome.reason, has_failed, summary
+            )
         )

@@ -36,12 +36,12 @@ from hasim.pacemaker.remote.router_node import is_remote
 from hasim.pacemaker.world import MutableCluster
 
 ELECTION = 30
-"""Ms from the first vote to the result of the election."""
+"""Time in ms from the first vote to the result of the election."""
 JOIN, QUICK_JOIN = 1050, 110
-"""Ms from a node's appearance to the end of its join; the short time is for controllers that are not new."""
+"""Time in ms from a node's appearance to the end of its join; the short time is for controllers that are not new."""
 SETTLED_IN = 2000
 AFTER_JOIN, AFTER_TAKEOVER, AFTER_LOSS = 60, 1000, 1000
-"""Ms until the scheduler runs after a join, after a takeover by a new DC, and after the loss of a node."""
+"""Time in ms until the scheduler runs after a join, after a takeover by a new DC, and after the loss of a node."""
 BUILDS = {Dialect.V1_1: "f14e36f", Dialect.V2_1: "2.1.5-a3f44794f94", Dialect.V3_0: "3.0.2"}
 _PACKAGES = {Dialect.V1_1: "1.1.21-1.el7"}
 """The usual release of the package, where versions begin with it."""
@@ -73,7 +73,7 @@ def hold_election(stage: MutableCluster, node: str, why: str = "") -> None:
         stage.cancel(get_controller(stage, name).timer)
         if not is_dc(stage, name):
             set_state(stage, name, "S_ELECTION", why)
-    if not any(one.node in list_controllers(stage, node) for one in stage.list_pending(events.ElectionDue)):
+    if not any(event.node in list_controllers(stage, node) for event in stage.list_pending(events.ElectionDue)):
         stage.schedule(ELECTION, events.ElectionDue(), node)
 
 
@@ -88,7 +88,7 @@ def count_votes(stage: MutableCluster, event: ScheduledEvent[events.ElectionDue]
 
 @on(events.StatusErased)
 def restart_election(stage: MutableCluster, event: ScheduledEvent[events.StatusErased]) -> None:
-    """Hold an election after the status was erased (`cibadmin --erase`), so that all nodes join anew."""
+    """Hold an election after the status was erased (`cibadmin --erase`), so that all nodes join again."""
     if find_dc(stage, event.node):
         hold_election(stage, event.node)
 
@@ -179,7 +179,7 @@ def _with_properties(stage: MutableCluster, dc: str) -> Cib:
 
 
 def _version(stage: MutableCluster, dc: str) -> str:
-    """The DC's version and build; in dialect 1.1 it includes the package's release."""
+    """Return the DC's version and build; in dialect 1.1 it includes the package's release."""
     build, release = BUILDS[stage.dialect], _PACKAGES.get(stage.dialect)
     return build if release is None else f"{stage.machines[dc].packages.get('pacemaker', release)}-{build}"
 
@@ -188,17 +188,17 @@ def put_property(config: Element, name: str, value: str) -> Element:
     """Return a crm_config section with a cluster property set: where it is already, else in the first set."""
     sets = config.all("cluster_property_set")
     first = sets[0] if sets else Element("cluster_property_set", {"id": "cib-bootstrap-options"})
-    holder = next((one for one in sets if any(p.get("name") == name for p in one.all("nvpair"))), first)
+    holder = next((element for element in sets if any(p.get("name") == name for p in element.all("nvpair"))), first)
     old = next((pair for pair in holder.all("nvpair") if pair.get("name") == name), None)
     if old is not None and old.get("value") == value:
         return config
     new = Element("nvpair", {"id": f"{holder.id}-{name}", "name": name, "value": value})
     if old is not None:
         new = old.with_attributes({"value": value})
-    pairs = holder.with_children(new if one is old else one for one in holder.children)
+    pairs = holder.with_children(new if element is old else element for element in holder.children)
     changed = pairs if old is not None else holder.with_child(new)
     if holder in sets:
-        return config.with_children(changed if one is holder else one for one in config.children)
+        return config.with_children(changed if element is holder else element for element in config.children)
     return config.with_child(changed)
 
 
@@ -215,7 +215,9 @@ def _write_states(stage: MutableCluster, dc: str, members: list[str], new: list[
     """
     last = dc if stage.dialect.publishes_feature_sets else ""
     ids = {get_node_id(stage, name): name for name in sorted(members, key=lambda name: name == last)}
-    others = [one for one in get_cib(stage, dc).status.children if one.id not in ids and not is_remote(one)]
+    others = [
+        element for element in get_cib(stage, dc).status.children if element.id not in ids and not is_remote(element)
+    ]
     for state in others:
         _record_lost_counts(stage, state)
     own = get_controller(stage, dc)
@@ -236,7 +238,7 @@ def _write_states(stage: MutableCluster, dc: str, members: list[str], new: list[
 
 
 def _presence(stage: MutableCluster, present: bool) -> dict[str, str | None]:
-    """The attributes of a node's state for membership and controller: words, or in dialect 3.0 times."""
+    """Return the attributes of a node's state for membership and controller: words, or in dialect 3.0 times."""
     if stage.dialect.dates_membership:
         since = str(int(stage.now)) if present else "0"
         return {"in_ccm": since, "crmd": since, "crm-debug-origin": "do_state_transition"}
@@ -307,7 +309,7 @@ def _handle_as_dc(stage: MutableCluster, dc: str, event: ScheduledEvent[events.M
 def record_node_loss(
     stage: MutableCluster, dc: str, name: str, *, process_only: bool = False, orderly: bool = False
 ) -> None:
-    """Record in the CIB that a node, or only its controller, is gone, and schedule anew.
+    """Record in the CIB that a node, or only its controller, is gone, and schedule again.
 
     The DC also waits if only a controller is gone: that is usually back before anything is done about its node.
     """
@@ -357,7 +359,7 @@ def _record_lost_counts(stage: MutableCluster, state: Element) -> None:
 
 @on(events.ControllerExited)
 def on_controller_exit(stage: MutableCluster, event: ScheduledEvent[events.ControllerExited]) -> None:
-    """Handle the end of a controller process whose node is still a member; the other controllers notice at once."""
+    """Handle the end of a controller process whose node is still a member; the other controllers notice immediately."""
     node, gone = event.node, event.data.controller
     rest = list_controllers(stage, node)
     if not rest:

@@ -30,7 +30,7 @@ COMPLETE, CANCELLED, TIMED_OUT, MISSING = 0, 1, 2, 7
 INSUFFICIENT_PRIVILEGES = 4
 """The exit status for an agent's file that is not executable."""
 REAPED = 3
-"""Ms from an operation's timeout until its agent has been killed."""
+"""Time in ms from an operation's timeout until its agent has been killed."""
 REGISTRATION = 3
 """How many call ids are used up before the first operation of a resource."""
 
@@ -52,7 +52,7 @@ class OperationResult:
 
 
 def get_executor(stage: MutableCluster, node: str) -> ExecutorState | None:
-    """The executor of a node, None if none is running."""
+    """Return the executor of a node, None if none is running."""
     return stage.stacks[node].executor
 
 
@@ -90,14 +90,14 @@ def cancel(stage: MutableCluster, node: str, resource: str, name: str = "") -> l
     if executor is None:
         return []
     chosen = [r for r in executor.recurring.values() if r.request.resource == resource and name in ("", r.request.name)]
-    for one in chosen:
-        stage.cancel(one.event)
-    names = {one.request.name for one in chosen}
-    kept = {key: one for key, one in executor.recurring.items() if key not in names}
+    for monitor in chosen:
+        stage.cancel(monitor.event)
+    names = {monitor.request.name for monitor in chosen}
+    kept = {key: monitor for key, monitor in executor.recurring.items() if key not in names}
     call = executor.next_call + len(chosen)
     update_stack(stage, node, executor=replace(executor, recurring=kept, next_call=call))
     _abandon_operation(stage, node, resource, names)
-    return [one.request for one in chosen]
+    return [monitor.request for monitor in chosen]
 
 
 @on(events.ControllerExited)
@@ -108,7 +108,9 @@ def cancel_all_recurring(stage: MutableCluster, event: ScheduledEvent[events.Con
     daemons/execd/execd_commands.c).
     """
     executor = get_executor(stage, event.node)
-    for resource in dict.fromkeys(one.request.resource for one in executor.recurring.values()) if executor else ():
+    for resource in (
+        dict.fromkeys(monitor.request.resource for monitor in executor.recurring.values()) if executor else ()
+    ):
         cancel(stage, event.node, resource)
 
 
@@ -118,7 +120,7 @@ def _abandon_operation(stage: MutableCluster, node: str, resource: str, names: s
     flight = executor.flights.get(resource) if executor else None
     if executor and flight and flight.request.name in names:
         stage.cancel(flight.event)
-        rest = {key: one for key, one in executor.flights.items() if key != resource}
+        rest = {key: operation for key, operation in executor.flights.items() if key != resource}
         update_stack(stage, node, executor=replace(executor, flights=rest))
         _start_next(stage, node, resource)
 
@@ -128,7 +130,7 @@ def unregister(stage: MutableCluster, node: str, resource: str) -> None:
     cancel(stage, node, resource)
     executor = get_executor(stage, node)
     if executor:
-        rest = tuple(one for one in executor.queue if one.resource != resource)
+        rest = tuple(request for request in executor.queue if request.resource != resource)
         update_stack(stage, node, executor=replace(executor, queue=rest))
 
 
@@ -180,7 +182,7 @@ def _missing(stage: MutableCluster, name: str) -> ActionResult:
 
 
 def _check_agent_file(stage: MutableCluster, node: str, flight: InFlightOperation) -> ActionResult | None:
-    """The result if the agent's file was removed or is not executable; None if the agent can run.
+    """Return the result if the agent's file was removed or is not executable; None if the agent can run.
 
     Agents without a file of their own can always run. The messages are those of Pacemaker 2.1.5; for the later runs of
     a recurring operation, they have the file's whole path.
@@ -210,7 +212,7 @@ def _set_in_flight(stage: MutableCluster, node: str, flight: InFlightOperation) 
 def _get_in_flight(
     stage: MutableCluster, event: ScheduledEvent[events.OperationTimer | events.AgentExited]
 ) -> InFlightOperation | None:
-    """The operation in progress that an event belongs to; None if the operation has ended or was replaced."""
+    """Return the operation in progress that an event belongs to; None if the operation has ended or was replaced."""
     executor = get_executor(stage, event.node)
     flight = executor.flights.get(event.data.resource) if executor else None
     return flight if flight and flight.event == event.number else None
@@ -249,7 +251,7 @@ def _complete_operation(
     if executor is None:
         return
     request = flight.request
-    rest = {key: one for key, one in executor.flights.items() if key != request.resource}
+    rest = {key: operation for key, operation in executor.flights.items() if key != request.resource}
     update_stack(stage, node, executor=replace(executor, flights=rest))
     result = OperationResult(request, rc, status, reason, flight.begun, stage.time - flight.begun, flight.repeat)
     news = _update_recurring(stage, node, flight, result) if request.interval else True
@@ -300,8 +302,8 @@ def on_recurring_due(stage: MutableCluster, event: ScheduledEvent[events.Monitor
 def _start_next(stage: MutableCluster, node: str, resource: str) -> None:
     """Start the operation that has waited longest for this resource."""
     executor = get_executor(stage, node)
-    waiting = next((one for one in executor.queue if one.resource == resource), None) if executor else None
+    waiting = next((request for request in executor.queue if request.resource == resource), None) if executor else None
     if executor and waiting and resource not in executor.flights:
-        rest = tuple(one for one in executor.queue if one is not waiting)
+        rest = tuple(request for request in executor.queue if request is not waiting)
         update_stack(stage, node, executor=replace(executor, queue=rest))
         _begin(stage, node, waiting)

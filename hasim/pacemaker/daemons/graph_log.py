@@ -14,16 +14,17 @@ _KINDS = {"rsc_op": "resource", "pseudo_event": "pseudo", "crm_event": "cluster"
 
 
 def log_terminated(stage: MutableCluster, dc: str, run: ActiveTransition) -> None:
-    """Say that the transition has failed, and list its actions with the numbers of those for which they wait.
+    """Log that the transition has failed, and list its actions with their inputs.
 
-    `te_graph_trigger` and `pcmk__log_graph` do it; Pacemaker 1.1 writes the list in another form, which is left out.
+    Corresponds to `te_graph_trigger` and `pcmk__log_graph`. The different format of Pacemaker 1.1 is not
+    modelled.
     """
     log(stage, dc, "te_graph_trigger", "Transition failed: terminated", "warning")
     if stage.dialect.has_early_daemons:
         return
-    said = run.graph.attributes
-    limits = f"batch-limit={said.get('batch-limit', '0')} jobs, "
-    limits += f"network-delay={parse_duration(said.get('network-delay', '60s'))}ms"
+    attributes = run.graph.attributes
+    limits = f"batch-limit={attributes.get('batch-limit', '0')} jobs, "
+    limits += f"network-delay={parse_duration(attributes.get('network-delay', '60s'))}ms"
     log(stage, dc, "pcmk__log_graph", f"Graph {run.number} with {len(run.graph.actions)} actions: {limits}")
     for synapse in run.graph.synapses:
         for line in _lines(synapse, run):
@@ -31,7 +32,7 @@ def log_terminated(stage: MutableCluster, dc: str, run: ActiveTransition) -> Non
 
 
 def _lines(synapse: Synapse, run: ActiveTransition) -> Iterator[str]:
-    waiting = " ".join(str(each) for each in synapse.inputs if each not in run.confirmed) or "none"
+    waiting = " ".join(str(input_id) for input_id in synapse.inputs if input_id not in run.confirmed) or "none"
     for action in synapse.actions:
         state = "Completed" if action.id in run.confirmed else "Pending"
         what = f"{state} {_KINDS[action.kind]} op {action.operation_key}"

@@ -28,13 +28,13 @@ def log_peers(stage: MutableCluster, event: ScheduledEvent[events.MembershipChan
 
 
 def log_initial_membership(stage: MutableCluster, node: str) -> None:
-    """Write the log lines of a new controller about quorum and the present members."""
+    """Write the log lines of a new controller about quorum and the current members."""
     corosync = stage.stacks[node].corosync
     if corosync is None:
         return
-    said = "Quorum acquired" if corosync.quorate else "Quorum lost"
+    message = "Quorum acquired" if corosync.quorate else "Quorum lost"
     severity = "notice" if corosync.quorate else "warning"
-    _log_peer_state(stage, node, "controld", "pcmk__corosync_quorum_connect", said, severity)
+    _log_peer_state(stage, node, "controld", "pcmk__corosync_quorum_connect", message, severity)
     for name in corosync.members:
         number = corosync.seen[name].node_id
         text = f"Node {name} state is now member | nodeid={number} previous=unknown source=quorum_notification_cb"
@@ -46,8 +46,8 @@ def _log_quorum(stage: MutableCluster, node: str) -> None:
     if corosync is None:
         return
     end = f"membership={corosync.ring[1]} members={len(corosync.members)}"
-    severity, said = ("notice", "Quorum acquired") if corosync.quorate else ("warning", "Quorum lost")
-    _log_peer_state(stage, node, "controld", "quorum_notification_cb", f"{said} | {end}", severity)
+    severity, message = ("notice", "Quorum acquired") if corosync.quorate else ("warning", "Quorum lost")
+    _log_peer_state(stage, node, "controld", "quorum_notification_cb", f"{message} | {end}", severity)
 
 
 def _log_all_daemons(stage: MutableCluster, node: str, name: str, state: str) -> None:

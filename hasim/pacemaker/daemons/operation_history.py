@@ -24,7 +24,7 @@ SECRET = ("passwd", "password")
 
 
 def is_failure(result: OperationResult) -> bool:
-    """Whether a result is a failure in the history: a failed execution, or another exit status than expected."""
+    """Return whether a result is a failure in the history: a failed execution, or another exit status than expected."""
     if result.status in (PENDING, CANCELLED):
         return False
     return result.status != 0 or result.rc != result.request.target
@@ -33,7 +33,7 @@ def is_failure(result: OperationResult) -> bool:
 def build_entry(
     stage: MutableCluster, node: str, name: str, result: OperationResult, call: int, host: str = ""
 ) -> Element:
-    """The lrm_rsc_op element of a result under the given id; a last failure lacks some digests."""
+    """Return the lrm_rsc_op element of a result under the given id; a last failure lacks some digests."""
     request = _normalize_request(result)
     repeat = result.repeat
     attributes = {
@@ -76,7 +76,7 @@ def _normalize_request(result: OperationResult) -> OperationRequest:
 
 
 def _migration(request: OperationRequest) -> dict[str, str]:
-    """The source and target node, which the operations of a live migration have in their entries."""
+    """Return the source and target node, which the operations of a live migration have in their entries."""
     if request.operation not in ("migrate_to", "migrate_from"):
         return {}
     names = ("migrate_source", "migrate_target")
@@ -84,7 +84,7 @@ def _migration(request: OperationRequest) -> dict[str, str]:
 
 
 def _restart_digest(stage: MutableCluster, request: OperationRequest) -> dict[str, str]:
-    """The parameters that need a restart and their digest, for agents that can reload."""
+    """Return the parameters that need a restart and their digest, for agents that can reload."""
     agent = find_agent(request.agent_class, request.provider, request.type, stage.stand_ins)
     if agent is None or agent.reloadable is None or request.interval or not stage.dialect.records_partial_digests:
         return {}
@@ -94,18 +94,18 @@ def _restart_digest(stage: MutableCluster, request: OperationRequest) -> dict[st
 
 
 def _secure_digest(stage: MutableCluster, request: OperationRequest) -> dict[str, str]:
-    """The names of an agent's secret parameters, and the digest of all others."""
+    """Return the names of an agent's secret parameters, and the digest of all others."""
     agent = find_agent(request.agent_class, request.provider, request.type, stage.stand_ins)
     names = [name for name in reversed(agent.parameters) if name in SECRET] if agent is not None else []
     if not names or not stage.dialect.records_partial_digests:
         return {}
-    told = {**request.parameters, **request.meta}
-    digest = parameter_digest(told, recurring=request.interval > 0, without=names)
+    values = {**request.parameters, **request.meta}
+    digest = parameter_digest(values, recurring=request.interval > 0, without=names)
     return {"op-secure-params": f"  {' '.join(names)}  ", "op-secure-digest": digest}
 
 
 def get_entry_id(dialect: Dialect, request: OperationRequest) -> str:
-    """The id of the entry for an operation that did not fail.
+    """Return the id of the entry for an operation that did not fail.
 
     Each recurring operation has an entry of its own; all others share one for the last operation. In dialect 3.0, a
     live migration's operations have their own entries as well.
@@ -143,7 +143,7 @@ def _empty(request: OperationRequest) -> Element:
 
 
 def get_history(stage: MutableCluster, node: str, host: str = "") -> Mapping[str, Element]:
-    """The results of operations on a node, as lrm_resource elements by resource.
+    """Return the results of operations on a node, as lrm_resource elements by resource.
 
     A cluster node's controller has them in memory, those of a Pacemaker Remote node are only in the CIB.
     """
@@ -153,8 +153,8 @@ def get_history(stage: MutableCluster, node: str, host: str = "") -> Mapping[str
     host = host or find_router_node(stage, node)
     cib = stage.stacks[host].cib if host else None
     state = status_edits.find_node_state(cib.status, node) if cib is not None else None
-    found = state.find("lrm", "lrm_resources") if state is not None else None
-    return {one.id: one for one in found.children} if found is not None else {}
+    resources = state.find("lrm", "lrm_resources") if state is not None else None
+    return {resource.id: resource for resource in resources.children} if resources is not None else {}
 
 
 def _store_history(
@@ -171,7 +171,9 @@ def _store_history(
     if controller is None:
         return
     if host == node:
-        kept = {name: one for name, one in controller.history.items() if name != resource or history is not None}
+        kept = {
+            name: element for name, element in controller.history.items() if name != resource or history is not None
+        }
         if history is not None:
             kept[resource] = history
         set_controller(stage, node, history=kept)
@@ -191,12 +193,12 @@ def drop_history(stage: MutableCluster, node: str, resource: str) -> None:
 def drop_entries(stage: MutableCluster, node: str, resource: str, names: frozenset[str]) -> None:
     """Delete some entries of a resource's history."""
     history = get_history(stage, node).get(resource)
-    if history is not None and any(one.id in names for one in history.children):
+    if history is not None and any(element.id in names for element in history.children):
         _store_history(stage, node, resource, status_edits.drop_operations(history, names))
 
 
 def get_node_id(stage: MutableCluster, node: str) -> str:
-    """A node's id as it is written in the CIB."""
+    """Return a node's id as it is written in the CIB."""
     corosync = stage.stacks[node].corosync if node in stage.stacks else None
     return str(corosync.node_id) if corosync else node
 
@@ -208,5 +210,5 @@ _RC_TEXTS = {
 
 
 def describe_rc(rc: int) -> str:
-    """The text for an agent's exit status in the log."""
+    """Return the text for an agent's exit status in the log."""
     return _RC_TEXTS.get(rc, "unknown")

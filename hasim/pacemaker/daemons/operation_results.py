@@ -65,7 +65,7 @@ def count_failure(
     """Increase the fail count for a failed operation; an unexpected probe result does not count.
 
     With `noted_only`, only the time of the failure is stored. This is used for a failure with on-fail=ignore during its
-    transition. (Failures that a recurring monitor finds later are counted, whatever on-fail says.)
+    transition. (Failures that a recurring monitor finds later are counted, regardless of on-fail.)
     """
     change = _change(stage, dc, request)
     if not change:
@@ -95,7 +95,7 @@ def on_attribute_change(stage: MutableCluster, event: ScheduledEvent[events.Attr
 
 
 PROPERTIES_DELAY = 1000
-"""Ms from a change of cluster properties to the run of the scheduler, when all daemons have the new values."""
+"""Time in ms from a change of cluster properties to the run of the scheduler, when all daemons have the new values."""
 
 
 @on(events.ConfigurationChanged)

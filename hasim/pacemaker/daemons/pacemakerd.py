@@ -30,7 +30,7 @@ AS_ROOT = frozenset({"fenced", "execd"})
 STARTUP = 150
 RESPAWN = 20
 RECONNECT = 850
-"""Ms from the return of Corosync until pacemakerd finds it; pacemakerd tries once a second."""
+"""Time in ms from the return of Corosync until pacemakerd finds it; pacemakerd tries once a second."""
 STOP_EACH = 15
 NOT_CONNECTED = 102
 NO_CLUSTER = 76
@@ -39,17 +39,17 @@ MAX_RESPAWN = 100
 
 
 def daemon_name(dialect: Dialect, role: str) -> str:
-    """The process name of a daemon's role: ``pacemaker-controld``, or ``crmd`` in dialect 1.1."""
+    """Return the process name of a daemon's role: ``pacemaker-controld``, or ``crmd`` in dialect 1.1."""
     return _OLD_NAMES[role] if dialect.has_early_daemons else f"pacemaker-{role}"
 
 
 def get_daemon_role(dialect: Dialect, name: str) -> str:
-    """The role of the daemon with this process name; "" if it is none."""
+    """Return the role of the daemon with this process name; "" if it is none."""
     return next((role for role in ROLES if daemon_name(dialect, role) == name), "")
 
 
 def get_child_pid(stage: MutableCluster, node: str, role: str) -> int:
-    """The process ID of a child daemon, 0 if it does not run."""
+    """Return the process ID of a child daemon, 0 if it does not run."""
     launcher = stage.stacks[node].launcher
     return launcher.children.get(role, 0) if launcher else 0
 
@@ -69,21 +69,21 @@ def on_start(stage: MutableCluster, event: ScheduledEvent[ProcessStarted]) -> No
         return
     node, pid = event.node, event.data.pid
     table = stage.machines[node].processes
-    found = {role: table.find_by_name(daemon_name(stage.dialect, role)) for role in ROLES}
-    children = {role: processes[0].pid for role, processes in found.items() if processes}
+    orphans = {role: table.find_by_name(daemon_name(stage.dialect, role)) for role in ROLES}
+    children = {role: processes[0].pid for role, processes in orphans.items() if processes}
     launcher = PacemakerdState(pid, children, connected=bool(children), fail_fast=_fail_fast(stage, node))
     update_stack(stage, node, launcher=launcher)
     stage.schedule(STARTUP, events.PacemakerdReady(pid), node)
 
 
 def _fail_fast(stage: MutableCluster, node: str) -> bool:
-    """The value of PCMK_fail_fast in the environment files that the unit reads; the last assignment counts."""
+    """Return the value of PCMK_fail_fast in the environment files that the unit reads; the last assignment counts."""
     answer = ""
     for path in ("/etc/sysconfig/pacemaker", "/etc/default/pacemaker"):
         file = stage.machines[node].find_file(path)
         lines = str(file.content).splitlines() if file else []
-        found = [line.partition("=")[2].strip().strip("\"'") for line in lines if line.startswith("PCMK_fail_fast=")]
-        answer = found[-1] if found else answer
+        values = [line.partition("=")[2].strip().strip("\"'") for line in lines if line.startswith("PCMK_fail_fast=")]
+        answer = values[-1] if values else answer
     return is_true(answer)
 
 
@@ -155,7 +155,7 @@ def on_exit(stage: MutableCluster, event: ScheduledEvent[ProcessEnded]) -> None:
         return
     watched = launcher is not None and launcher.children.get(role) == pid
     if launcher is not None and watched:
-        rest = {one: number for one, number in launcher.children.items() if one != role}
+        rest = {child_role: number for child_role, number in launcher.children.items() if child_role != role}
         update_stack(stage, node, launcher=replace(launcher, children=rest))
     _record_kill(stage, event)
     discard_daemon_state(stage, node, role)
@@ -164,7 +164,7 @@ def on_exit(stage: MutableCluster, event: ScheduledEvent[ProcessEnded]) -> None:
 
 
 def _pid_in_use(stage: MutableCluster, node: str, role: str, pid: int) -> bool:
-    """Whether the role's present state belongs to another process than the one that has ended."""
+    """Return whether the role's present state belongs to another process than the one that has ended."""
     stack = stage.stacks[node]
     owner = {"execd": stack.executor, "attrd": stack.attributes, "controld": stack.controller}.get(role)
     return owner is not None and owner.pid != pid
@@ -276,7 +276,7 @@ def _log_death(stage: MutableCluster, node: str, name: str, event: ScheduledEven
 
 def _panic(stage: MutableCluster, node: str, name: str) -> None:
     """Reset the node because a daemon has died and PCMK_fail_fast is set."""
-    if any(one.node == node for one in stage.list_pending(events.PanicDue)):
+    if any(event.node == node for event in stage.list_pending(events.PanicDue)):
         return
     log(stage, node, f"Rebooting system because of {name}", "error")
     log(stage, node, "Panicking the system directly: pcmk_process_exit", "emerg", "pcmk__panic")
@@ -314,7 +314,7 @@ def respawn(stage: MutableCluster, event: ScheduledEvent[events.RespawnDue]) -> 
 def on_corosync_ready(stage: MutableCluster, event: ScheduledEvent[ProcessReady]) -> None:
     """Let a pacemakerd that waits for Corosync connect at its next attempt."""
     launcher = stage.stacks[event.node].launcher
-    trying = any(one.node == event.node for one in stage.list_pending(events.PacemakerdReady))
+    trying = any(pending.node == event.node for pending in stage.list_pending(events.PacemakerdReady))
     if launcher and not launcher.connected and not trying:
         stage.schedule(RECONNECT, events.PacemakerdReady(launcher.pid), event.node)
 

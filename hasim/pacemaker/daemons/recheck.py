@@ -10,7 +10,7 @@ from hasim.pacemaker.scheduler.cluster import WorkingSet
 from hasim.pacemaker.world import MutableCluster
 
 MARGIN = 150
-"""Ms from the time that the scheduler gave to the recheck, as measured."""
+"""Time in ms from the time that the scheduler gave to the recheck, as measured."""
 
 
 def plan_recheck(stage: MutableCluster, dc: str, cluster: WorkingSet) -> None:

@@ -1,7 +1,7 @@
-"""The latest decisions of the scheduler, so that the same question is not worked out again.
+"""A cache of recent scheduler decisions.
 
-A scheduler is often asked twice about the same CIB in the same second, and more often still where somebody tries
-several events on one cluster, since different events leave the same CIB behind.
+The scheduler often runs twice on the same CIB in the same second, especially during an outage search, where
+different faults lead to the same CIB.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from hasim.cib import Cib
 from hasim.pacemaker.scheduler.decide import Decision, schedule
 
 MAX_ENTRIES: Final = 64
-"""Decisions that are kept; then it begins anew."""
+"""Number of cached decisions at which the cache is cleared."""
 LARGE: Final = 500
 """Actions of a decision that is not kept, since it needs some megabytes."""
 
@@ -21,7 +21,7 @@ _cache: dict[tuple[tuple[int, int, int], int, tzinfo], tuple[Cib, Decision]] = {
 
 
 def schedule_cached(cib: Cib, now: int, zone: tzinfo) -> Decision:
-    """As :func:`hasim.pacemaker.scheduler.decide.schedule`. The decision is shared, so nobody may change it."""
+    """Call :func:`hasim.pacemaker.scheduler.decide.schedule` with caching. The result must not be modified."""
     key = cib.version, now, zone
     known = _cache.get(key)
     if known is not None and known[0] == cib:

@@ -46,7 +46,7 @@ def log_decision(stage: MutableCluster, dc: str, decision: Decision, end: str) -
 
 
 def _columns(stage: MutableCluster, dc: str, decision: Decision) -> tuple[int, int]:
-    """The widths of the columns; a running scheduler only ever makes them wider."""
+    """Return the widths of the columns; a running scheduler only ever makes them wider."""
     launcher, pid = stage.stacks[dc].launcher, get_child_pid(stage, dc, "schedulerd")
     known = launcher.columns[1:] if launcher and launcher.columns[0] == pid else (5, 5)
     widths = column_widths(decision.summary, known)
@@ -72,21 +72,21 @@ def _write(stage: MutableCluster, dc: str, function: str, text: str, severity: s
 
 
 def _format_failure(stage: MutableCluster, failure: FailedOperation) -> str:
-    """The log line about a failed operation in the history."""
+    """Return the log line about a failed operation in the history."""
     element = failure.element
     attributes = element.attributes if element is not None else {}
     moment = to_local_time(int(attributes.get("last-rc-change", "0")), stage.timezone)
     when = f"{MONTHS[moment.month - 1]} {moment.day:02d} {moment:%H:%M:%S %Y}"
     rc, reason = attributes.get("rc-code", "1"), attributes.get("exit-reason", "")
-    said = describe_rc(int(rc)) + (f": {reason}" if reason else "")
+    outcome = describe_rc(int(rc)) + (f": {reason}" if reason else "")
     operation, interval = attributes.get("operation", ""), attributes.get("interval", "0")
     operation = "probe" if operation == "monitor" and interval == "0" else operation
     what = f"{operation} of {failure.resource.name} on {failure.node.name}"
-    return f"Unexpected result ({said}) was recorded for {what} at {when} | rc={rc} id={attributes.get('id', '')}"
+    return f"Unexpected result ({outcome}) was recorded for {what} at {when} | rc={rc} id={attributes.get('id', '')}"
 
 
 def _format_thresholds(cluster: WorkingSet) -> Iterator[str]:
-    """The log lines about resources that have reached their migration threshold on a node."""
+    """Return the log lines about resources that have reached their migration threshold on a node."""
     for leaf in cluster.leaves():
         for node in cluster.nodes if leaf.migration_threshold > 0 else ():
             count = fail_count(leaf, node).count
@@ -97,7 +97,7 @@ def _format_thresholds(cluster: WorkingSet) -> Iterator[str]:
 
 
 def _format_multiple_active(cluster: WorkingSet) -> Iterator[str]:
-    """The log lines about resources that run on several nodes although they must run on one."""
+    """Return the log lines about resources that run on several nodes although they must run on one."""
     for leaf in cluster.leaves():
         places = [node for node in leaf.active_on if node.online and not node.unclean]
         if len(places) > 1 and leaf.managed and leaf.multiple_active is MultipleActive.STOP_START:

@@ -19,7 +19,7 @@ def _replace_child(parent: Element, old: Element | None, new: Element | None) ->
 
 
 def find_node_state(status: Element, node_id: str) -> Element | None:
-    """The node_state element of a node, None if it has none."""
+    """Return the node_state element of a node, None if it has none."""
     return next((child for child in status.children if child.id == node_id), None)
 
 
@@ -37,7 +37,7 @@ def drop_state(status: Element, node_id: str) -> Element:
 
 
 def put_section(status: Element, node_id: str, tag: str, section: Element | None) -> Element:
-    """Replace the ``build_lrm`` or ``transient_attributes`` section of a node's state; None removes it."""
+    """Replace the ``lrm`` or ``transient_attributes`` section of a node's state; None removes it."""
     state = find_node_state(status, node_id)
     if state is None:
         return status
@@ -46,7 +46,7 @@ def put_section(status: Element, node_id: str, tag: str, section: Element | None
 
 
 def build_lrm(node_id: str, resources: Mapping[str, Element]) -> Element:
-    """An ``build_lrm`` section with these operation histories."""
+    """Return an ``lrm`` section with these operation histories."""
     inner = Element("lrm_resources", {}, tuple(resources.values()))
     return Element("lrm", {"id": node_id}, (inner,))
 
@@ -64,7 +64,7 @@ def put_resource(
         return status
     section = state.first("lrm") or build_lrm(node_id, {})
     inner = section.first("lrm_resources") or Element("lrm_resources")
-    old = next((one for one in inner.children if one.id == resource), None)
+    old = next((element for element in inner.children if element.id == resource), None)
     changed = _replace_child(inner, old, history)
     if changed is inner:
         return status
@@ -76,17 +76,17 @@ def put_resource(
 
 def put_operation(history: Element, operation: Element) -> Element:
     """Replace the entry with the same id in a resource's history, or add a new one at the end."""
-    old = next((one for one in history.children if one.id == operation.id), None)
+    old = next((element for element in history.children if element.id == operation.id), None)
     return _replace_child(history, old, operation)
 
 
 def drop_operations(history: Element, ids: frozenset[str]) -> Element:
     """Remove some entries of a resource's history."""
-    return replace(history, children=tuple(one for one in history.children if one.id not in ids))
+    return replace(history, children=tuple(element for element in history.children if element.id not in ids))
 
 
 def attribute_id(node_id: str, name: str) -> str:
-    """The id of a transient attribute's nvpair; characters that are not allowed in XML ids become dots."""
+    """Return the id of a transient attribute's nvpair; characters that are not allowed in XML ids become dots."""
     safe = "".join(c if c.isalnum() or c in "-_." else "." for c in name)
     return f"status-{node_id}-{safe}"
 

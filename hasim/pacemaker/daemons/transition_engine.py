@@ -31,17 +31,17 @@ from hasim.pacemaker.scheduler.transition import GraphAction, Synapse
 from hasim.pacemaker.world import MutableCluster
 
 CALCULATE = 15
-"""Ms from an abort to the run of the scheduler, so that simultaneous events lead to one run."""
+"""Time in ms from an abort to the run of the scheduler, so that simultaneous events lead to one run."""
 HOP = 10
-"""Ms from the start of an action until the executor of its node has it."""
+"""Time in ms from the start of an action until the executor of its node has it."""
 CONFIRM = 6
-"""Ms from a result until the actions that waited for it start."""
+"""Time in ms from a result until the actions that waited for it start."""
 PARALLEL = 4
 """The default of node-action-limit: twice the number of cores, which is two here."""
 
 
 def abort(stage: MutableCluster, dc: str, reason: str, delay: int | None = CALCULATE) -> None:
-    """Abort the present transition: start none of its remaining actions, and run the scheduler again.
+    """Abort the current transition: start none of its remaining actions, and run the scheduler again.
 
     The scheduler runs in ``delay`` ms, but not before a later time that is already planned. With None the caller, or a
     later event, has to start it.
@@ -77,7 +77,7 @@ def calculate(stage: MutableCluster, event: ScheduledEvent[events.SchedulerRunDu
     if controller is None or controller.due != event.number or not is_dc(stage, dc):
         return
     set_controller(stage, dc, due=0)
-    joining = any(one.node == dc for one in stage.list_pending(events.JoinDue, events.ElectionDue))
+    joining = any(pending.node == dc for pending in stage.list_pending(events.JoinDue, events.ElectionDue))
     if joining or stage.stacks[dc].cib is None:
         return
     if controller.run is not None and controller.run.in_flight():
@@ -88,20 +88,20 @@ def calculate(stage: MutableCluster, event: ScheduledEvent[events.SchedulerRunDu
 
 def _decide(stage: MutableCluster, dc: str) -> None:
     set_state(stage, dc, "S_POLICY_ENGINE")
-    given = get_cib(stage, dc)
-    decision = schedule_cached(given, int(stage.now), get_timezone(stage.timezone))
+    cib = get_cib(stage, dc)
+    decision = schedule_cached(cib, int(stage.now), get_timezone(stage.timezone))
     controller = get_controller(stage, dc)
     number = controller.transitions
     saved = stage.stacks[dc].inputs
     source = f"/var/lib/pacemaker/pengine/pe-input-{len(saved)}.bz2"
-    update_stack(stage, dc, inputs=(*saved, given))
+    update_stack(stage, dc, inputs=(*saved, cib))
     run = create_active_transition(number, decision.graph, source)
     set_controller(stage, dc, run=run, transitions=number + 1)
     summary = [_describe_row(row) for row in decision.summary.resources if row.runnable]
     log_decision(stage, dc, decision, f"Calculated transition {number}, saving inputs in {source}")
     if summary or decision.graph.synapses:
         text = f"transition {number}: {'; '.join(' '.join(line.split()) for line in summary) or 'monitors and probes'}"
-        stage.record(TransitionRecord(stage.time, dc, text, number=number, actions=summary, cib=given))
+        stage.record(TransitionRecord(stage.time, dc, text, number=number, actions=summary, cib=cib))
     _record_bans(stage, dc, decision.cluster)
     set_state(stage, dc, "S_TRANSITION_ENGINE")
     plan_recheck(stage, dc, decision.cluster)
@@ -110,19 +110,19 @@ def _decide(stage: MutableCluster, dc: str) -> None:
 
 def _record_bans(stage: MutableCluster, dc: str, cluster: WorkingSet) -> None:
     """Record each node on which a resource's failures have newly reached its migration threshold."""
-    found = {}
+    bans = {}
     for leaf in cluster.leaves():
         for node in cluster.nodes if leaf.migration_threshold > 0 else ():
             count = fail_count(leaf, node).count
             if count >= leaf.migration_threshold:
-                found[leaf.name, node.name] = count
+                bans[leaf.name, node.name] = count
     controller = get_controller(stage, dc)
-    for (resource, name), count in found.items():
+    for (resource, name), count in bans.items():
         if (resource, name) not in controller.banned:
             text = f"{resource} may no longer run on {name}: its failures have reached the migration threshold"
             stage.record(BanRecord(stage.time, name, text, resource=resource, fail_count=count))
-    if controller.banned != found.keys():
-        set_controller(stage, dc, banned=frozenset(found))
+    if controller.banned != bans.keys():
+        set_controller(stage, dc, banned=frozenset(bans))
 
 
 def _describe_row(row: ResourceRow) -> str:
@@ -224,7 +224,7 @@ _MIGRATIONS = ("migrate_to", "migrate_from")
 
 
 def _is_throttled(run: ActiveTransition, crowds: _ActionCounts, limits: _ActionLimits, action: GraphAction) -> bool:
-    """Whether batch-limit or the node's limits delay this operation."""
+    """Return whether batch-limit or the node's limits delay this operation."""
     if action.kind != "rsc_op":
         return False
     batch = int(run.graph.attributes.get("batch-limit", "0") or 0)
@@ -298,7 +298,9 @@ def _finish_transition(stage: MutableCluster, dc: str, run: ActiveTransition) ->
     set_controller(stage, dc, run=None)
     if run.last and not run.aborted:
         schedule_exit(stage, dc)
-    elif run.aborted and not any(one.node == dc for one in stage.list_pending(events.JoinDue, events.ElectionDue)):
+    elif run.aborted and not any(
+        pending.node == dc for pending in stage.list_pending(events.JoinDue, events.ElectionDue)
+    ):
         set_state(stage, dc, "S_POLICY_ENGINE")
         _schedule_calculation(stage, dc, CONFIRM)
     elif not run.aborted:

@@ -1,4 +1,4 @@
-"""Fence agents: how each of them reaches its hardware, how long it takes, and what it does.
+"""Fence agents: how they reach their hardware, how long they take, and their effect.
 
 To add one, write a subclass of :class:`FenceAgent` and enter it in :data:`FENCE_AGENTS`.
 """
@@ -33,10 +33,7 @@ NO_PLUG = "Failed: Unable to obtain correct plug status or plug is not available
 
 @dataclass(frozen=True, slots=True)
 class FenceCall:
-    """One use of a fence device by the agent on ``node``, with the device's parameters, against ``target``.
-
-    ``plug`` is the name by which the device knows the target.
-    """
+    """One invocation of a fence agent on ``node`` against ``target``; ``plug`` is the device's name for the target."""
 
     stage: MutableCluster
     node: str
@@ -45,12 +42,12 @@ class FenceCall:
     plug: str = ""
 
     def get_milliseconds(self, name: str, default: int = 0) -> int:
-        """The value of a parameter that is in seconds, converted to ms."""
+        """Return the value of a parameter that is in seconds, converted to ms."""
         text = self.parameters.get(name, "")
         return int(text) * 1000 if text.isdecimal() else default * 1000
 
     def get_parameter(self, *names: str) -> str:
-        """The value of the first of these parameters that is set, as a parameter can have several names."""
+        """Return the value of the first of these parameters that is set, as a parameter can have several names."""
         return next((self.parameters[name] for name in names if self.parameters.get(name)), "")
 
 
@@ -63,10 +60,10 @@ class FenceResult:
 
 
 class FenceAgent:
-    """The base class of fence agents.
+    """Base class of fence agents.
 
-    ``lists`` says that the device can list the nodes that it can fence, ``in_two_steps`` that a reboot is an off and an
-    on. ``by_target`` says that only the target itself can use the device, so that the others just wait.
+    ``lists`` is true if the device can list its targets, ``in_two_steps`` if a reboot is an off followed by an
+    on, and ``by_target`` if only the target itself can use the device while the others wait.
     """
 
     lists: ClassVar[bool] = True
@@ -74,7 +71,7 @@ class FenceAgent:
     by_target: ClassVar[bool] = False
 
     def find_problem(self, use: FenceCall) -> str:
-        """Why the device cannot be used from that node; "" if it can."""
+        """Return why the device cannot be used from that node; "" if it can."""
         address = resolve(use.stage, use.node, use.get_parameter("ip", "ipaddr")) or ""
         if not self.is_supported_address(use.stage, address) or not use.stage.network.is_host_reachable(
             use.node, address
@@ -83,15 +80,15 @@ class FenceAgent:
         return ""
 
     def is_supported_address(self, stage: MutableCluster, address: str) -> bool:
-        """Whether the hardware at this address is of the type that the agent controls."""
+        """Return whether the hardware at this address is of the type that the agent controls."""
         return address == hardware.POWER_SWITCH
 
     def find_victim(self, use: FenceCall) -> str:
-        """The machine that would lose its power; "" if there is none."""
+        """Return the machine that would lose its power, or ""."""
         return hardware.find_server_by_outlet(use.stage, use.plug)
 
     def list_targets(self, use: FenceCall) -> list[str]:
-        """The names of the nodes that the device lists."""
+        """Return the names of the nodes that the device lists."""
         numbered = enumerate(use.stage.nodes, 1)
         return [text for number, name in numbered for text in (str(number), name)]
 
@@ -133,45 +130,45 @@ class HypervisorAgent(FenceAgent):
     """A host on which the servers run as virtual machines."""
 
     def is_supported_address(self, stage: MutableCluster, address: str) -> bool:
-        """Whether it is the hypervisor's address."""
+        """Return whether it is the hypervisor's address."""
         return address == hardware.HYPERVISOR
 
     def list_targets(self, use: FenceCall) -> list[str]:
-        """The virtual machines, which are all nodes."""
+        """Return the virtual machines, which are all nodes."""
         return list(use.stage.nodes)
 
 
 class BmcAgent(FenceAgent):
-    """The management board of one server; it always switches that server, whatever `plug` says."""
+    """The baseboard management controller (BMC) of one server; it switches that server regardless of `plug`."""
 
     lists = False
 
     def is_supported_address(self, stage: MutableCluster, address: str) -> bool:
-        """Whether it is the address of a server's board."""
+        """Return whether the address belongs to a BMC."""
         return bool(hardware.find_server_by_bmc(stage.network.addresses, address))
 
     def find_problem(self, use: FenceCall) -> str:
-        """Why the board cannot be used: it does not answer, or its server has broken down."""
+        """Return why the BMC cannot be used: it is unreachable, or its server has broken down."""
         server = use.stage.machines.get(self.find_victim(use))
         return UNREACHABLE if server is not None and server.broken else super().find_problem(use)
 
     def find_victim(self, use: FenceCall) -> str:
-        """The server that the board belongs to."""
+        """Return the server that the BMC belongs to."""
         address = resolve(use.stage, use.node, use.get_parameter("ip", "ipaddr")) or ""
         return hardware.find_server_by_bmc(use.stage.network.addresses, address)
 
     def list_targets(self, use: FenceCall) -> list[str]:
-        """An empty list: the board has no names."""
+        """Return an empty list, because a BMC has no port names."""
         return []
 
 
 class NamedBmcAgent(BmcAgent):
-    """An older agent for such boards, whose parameter `hostname` names the server."""
+    """An older BMC agent whose parameter `hostname` names the server."""
 
     lists = True
 
     def list_targets(self, use: FenceCall) -> list[str]:
-        """The configured host name."""
+        """Return the configured host name."""
         return use.parameters.get("hostname", "").split()
 
 
@@ -181,11 +178,11 @@ class SshFenceAgent(FenceAgent):
     in_two_steps = False
 
     def find_problem(self, use: FenceCall) -> str:
-        """Always "": there is no device that could fail."""
+        """Return "": there is no device that could fail."""
         return ""
 
     def list_targets(self, use: FenceCall) -> list[str]:
-        """The configured host names."""
+        """Return the configured host names."""
         return use.parameters.get("hostlist", "").replace(",", " ").split()
 
     def plan_action(self, use: FenceCall, action: str) -> FenceResult:
@@ -195,8 +192,8 @@ class SshFenceAgent(FenceAgent):
 
     def _refusal(self, use: FenceCall) -> str:
         address = use.stage.network.addresses.get(use.target, "")
-        found = connect_ssh(use.stage, use.node, address) if address else ConnectFailure.NO_ROUTE
-        return f"ssh: {use.target}: {found}" if isinstance(found, ConnectFailure) else ""
+        connection = connect_ssh(use.stage, use.node, address) if address else ConnectFailure.NO_ROUTE
+        return f"ssh: {use.target}: {connection}" if isinstance(connection, ConnectFailure) else ""
 
     def switch(self, use: FenceCall, action: str) -> str:
         """Reset the target or switch it off; it cannot be switched on."""
@@ -212,11 +209,11 @@ class NoOpFenceAgent(FenceAgent):
     """Reports success without doing anything: the cluster believes that the target is off, but it is still running."""
 
     def find_problem(self, use: FenceCall) -> str:
-        """Always "": there is no device that could fail."""
+        """Return "": there is no device that could fail."""
         return ""
 
     def list_targets(self, use: FenceCall) -> list[str]:
-        """The configured host names."""
+        """Return the configured host names."""
         return use.parameters.get("hostlist", "").replace(",", " ").split()
 
     def plan_action(self, use: FenceCall, action: str) -> FenceResult:
@@ -254,32 +251,32 @@ class StubFenceAgent(FenceAgent):
     """
 
     def find_problem(self, use: FenceCall) -> str:
-        """Why the device cannot be used: only if its address does not answer."""
+        """Return why the device cannot be used: only if its address does not answer."""
         address = use.get_parameter("ip", "ipaddr")
         there = address not in use.stage.network.hosts or use.stage.network.is_host_reachable(use.node, address)
         return "" if there else UNREACHABLE
 
     def find_victim(self, use: FenceCall) -> str:
-        """The target itself, whatever name the device has for it."""
+        """Return the target itself, whatever name the device has for it."""
         return use.target if use.target in use.stage.nodes else ""
 
     def list_targets(self, use: FenceCall) -> list[str]:
-        """All nodes."""
+        """Return all nodes."""
         return list(use.stage.nodes)
 
 
 class StubBmcAgent(StubFenceAgent):
-    """Replaces an agent for management boards. It is dead once its server has broken down."""
+    """The stub for BMC agents, which fails once its server has broken down."""
 
     def find_problem(self, use: FenceCall) -> str:
-        """Why the device cannot be used: its address does not answer, or its server has broken down."""
+        """Return why the device cannot be used: its address does not answer, or its server has broken down."""
         name = use.target or use.get_parameter("pcmk_host_list")
         server = use.stage.machines.get(name)
         return UNREACHABLE if server is not None and server.broken else super().find_problem(use)
 
 
 class WatchdogAgent(NoOpFenceAgent):
-    """Stands for the watchdogs of the nodes, which reset themselves; with pcmk_host_list, only of those."""
+    """The implicit device for self-fencing by watchdog, optionally limited by pcmk_host_list."""
 
     lists = False
     by_target = True
@@ -291,23 +288,23 @@ class SbdFenceAgent(FenceAgent):
     in_two_steps = False
 
     def disks(self, use: FenceCall) -> tuple[str, ...]:
-        """The paths of the disks: those of the device, else those in /etc/sysconfig/sbd."""
-        given = use.get_parameter("sbd_device", "devices")
+        """Return the paths of the disks: those of the device, else those in /etc/sysconfig/sbd."""
+        paths = use.get_parameter("sbd_device", "devices")
         files = use.stage.machines[use.node].files
-        return parse_devices(given.replace(",", ";") if given else read_sysconfig(files).get("SBD_DEVICE", ""))
+        return parse_devices(paths.replace(",", ";") if paths else read_sysconfig(files).get("SBD_DEVICE", ""))
 
     def _readable(self, use: FenceCall) -> list[SbdDisk]:
-        found = (find_initialised_disk(use.stage, use.node, path) for path in self.disks(use))
-        return [disk for disk in found if disk is not None]
+        disks = (find_initialised_disk(use.stage, use.node, path) for path in self.disks(use))
+        return [disk for disk in disks if disk is not None]
 
     def find_problem(self, use: FenceCall) -> str:
-        """Why the disks cannot be used at all."""
+        """Return why the disks cannot be used at all."""
         if not self.disks(use):
             return "No sbd device(s) found in the configuration."
         return "" if self._readable(use) else "sbd list failed: == disk unreadable!"
 
     def list_targets(self, use: FenceCall) -> list[str]:
-        """The nodes that have a slot."""
+        """Return the nodes that have a slot."""
         return sorted({slot.node for disk in self._readable(use) for slot in disk.slots})
 
     def monitor(self, use: FenceCall) -> FenceResult:
@@ -318,11 +315,11 @@ class SbdFenceAgent(FenceAgent):
         return FenceResult(LOGIN, reason)
 
     def _check_timeout(self, use: FenceCall) -> str:
-        """The complaint about stonith-timeout, which the agent then raises by itself; "" if it is long enough."""
+        """Return a complaint if stonith-timeout is too short, which the agent then raises, or ""."""
         return ""
 
     def plan_action(self, use: FenceCall, action: str) -> FenceResult:
-        """Write the message at once; more than half of the disks must take it."""
+        """Write the message immediately; more than half of the disks must take it."""
         disks = self.disks(use)
         reason = self.find_problem(use) or self._check_timeout(use)
         if reason or action == "on":
@@ -372,12 +369,12 @@ BMC_AGENTS = (
     *("fence_ipmilan", "fence_idrac", "fence_ilo", "fence_imm", "fence_drac", "fence_rsa", "fence_rsb", "fence_amt"),
     *("fence_redfish", "external/ipmi", "external/riloe", "external/drac", "external/ibmrsa", "ipmilan"),
 )
-"""How the names of agents begin that reach a management board in the server itself."""
+"""Name prefixes of the agents that use a BMC."""
 _STUB, _BMC_STUB = StubFenceAgent(), StubBmcAgent()
 
 
 def find_fence_agent(type_: str, stand_ins: Collection[str] = ()) -> FenceAgent | None:
-    """The agent of that name, or a stand-in if ``stand_ins`` has ``stonith:NAME``; None if it is not installed."""
+    """Return the agent with that name, or a stub if ``stand_ins`` has ``stonith:NAME``; None if it is not installed."""
     if f"stonith:{type_}" in stand_ins:
         return _BMC_STUB if type_.startswith(BMC_AGENTS) else _STUB
     return FENCE_AGENTS.get(type_)

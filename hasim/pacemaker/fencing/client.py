@@ -35,20 +35,20 @@ class FencerClient:
         return fencer
 
     def fence_devices(self, target: str = "") -> list[str]:
-        """The devices registered with the local fencer; with ``target``, only those that can fence it."""
+        """Return the devices registered with the local fencer; with ``target``, only those that can fence it."""
         self._fencer()
         if not target:
             return [device.id for device in list_registered_devices(self.stage, self.node)]
         return [device.id for device in list_capable_devices(self.stage, self.node, target)]
 
     def fence_targets(self, device: str) -> list[str] | None:
-        """The nodes that a device can fence; None if the device is unknown or cannot be asked."""
+        """Return the nodes that a device can fence; None if the device is unknown or cannot be asked."""
         self._fencer()
         known = find_device(self.stage, self.node, device)
         return list_device_targets(self.stage, self.node, known) if known is not None else None
 
     def fence_device_problem(self, device: str) -> str | None:
-        """Why a device does not work, "" if it does; None if the device is unknown."""
+        """Return why a device does not work, "" if it does; None if the device is unknown."""
         self._fencer()
         known = find_device(self.stage, self.node, device)
         return find_device_problem(self.stage, self.node, known) if known is not None else None
@@ -71,7 +71,7 @@ class FencerClient:
         return request(self.stage, self.node, target, action, client, **options).id
 
     def fencing(self, number: str) -> FenceOperation | None:
-        """The operation with this id, as the local fencer knows it."""
+        """Return the operation with this id, as the local fencer knows it."""
         return find_operation(self.stage, self.node, number)
 
     def confirm_fencing(self, target: str, client: str) -> None:

@@ -42,10 +42,10 @@ def _mark_devices_stopped(stage: MutableCluster, node: str) -> None:
     if executor is None or not executor.devices:
         return
     recurring = dict(executor.recurring)
-    for name, one in executor.recurring.items():
-        if one.request.resource in executor.devices:
-            stage.cancel(one.event)
-            recurring[name] = replace(one, event=stage.schedule(0, events.MonitorDue(name), node))
+    for name, monitor in executor.recurring.items():
+        if monitor.request.resource in executor.devices:
+            stage.cancel(monitor.event)
+            recurring[name] = replace(monitor, event=stage.schedule(0, events.MonitorDue(name), node))
     update_stack(stage, node, executor=replace(executor, devices=frozenset(), recurring=recurring))
 
 

@@ -14,9 +14,9 @@ Steps = tuple[tuple[FenceAttempt, ...], ...]
 
 
 def plan_next_level(stage: MutableCluster, operation: FenceOperation, after_level: int = 0) -> tuple[int, Steps]:
-    """The next topology level above ``after_level`` that can be tried, and its steps; (0, ()) if there is none.
+    """Return the next usable topology level above ``after_level`` and its steps, or (0, ()).
 
-    Without a topology there is one step with level 0, in which every node tries each of its devices.
+    Without a topology there is one step at level 0, in which every node tries each of its devices.
     """
     node = operation.owner
     levels = read_topology(stage, node, operation.target)
@@ -30,7 +30,7 @@ def plan_next_level(stage: MutableCluster, operation: FenceOperation, after_leve
 
 
 def list_executioners(stage: MutableCluster, operation: FenceOperation) -> list[str]:
-    """The nodes that may execute the operation, in order of preference.
+    """Return the nodes that may execute the operation, in order of preference.
 
     The node that received the request comes first; the target itself is used only if it is alone.
     """
@@ -48,7 +48,7 @@ def _plan_without_topology(stage: MutableCluster, operation: FenceOperation) -> 
 
 
 def _plan_level(stage: MutableCluster, operation: FenceOperation, names: Sequence[str]) -> Steps:
-    """The steps of one topology level, all of which must succeed.
+    """Return the steps of one topology level, all of which must succeed.
 
     With several devices, a reboot switches all of them off before any is switched on again.
     """
@@ -64,9 +64,9 @@ def _plan_level(stage: MutableCluster, operation: FenceOperation, names: Sequenc
 def _list_attempts(
     stage: MutableCluster, operation: FenceOperation, name: str, action: str
 ) -> tuple[FenceAttempt, ...]:
-    """The nodes that can use a device; those on which the device is started come first."""
-    found = [peer for peer in list_executioners(stage, operation) if _usable(stage, peer, name, operation.target)]
-    ranked = sorted(found, key=lambda peer: not _is_monitored(stage, peer, name))
+    """Return the nodes that can use a device; those on which the device is started come first."""
+    peers = [peer for peer in list_executioners(stage, operation) if _usable(stage, peer, name, operation.target)]
+    ranked = sorted(peers, key=lambda peer: not _is_monitored(stage, peer, name))
     return tuple(FenceAttempt(peer, name, action) for peer in ranked)
 
 
@@ -81,7 +81,7 @@ def _is_monitored(stage: MutableCluster, peer: str, name: str) -> bool:
 
 
 def read_topology(stage: MutableCluster, node: str, target: str) -> dict[int, tuple[str, ...]]:
-    """The devices of each topology level that applies to a target, by level.
+    """Return the devices of each topology level that applies to a target, by level.
 
     Levels for the node's name take precedence over those for a pattern, and these over those for an attribute.
     """
@@ -89,18 +89,18 @@ def read_topology(stage: MutableCluster, node: str, target: str) -> dict[int, tu
     section = cib.configuration.first("fencing-topology") if cib else None
     levels = section.all("fencing-level") if section is not None else []
     for applies in (_matches_name, _matches_pattern, _matches_attribute):
-        found = {
+        by_index = {
             _index(level): tuple((level.get("devices") or "").split(","))
             for level in levels
             if _index(level) and applies(stage, node, level, target)
         }
-        if found:
-            return dict(sorted(found.items()))
+        if by_index:
+            return dict(sorted(by_index.items()))
     return {}
 
 
 def _index(level: Element) -> int:
-    """The number of a level, from 1 to 9; 0 if it is invalid, so that the level is ignored."""
+    """Return the number of a level, from 1 to 9; 0 if it is invalid, so that the level is ignored."""
     text = level.get("index") or ""
     return int(text) if len(text) == 1 and text in "123456789" else 0
 
@@ -123,9 +123,9 @@ def _matches_attribute(stage: MutableCluster, node: str, level: Element, target:
 
 
 def _attribute(stage: MutableCluster, node: str, target: str, name: str) -> str | None:
-    """The value of a node's permanent attribute."""
+    """Return the value of a node's permanent attribute."""
     cib = stage.stacks[node].cib
-    entry = next((one for one in cib.nodes.children if one.get("uname") == target), None) if cib else None
+    entry = next((element for element in cib.nodes.children if element.get("uname") == target), None) if cib else None
     for group in entry.all("instance_attributes") if entry is not None else ():
         for pair in group.all("nvpair"):
             if pair.get("name") == name:

@@ -61,24 +61,24 @@ class FenceDevice:
     @property
     def check(self) -> str:
         """How to find out which nodes the device can fence: static-list, dynamic-list, status or none."""
-        said = self.parameters.get("pcmk_host_check", "")
-        if said:
-            return said
+        configured = self.parameters.get("pcmk_host_check", "")
+        if configured:
+            return configured
         if self._listed or self.aliases:
             return "static-list"
         return "dynamic-list" if self.agent is not None and self.agent.lists else "status"
 
     def action(self, wanted: str) -> str:
-        """The action that is passed to the agent for this one, as pcmk_ACTION_action may replace it."""
+        """Return the action that is passed to the agent for this one, as pcmk_ACTION_action may replace it."""
         wanted = "off" if wanted == "poweroff" else wanted
         return self.parameters.get(f"pcmk_{wanted}_action", wanted)
 
     def timeout(self, action: str, default: int) -> int:
-        """How long (ms) the agent may take for an action."""
+        """Return how long (ms) the agent may take for an action."""
         return parse_duration(self.parameters.get(f"pcmk_{action}_timeout")) or default
 
     def tries(self, action: str) -> int:
-        """How often the agent is run in all if it fails and time is left."""
+        """Return how often the agent is run in all if it fails and time is left."""
         text = self.parameters.get(f"pcmk_{action}_retries", "")
         return max(1, int(text)) if text.isdecimal() else DEFAULT_RETRIES
 
@@ -89,7 +89,7 @@ class FenceDevice:
         return int(text) if text.lstrip("-").isdecimal() else 1
 
     def delay(self, target: str, seed: str) -> int:
-        """The delay (ms) before the device acts: the base, plus a random part up to the maximum.
+        """Return the delay (ms) before the device acts: the base, plus a random part up to the maximum.
 
         The random part is calculated from ``seed``, so that the same world always has the same delay.
         """
@@ -107,12 +107,12 @@ def parse_host_map(text: str) -> dict[str, str]:
     >>> host_map("node1:1;node2:2,3 node3=x")
     {'node1': '1', 'node2': '2,3', 'node3': 'x'}
     """
-    found = {}
+    ports = {}
     for entry in re.split(r"[;\s]+", text.strip()):
         name, mark, value = re.match(r"([^:=]*)([:=]?)(.*)", entry).groups()  # type: ignore[union-attr]
         if name and mark:
-            found[name] = value
-    return found
+            ports[name] = value
+    return ports
 
 
 def _delay(text: str, target: str) -> int:
@@ -123,7 +123,7 @@ def _delay(text: str, target: str) -> int:
 
 
 def list_configured_devices(stage: MutableCluster, node: str) -> list[FenceDevice]:
-    """The enabled devices in the node's copy of the CIB, by id."""
+    """Return the enabled devices in the node's copy of the CIB, by id."""
     cib = stage.stacks[node].cib
     return (
         list(_read_devices_cached(_CacheKey(cib), int(stage.now), stage.timezone, stage.stand_ins))
@@ -133,7 +133,7 @@ def list_configured_devices(stage: MutableCluster, node: str) -> list[FenceDevic
 
 
 def read_devices(cib: Cib, now: int) -> tuple[FenceDevice, ...]:
-    """The enabled devices in a CIB that no machine runs, at a time in epoch seconds."""
+    """Return the enabled devices in a CIB that no machine runs, at a time in epoch seconds."""
     return _read_devices_cached(_CacheKey(cib), now, "UTC", frozenset())
 
 
@@ -156,10 +156,10 @@ class _CacheKey:
 def _read_devices_cached(key: _CacheKey, now: int, timezone: str, stand_ins: frozenset[str]) -> tuple[FenceDevice, ...]:
     bare = key.cib.with_section(Element("status"))
     cluster = unpack_cluster(bare, now, zone=get_timezone(timezone))
-    found = [leaf for leaf in cluster.leaves() if leaf.is_fence_device and leaf.target_role is not Role.STOPPED]
-    for element in bare.constraints.all("rsc_location") if found else ():
+    primitives = [leaf for leaf in cluster.leaves() if leaf.is_fence_device and leaf.target_role is not Role.STOPPED]
+    for element in bare.constraints.all("rsc_location") if primitives else ():
         unpack_location(cluster, element)
-    devices = {leaf.configured_id: _build_device(leaf, cluster, stand_ins) for leaf in found}
+    devices = {leaf.configured_id: _build_device(leaf, cluster, stand_ins) for leaf in primitives}
     return tuple(devices[name] for name in sorted(devices))
 
 
@@ -168,8 +168,8 @@ def _build_device(leaf: Primitive, cluster: WorkingSet, stand_ins: frozenset[str
     scores: dict[str, int] = {}
     for location in cluster.locations:
         if location.resource in ancestry(leaf):
-            for each in location.entries:
-                scores[each.node.name] = add(scores.get(each.node.name, 0), each.score)
+            for entry in location.entries:
+                scores[entry.node.name] = add(scores.get(entry.node.name, 0), entry.score)
     unnamed = 0 if cluster.options.symmetric else -INFINITY
     banned = frozenset(node.name for node in cluster.nodes if scores.get(node.name, unnamed) < 0)
     agent = find_fence_agent(leaf.type, stand_ins)
@@ -177,24 +177,24 @@ def _build_device(leaf: Primitive, cluster: WorkingSet, stand_ins: frozenset[str
 
 
 def list_registered_devices(stage: MutableCluster, node: str) -> list[FenceDevice]:
-    """The devices that the fencer of a node has registered."""
+    """Return the devices that the fencer of a node has registered."""
     if stage.stacks[node].fencer is None:
         return []
     return [device for device in list_configured_devices(stage, node) if node not in device.banned]
 
 
 def find_device(stage: MutableCluster, node: str, name: str) -> FenceDevice | None:
-    """The registered device of that name, or None."""
-    return next((one for one in list_registered_devices(stage, node) if one.id == name), None)
+    """Return the registered device with that name, or None."""
+    return next((device for device in list_registered_devices(stage, node) if device.id == name), None)
 
 
 def build_call(stage: MutableCluster, node: str, device: FenceDevice, target: str = "") -> FenceCall:
-    """The use of a device by a node; its `plug` is the target's name in pcmk_host_map, else the node name."""
+    """Return the use of a device by a node; its `plug` is the target's name in pcmk_host_map, else the node name."""
     return FenceCall(stage, node, device.parameters, target, device.aliases.get(target, target))
 
 
 def list_device_targets(stage: MutableCluster, node: str, device: FenceDevice) -> list[str] | None:
-    """The targets that the device itself lists; None if it cannot list them."""
+    """Return the targets that the device itself lists; None if it cannot list them."""
     agent = device.agent
     if agent is None or not agent.lists or agent.find_problem(build_call(stage, node, device)):
         return None
@@ -202,7 +202,7 @@ def list_device_targets(stage: MutableCluster, node: str, device: FenceDevice) -
 
 
 def can_fence(stage: MutableCluster, node: str, device: FenceDevice, target: str) -> bool:
-    """Whether the device can fence this target when it is used from that node."""
+    """Return whether the device can fence this target when it is used from that node."""
     plug = device.aliases.get(target, target)
     if device.agent is None or device.agent.by_target:
         return False
@@ -216,12 +216,12 @@ def can_fence(stage: MutableCluster, node: str, device: FenceDevice, target: str
 
 
 def list_capable_devices(stage: MutableCluster, node: str, target: str) -> list[FenceDevice]:
-    """The devices with which the fencer of a node can fence a target, by priority."""
-    found = [device for device in list_registered_devices(stage, node) if can_fence(stage, node, device, target)]
-    return sorted(found, key=lambda device: -device.priority)
+    """Return the devices with which the fencer of a node can fence a target, by priority."""
+    devices = [device for device in list_registered_devices(stage, node) if can_fence(stage, node, device, target)]
+    return sorted(devices, key=lambda device: -device.priority)
 
 
 def find_device_problem(stage: MutableCluster, node: str, device: FenceDevice) -> str:
-    """Why a device's monitor fails; "" if it succeeds."""
+    """Return why a device's monitor fails; "" if it succeeds."""
     agent = device.agent
     return agent.monitor(build_call(stage, node, device)).reason if agent is not None else "No such file or directory"

@@ -110,16 +110,16 @@ def request(
 
 def _is_duplicate(stage: MutableCluster, node: str, target: str, action: str, tolerance: int) -> FenceOperation | None:
     fencer = stage.stacks[node].fencer
-    for one in fencer.history(target) if fencer else ():
-        if one.action != action:
+    for other in fencer.history(target) if fencer else ():
+        if other.action != action:
             continue
-        if not one.ended or (one.phase is FencePhase.DONE and stage.time - one.completed < tolerance):
-            return one
+        if not other.ended or (other.phase is FencePhase.DONE and stage.time - other.completed < tolerance):
+            return other
     return None
 
 
 def _choose_owner(stage: MutableCluster, node: str, target: str) -> str:
-    """The node that handles the request: another one if the node itself is the target and is not alone."""
+    """Return the node that handles the request: another one if the node itself is the target and is not alone."""
     if node != target:
         return node
     return next((name for name in list_fencers(stage, node) if name != target), node)
@@ -132,7 +132,7 @@ def _make_operation_id(stage: MutableCluster, target: str, action: str, client: 
 
 
 def get_active_operation(stage: MutableCluster, event: ScheduledEvent[_FenceStep]) -> FenceOperation | None:
-    """The operation that an event belongs to; None if it has ended."""
+    """Return the operation that an event belongs to; None if it has ended."""
     operation = find_operation(stage, event.node, event.data.id)
     return operation if operation is not None and not operation.ended else None
 
@@ -156,25 +156,26 @@ def on_query_complete(stage: MutableCluster, event: ScheduledEvent[events.FenceQ
 
 
 def _start_attempt(stage: MutableCluster, operation: FenceOperation) -> None:
-    """Start the first try of the first step, after its delay."""
-    way = operation.steps[0][0]
-    device = find_device(stage, way.peer, way.device)
+    """Start the first attempt of the first step, after its delay."""
+    attempt = operation.steps[0][0]
+    device = find_device(stage, attempt.peer, attempt.device)
     if device is None:
         _handle_failure(stage, operation, "No such device")
         return
     pause = PAUSE if operation.attempt else 0
-    if not operation.attempt and not operation.delayed and way.action != "on" and operation.delay >= 0:
+    if not operation.attempt and not operation.delayed and attempt.action != "on" and operation.delay >= 0:
         pause = operation.delay + device.delay(operation.target, operation.id)
-    operation = replace(operation, attempt=operation.attempt + 1, delegate=way.peer, delayed=True)
+    operation = replace(operation, attempt=operation.attempt + 1, delegate=attempt.peer, delayed=True)
     store_operation(stage, operation.owner, operation)
     if operation.attempt == 1:
         limit = round(operation.timeout * PATIENCE) // 1000
-        text = f"Requesting that {way.peer} perform '{way.action}' action targeting {operation.target}"
+        text = f"Requesting that {attempt.peer} perform '{attempt.action}' action targeting {operation.target}"
         client = f"for client {operation.client} ({limit}s, {max(0, operation.delay) // 1000}s)"
         log(stage, operation.owner, "request_peer_fencing", f"{text} | {client}")
     if pause and operation.attempt == 1:
-        text = f"Delaying '{way.action}' action targeting {operation.target} using {way.device} for {pause // 1000}s"
-        log(stage, way.peer, "schedule_stonith_command", text)
+        text = f"Delaying '{attempt.action}' action targeting {operation.target} using {attempt.device}"
+        text += f" for {pause // 1000}s"
+        log(stage, attempt.peer, "schedule_stonith_command", text)
     stage.schedule(pause, events.FenceAgentDue(id=operation.id, attempt=operation.attempt), operation.owner)
 
 
@@ -187,20 +188,20 @@ def run_agent(stage: MutableCluster, event: ScheduledEvent[events.FenceAgentDue]
     operation = get_active_operation(stage, event)
     if operation is None or operation.attempt != event.data.attempt:
         return
-    way = operation.steps[0][0]
-    device = find_device(stage, way.peer, way.device)
+    attempt = operation.steps[0][0]
+    device = find_device(stage, attempt.peer, attempt.device)
     if device is None or device.agent is None:
         _handle_failure(stage, operation, "No such device")
         return
-    if _is_device_busy(stage, way, device.limit):
+    if _is_device_busy(stage, attempt, device.limit):
         stage.schedule(BUSY, event.data, event.node)
         return
-    action = device.action(way.action)
-    effect = device.agent.plan_action(build_call(stage, way.peer, device, operation.target), action)
-    if (way.peer, device.id, "start") in stage.brought.failures:  # it could not be started on the real node
+    action = device.action(attempt.action)
+    effect = device.agent.plan_action(build_call(stage, attempt.peer, device, operation.target), action)
+    if (attempt.peer, device.id, "start") in stage.brought.failures:  # it could not be started on the real node
         effect = replace(effect, reason=UNREACHABLE)
-    limit = device.timeout(way.action, operation.timeout)
-    call = operation.id, way.device, way.peer
+    limit = device.timeout(attempt.action, operation.timeout)
+    call = operation.id, attempt.device, attempt.peer
     if effect.after > limit:
         reason = f"Timer expired: agent did not complete within {limit // 1000}s"
         stage.schedule(limit, events.FenceAgentExited(*call, reason, action=""), event.node)
@@ -210,10 +211,10 @@ def run_agent(stage: MutableCluster, event: ScheduledEvent[events.FenceAgentDue]
         stage.schedule(effect.after // 2, events.FencePowerCut(*call, effect.after - effect.after // 2), event.node)
 
 
-def _is_device_busy(stage: MutableCluster, way: FenceAttempt, limit: int) -> bool:
+def _is_device_busy(stage: MutableCluster, attempt: FenceAttempt, limit: int) -> bool:
     calls = [(event.data.device, event.data.peer) for event in stage.list_pending(events.FencePowerCut)]
     calls += [(event.data.device, event.data.peer) for event in stage.list_pending(events.FenceAgentExited)]
-    return 0 < limit <= calls.count((way.device, way.peer))
+    return 0 < limit <= calls.count((attempt.device, attempt.peer))
 
 
 @on(events.FencePowerCut)
@@ -230,45 +231,52 @@ def on_power_cut(stage: MutableCluster, event: ScheduledEvent[events.FencePowerC
 
 def _switch(stage: MutableCluster, operation: FenceOperation, action: str) -> str:
     """Switch the target by the device's hardware; return why that failed, or ""."""
-    way = operation.steps[0][0]
-    device = find_device(stage, way.peer, way.device)
+    attempt = operation.steps[0][0]
+    device = find_device(stage, attempt.peer, attempt.device)
     if device is None or device.agent is None:
         return "No such device"
-    return device.agent.switch(build_call(stage, way.peer, device, operation.target), action)
+    return device.agent.switch(build_call(stage, attempt.peer, device, operation.target), action)
 
 
 @on(events.FenceAgentExited)
 def on_agent_exit(stage: MutableCluster, event: ScheduledEvent[events.FenceAgentExited]) -> None:
-    """Finish a try: execute its last action unless the agent has failed, and evaluate the result."""
+    """Finish an attempt: execute its last action unless the agent has failed, and evaluate the result."""
     operation = get_active_operation(stage, event)
     if operation is None:
         return
-    way = operation.steps[0][0]
+    attempt = operation.steps[0][0]
     reason = event.data.reason
     if not reason and event.data.action:
-        found = _switch(stage, operation, event.data.action)
-        reason = "" if event.data.cut else found
-    _log_attempt(stage, operation, way, reason)
-    device = find_device(stage, way.peer, way.device)
+        error = _switch(stage, operation, event.data.action)
+        reason = "" if event.data.cut else error
+    _log_attempt(stage, operation, attempt, reason)
+    device = find_device(stage, attempt.peer, attempt.device)
     if not reason:
         _handle_success(stage, operation)
-    elif device and operation.attempt < device.tries(way.action) and not _is_out_of_time(stage, operation):
+    elif device and operation.attempt < device.tries(attempt.action) and not _is_out_of_time(stage, operation):
         _start_attempt(stage, operation)
     else:
         _handle_failure(stage, operation, reason)
 
 
-def _log_attempt(stage: MutableCluster, operation: FenceOperation, way: FenceAttempt, reason: str) -> None:
+def _log_attempt(stage: MutableCluster, operation: FenceOperation, attempt: FenceAttempt, reason: str) -> None:
     status = f"returned 1 ({reason})" if reason else "returned 0"
-    text = f"Operation '{way.action}' [{operation.attempt}] targeting {operation.target} using {way.device} {status}"
+    text = f"Operation '{attempt.action}' [{operation.attempt}] targeting {operation.target}"
+    text += f" using {attempt.device} {status}"
     log(
-        stage, way.peer, "log_async_result", f"{text} | call 2 from {operation.client}", "error" if reason else "notice"
+        stage,
+        attempt.peer,
+        "log_async_result",
+        f"{text} | call 2 from {operation.client}",
+        "error" if reason else "notice",
     )
     if reason:
-        said = f"{way.device} on {way.peer} fails to {way.action} {operation.target}: {reason}"
+        message = f"{attempt.device} on {attempt.peer} fails to {attempt.action} {operation.target}: {reason}"
         target = operation.target
         stage.record(
-            FenceAttemptFailureRecord(stage.time, target, said, target, way.device, way.peer, way.action, reason)
+            FenceAttemptFailureRecord(
+                stage.time, target, message, target, attempt.device, attempt.peer, attempt.action, reason
+            )
         )
 
 
@@ -286,7 +294,7 @@ def _handle_success(stage: MutableCluster, operation: FenceOperation) -> None:
 
 
 def _handle_failure(stage: MutableCluster, operation: FenceOperation, reason: str) -> None:
-    """Continue with the next try of this step, else with the next topology level; else the operation fails."""
+    """Continue with the next attempt of this step or the next topology level, or fail the operation."""
     first, *rest = operation.steps
     ways = first[1:]
     if not _is_out_of_time(stage, operation):
@@ -305,7 +313,7 @@ def _handle_failure(stage: MutableCluster, operation: FenceOperation, reason: st
 
 @on(events.WatchdogFencingAssumed)
 def on_watchdog_timeout(stage: MutableCluster, event: ScheduledEvent[events.WatchdogFencingAssumed]) -> None:
-    """Hold the target to be fenced when its watchdog must have reset it; nobody looks whether it did."""
+    """Consider the target fenced once its watchdog must have reset it, without verification."""
     operation = get_active_operation(stage, event)
     if operation is not None:
         text = f"Self-fencing ({operation.action}) by {operation.target} for {operation.client} assumed complete"
@@ -321,15 +329,15 @@ def finish(
     phase = FencePhase.FAILED if reason else FencePhase.DONE
     ended = replace(operation, phase=phase, completed=stage.time, reason=reason, errno=errno, steps=())
     store_operation(stage, at, ended)
-    said = f"Error occurred ({reason})" if reason else "OK (complete)"
+    outcome = f"Error occurred ({reason})" if reason else "OK (complete)"
     by = f"{ended.delegate}" if ended.delegate else "unknown node"
-    text = f"Operation '{ended.action}' targeting {ended.target} by {by} for {ended.client}@{ended.origin}: {said}"
+    text = f"Operation '{ended.action}' targeting {ended.target} by {by} for {ended.client}@{ended.origin}: {outcome}"
     log(stage, at, "finalize_op", f"{text} | id={ended.id[:8]}", "error" if reason else "notice")
     record_type = FenceFailureRecord if reason else FenceSuccessRecord
     verb = "fails" if reason else "has succeeded"
-    words = f"{ended.action} of {ended.target} {verb}" + (f": {reason}" if reason else f" (by {by})")
+    message = f"{ended.action} of {ended.target} {verb}" + (f": {reason}" if reason else f" (by {by})")
     result = ended.target, ended.action, ended.delegate, list(ended.used), ended.client, reason
-    stage.record(record_type(stage.time, ended.target, words, *result))
+    stage.record(record_type(stage.time, ended.target, message, *result))
     stage.schedule(REPLY, events.FencingEnded(operation=ended), at)
     return ended
 

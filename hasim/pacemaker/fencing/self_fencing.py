@@ -15,13 +15,13 @@ from hasim.pacemaker.world import MutableCluster
 
 AGENT = "fence_watchdog"
 DEVICE = "watchdog"
-"""The id of the device that stands for all watchdogs."""
+"""The id of the implicit watchdog device."""
 PANIC = 1000
-"""Ms until a node that is told to reset itself does so."""
+"""Time in ms that a node takes to reset itself on request."""
 
 
 def can_self_fence(stage: MutableCluster, node: str, target: str) -> bool:
-    """Whether a fencer may rely on the target's watchdog.
+    """Return whether a fencer may rely on the target's watchdog.
 
     A configured device ``watchdog`` limits that to the nodes in its pcmk_host_list.
     """
@@ -32,7 +32,7 @@ def can_self_fence(stage: MutableCluster, node: str, target: str) -> bool:
 
 
 def wait_for_reset(stage: MutableCluster, operation: FenceOperation) -> str:
-    """Tell the target to reset itself, if it can still be told, and wait; return a line for the fencer's log."""
+    """Ask the target to reset itself if it is reachable, and wait; return a line for the fencer's log."""
     owner, target = operation.owner, operation.target
     if target in list_fencers(stage, owner):
         stage.schedule(PANIC, events.SelfFenceDue(stage.machines[target].booted), target)

@@ -1,4 +1,4 @@
-"""What the fencer of a node holds in memory: the fencing operations in progress and those that have ended."""
+"""The fencer's in-memory state: pending and completed fencing operations."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ class FencePhase(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class FenceAttempt:
-    """One way to carry out a step: ``peer`` uses ``device`` for ``action`` (off, on or reboot)."""
+    """One option for executing a step: ``peer`` uses ``device`` for ``action`` (off, on or reboot)."""
 
     peer: str
     device: str
@@ -41,7 +41,7 @@ class FenceOperation:
     ``reason`` is Pacemaker's text for a failure, ``errno`` the exit status of a tool that waited for the operation.
 
     ``steps`` are those still to be done; each is a list of tries, of which one must succeed. ``level`` is their
-    topology level (0 without a topology), ``attempt`` counts the attempts of the present try.
+    topology level (0 without a topology), ``attempt`` counts the attempts of the current try.
     """
 
     id: str
@@ -78,22 +78,26 @@ class Fencer:
     operations: Mapping[str, FenceOperation] = field(default_factory=dict)
 
     def history(self, target: str = "") -> list[FenceOperation]:
-        """The operations, or those against ``target``: first pending ones, then ended ones, newest first."""
-        known = [one for one in self.operations.values() if target in ("", one.target)]
-        pending = [one for one in known if not one.ended]
-        ended = sorted((one for one in known if one.ended), key=lambda one: one.completed, reverse=True)
-        return sorted(pending, key=lambda one: one.begun, reverse=True) + ended
+        """Return the operations, or those against ``target``: first pending ones, then ended ones, newest first."""
+        known = [operation for operation in self.operations.values() if target in ("", operation.target)]
+        pending = [operation for operation in known if not operation.ended]
+        ended = sorted(
+            (operation for operation in known if operation.ended),
+            key=lambda operation: operation.completed,
+            reverse=True,
+        )
+        return sorted(pending, key=lambda operation: operation.begun, reverse=True) + ended
 
 
 def list_fencers(stage: MutableCluster, node: str) -> list[str]:
-    """The nodes of the partition that have a running fencer, this node included."""
+    """Return the nodes of the partition that have a running fencer, this node included."""
     corosync = stage.stacks[node].corosync
     members = corosync.members if corosync else ()
     return [name for name in members if stage.stacks[name].fencer is not None]
 
 
 def store_operation(stage: MutableCluster, node: str, operation: FenceOperation) -> None:
-    """Store the present state of an operation in every fencer that ``node`` reaches."""
+    """Store the current state of an operation in every fencer that ``node`` reaches."""
     for name in dict.fromkeys((*list_fencers(stage, node), node)):
         _put(stage, name, {operation.id: operation})
 
@@ -111,9 +115,9 @@ def sync_history(stage: MutableCluster, node: str) -> None:
     merged: dict[str, FenceOperation] = {}
     for name in names:
         fencer = stage.stacks[name].fencer
-        for key, one in fencer.operations.items() if fencer else ():
-            if key not in merged or one.ended:
-                merged[key] = one
+        for key, operation in fencer.operations.items() if fencer else ():
+            if key not in merged or operation.ended:
+                merged[key] = operation
     for name in names:
         _put(stage, name, merged)
 
@@ -124,14 +128,14 @@ def clear_history(stage: MutableCluster, node: str, target: str = "") -> None:
         stack = stage.stacks[name]
         if stack.fencer is not None:
             kept = {
-                key: one
-                for key, one in stack.fencer.operations.items()
-                if not one.ended or target not in ("", one.target)
+                key: operation
+                for key, operation in stack.fencer.operations.items()
+                if not operation.ended or target not in ("", operation.target)
             }
             stage.stacks[name] = replace(stack, fencer=replace(stack.fencer, operations=kept))
 
 
 def find_operation(stage: MutableCluster, node: str, number: str) -> FenceOperation | None:
-    """The operation with this id, as the fencer of a node knows it; None if it does not."""
+    """Return the operation with this id, as the fencer of a node knows it; None if it does not."""
     fencer = stage.stacks[node].fencer
     return fencer.operations.get(number) if fencer else None

@@ -28,7 +28,7 @@ from hasim.pacemaker.scheduler.transition import GraphAction
 from hasim.pacemaker.world import MutableCluster
 
 EXTERNAL = 1000
-"""Ms from fencing that was not requested by the DC to the next run of the scheduler."""
+"""Time in ms from fencing that was not requested by the DC to the next run of the scheduler."""
 ENDED_BY_FENCING = 100
 """The exit status of daemons whose node was fenced; pacemakerd does not restart them."""
 DEFAULT_TIMEOUT, DEFAULT_ATTEMPTS = 60_000, 10
@@ -58,7 +58,7 @@ def _wanted(action: GraphAction) -> str:
 
 
 def _delay(action: GraphAction) -> int:
-    """The delay in ms that the scheduler calculated from priority-fencing-delay for this target."""
+    """Return the delay in ms that the scheduler calculated from priority-fencing-delay for this target."""
     text = action.attributes.get("CRM_meta_priority-fencing-delay") or action.attributes.get(
         "CRM_meta_priority_fencing_delay", ""
     )
@@ -86,11 +86,11 @@ def on_fencing_result(stage: MutableCluster, event: ScheduledEvent[events.Fencin
 def _notify_controller(stage: MutableCluster, node: str, operation: FenceOperation) -> None:
     verb = "was" if operation.phase is FencePhase.DONE else "was not"
     by = operation.delegate or "the cluster"
-    said = (
+    outcome = (
         "OK" if operation.phase is FencePhase.DONE else operation.reason if operation.reason == NO_DEVICE else "Error"
     )
     text = f"Peer {operation.target} {verb} terminated ({operation.action}) by {by} on behalf of"
-    log(stage, node, "handle_fence_notification", f"{text} {operation.client}@{operation.origin}: {said}")
+    log(stage, node, "handle_fence_notification", f"{text} {operation.client}@{operation.origin}: {outcome}")
 
 
 def _handle_as_dc(stage: MutableCluster, dc: str, operation: FenceOperation) -> None:
@@ -192,9 +192,9 @@ def mark_node_down(stage: MutableCluster, dc: str, target: str) -> None:
 
 
 def _node_id(stage: MutableCluster, dc: str, target: str) -> str:
-    """The id of a node in the configuration; "" if the cluster does not know the node."""
+    """Return the id of a node in the configuration; "" if the cluster does not know the node."""
     nodes = get_cib(stage, dc).nodes.children
-    return next((one.id for one in nodes if one.get("uname") == target), "")
+    return next((element.id for element in nodes if element.get("uname") == target), "")
 
 
 # -- a target that is still running ----------------------------------------------------------------------------------
@@ -203,7 +203,7 @@ def _node_id(stage: MutableCluster, dc: str, target: str) -> str:
 def _handle_own_fencing(stage: MutableCluster, operation: FenceOperation) -> None:
     """Make a running node that learns of its own fencing leave the cluster, as others have taken over its resources.
 
-    Pacemaker ends at once without stopping any resource; with fence-reaction=panic the machine resets itself.
+    Pacemaker ends immediately without stopping any resource; with fence-reaction=panic the machine resets itself.
     """
     node = operation.target
     by = operation.delegate or "the cluster"

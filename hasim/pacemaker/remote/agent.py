@@ -30,12 +30,12 @@ from hasim.pacemaker.remote.router_node import get_remoted, is_linked
 TIMED_OUT, FAILED = 2, 4
 """Execution statuses: no answer in time, and an operation that could not be run to its end."""
 HANDSHAKE = 550
-"""Ms that the two ends need to trust each other, as measured."""
+"""Time in ms that the two ends need to trust each other, as measured."""
 RETRY = 1000
 LAST_TRY = 3000
 """A failed attempt to connect is the last if no more than these ms are left until the timeout of the start."""
 UNLIMITED = 60_000
-"""Ms for a start that was given no timeout."""
+"""Time in ms for a start that was given no timeout."""
 UNKNOWN_HOST = "Name or service not known"
 
 
@@ -50,24 +50,24 @@ class RemoteConnectionAgent(ResourceAgent):
     timeouts: ClassVar[Mapping[str, int]] = {"start": 60, "monitor": 30, "migrate_to": 60, "migrate_from": 60}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Always false: a connection has no process on the machine, only the controller knows of it."""
+        """Return False: a connection exists only in the controller."""
         return False
 
     def _problem(self, call: AgentCall) -> str:
-        """Why no connection can be made now; "" if it can."""
+        """Return why no connection can be made now; "" if it can."""
         name = call.request.resource
         address = resolve(call.stage, call.node, call.parameters.get("server") or call.parameters.get("addr") or name)
         if address is None:
             return UNKNOWN_HOST
         text = call.parameters.get("port", "")
         port = int(text) if text.isdecimal() else PORT
-        found = connect(call.stage, call.node, address, port)
-        if isinstance(found, ConnectFailure):
-            return found.value
-        remoted = get_remoted(call.stage, found)
-        if found != name or remoted is None or remoted.port != port or remoted.leaving:
+        connection = connect(call.stage, call.node, address, port)
+        if isinstance(connection, ConnectFailure):
+            return connection.value
+        remoted = get_remoted(call.stage, connection)
+        if connection != name or remoted is None or remoted.port != port or remoted.leaving:
             return ConnectFailure.REFUSED.value
-        trusted = read_authkey(call.stage, found) and read_authkey(call.stage, found) == read_authkey(
+        trusted = read_authkey(call.stage, connection) and read_authkey(call.stage, connection) == read_authkey(
             call.stage, call.node
         )
         return "" if trusted else "Key was rejected by service"
@@ -101,7 +101,7 @@ class RemoteConnectionAgent(ResourceAgent):
         return ActionResult(OK, after=0)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Close the connection. Unless another node has taken it over, the Pacemaker Remote node is gone for now."""
+        """Close the connection, which takes the remote node offline unless another node has taken it over."""
         name = call.request.resource
         known = connection.get_connection(call.stage, call.node, name)
         if known is not None and known.awaited and call.elapsed < call.request.timeout // 2:
@@ -127,7 +127,7 @@ class RemoteConnectionAgent(ResourceAgent):
         return ActionResult(ERROR, "Remote executor did not respond", 0, TIMED_OUT)
 
     def reload(self, call: AgentCall) -> ActionOutcome:
-        """Accept another reconnect_interval, which only the scheduler looks at."""
+        """Accept a new reconnect_interval, which only the scheduler uses."""
         return ActionResult(OK, after=0)
 
     def reload_agent(self, call: AgentCall) -> ActionOutcome:

@@ -37,22 +37,22 @@ NOT_CONNECTED = 8
 DROPPED = "Action was pending when executor connection was dropped"
 RECHECK = 900_000
 LATE = 30
-"""Ms from the result of an operation until its fail count has reached the CIB, as measured."""
+"""Time in ms from the result of an operation until its fail count has reached the CIB, as measured."""
 
 
 def get_connection(stage: MutableCluster, host: str, node: str) -> RemoteConnection | None:
-    """The connection of the controller on ``host`` to a node; None if it has none."""
+    """Return the connection of the controller on ``host`` to a node; None if it has none."""
     controller = stage.stacks[host].controller
     return controller.connections.get(node) if controller is not None else None
 
 
 def _store_connection(stage: MutableCluster, host: str, node: str, connection: RemoteConnection | None) -> None:
-    kept = {name: one for name, one in get_controller(stage, host).connections.items() if name != node}
+    kept = {name: other for name, other in get_controller(stage, host).connections.items() if name != node}
     set_controller(stage, host, connections=kept if connection is None else {**kept, node: connection})
 
 
 def connect(stage: MutableCluster, host: str, node: str) -> None:
-    """Connect the controller on ``host`` to a node. Whoever was connected to it before loses the node."""
+    """Connect the controller on ``host`` to a node, replacing any previous connection."""
     remoted = stage.stacks[node].remoted
     if remoted is None:
         return
@@ -69,7 +69,7 @@ def connect(stage: MutableCluster, host: str, node: str) -> None:
 
 
 def close(stage: MutableCluster, host: str, node: str) -> None:
-    """End the connection of the controller on ``host``; the node hears of it if it can be reached."""
+    """Close the connection of the controller on ``host``, and notify the node if it is reachable."""
     if get_connection(stage, host, node) is None:
         return
     reached = is_linked(stage, host, node)
@@ -80,10 +80,9 @@ def close(stage: MutableCluster, host: str, node: str) -> None:
 
 
 def drop_unresponsive(stage: MutableCluster, host: str, node: str) -> None:
-    """Give up a connection whose other end does not answer.
+    """Drop an unresponsive connection, and report the node's recurring operations as failed.
 
-    Nobody will hear of the recurring operations there any more, so the controller reports each of them as failed. (It
-    does not if the other end has closed the connection: then the node is usually back soon.)
+    This does not happen if the remote end closed the connection, because the node is then usually back soon.
     """
     pending = list(_recurring(stage, host, node))
     close(stage, host, node)
@@ -98,27 +97,27 @@ def drop_unresponsive(stage: MutableCluster, host: str, node: str) -> None:
 
 
 def _recurring(stage: MutableCluster, host: str, node: str) -> Iterator[tuple[OperationRequest, int]]:
-    """The recurring operations on a node that go well as far as the CIB says, each with the time (ms) of its result."""
+    """Return the recurring operations that the CIB shows as healthy on a node, with the times (ms) of their results."""
     for resource, history in get_history(stage, node, host).items():
-        calls = {one.id: int(one.get("call-id") or 0) for one in history.children}
-        stopped = max((calls[one.id] for one in history.children if one.get("operation") == "stop"), default=0)
-        for one in history.children:
-            if one.id.endswith("_last_failure_0"):  # a copy of an earlier result, not another operation
+        calls = {entry.id: int(entry.get("call-id") or 0) for entry in history.children}
+        stopped = max((calls[entry.id] for entry in history.children if entry.get("operation") == "stop"), default=0)
+        for entry in history.children:
+            if entry.id.endswith("_last_failure_0"):  # a copy of an earlier result, not another operation
                 continue
-            interval = int(one.get("interval") or 0)
-            if interval and one.get("op-status") == "0" and calls[one.id] > stopped:
+            interval = int(entry.get("interval") or 0)
+            if interval and entry.get("op-status") == "0" and calls[entry.id] > stopped:
                 kind, provider, type_ = (history.get(name) or "" for name in ("class", "provider", "type"))
-                key = one.get("transition-key") or ""
+                key = entry.get("transition-key") or ""
                 target = int(key.split(":")[2]) if key.count(":") >= 3 else 0
-                operation = one.get("operation") or "monitor"
+                operation = entry.get("operation") or "monitor"
                 request = OperationRequest(
-                    resource, kind, provider, type_, operation, interval, 0, key, target, call=calls[one.id]
+                    resource, kind, provider, type_, operation, interval, 0, key, target, call=calls[entry.id]
                 )
-                yield request, (int(one.get("last-rc-change") or 0) - stage.start) * 1000
+                yield request, (int(entry.get("last-rc-change") or 0) - stage.start) * 1000
 
 
 def mark_node_up(stage: MutableCluster, host: str, node: str) -> None:
-    """Record a node to which a connection was made: whatever was known of it is forgotten, so it is probed anew."""
+    """Record that a remote node is connected, and clear its history so that it is probed again."""
     log(stage, host, "remote_node_up", f"Announcing Pacemaker Remote node {node}", "info")
     attributes.forget_host(stage, host, node)
     present = {"in_ccm": _when(stage, True), "crm-debug-origin": "remote_node_up", "node_fenced": "0"}
@@ -136,8 +135,8 @@ def mark_node_up(stage: MutableCluster, host: str, node: str) -> None:
 
 
 def mark_node_down(stage: MutableCluster, host: str, node: str, *, erase: bool = False) -> None:
-    """Record that a node is gone. What ran there stays in the history unless the node was fenced (``erase``)."""
-    asked = attributes.get_value(stage, host, node, "shutdown") is not None
+    """Record that a remote node is down. Its history is kept unless it was fenced (``erase``)."""
+    shutdown = attributes.get_value(stage, host, node, "shutdown") is not None
     attributes.forget_host(stage, host, node)
 
     def edit(section: Element) -> Element:
@@ -153,12 +152,12 @@ def mark_node_down(stage: MutableCluster, host: str, node: str, *, erase: bool =
     dc = find_dc(stage, host)
     if dc:
         fail_actions_on(stage, dc, node)
-        if asked:
+        if shutdown:
             _schedule_recheck(stage, dc)
 
 
 def _schedule_recheck(stage: MutableCluster, dc: str) -> None:
-    """Have the scheduler run after the recheck interval, which is when it tries to reach a node again that had left."""
+    """Schedule a recheck, at which the scheduler tries to reconnect to a node that has left."""
     wait = parse_duration(get_cluster_option(stage, dc, "cluster-recheck-interval", "15min")) or RECHECK
     stage.cancel(get_controller(stage, dc).recheck)
     set_controller(stage, dc, recheck=stage.schedule(wait, events.RecheckDue(), dc))
@@ -167,7 +166,7 @@ def _schedule_recheck(stage: MutableCluster, dc: str) -> None:
 def record_fencing(stage: MutableCluster, dc: str, node: str) -> bool:
     """Record the fencing of a Pacemaker Remote node; False for any other node.
 
-    Its connection is given up at once; otherwise only the next monitor would notice the loss.
+    Its connection is given up immediately; otherwise only the next monitor would notice the loss.
     """
     state = status_edits.find_node_state(get_cib(stage, dc).status, node)
     if state is None or not is_remote(state):
@@ -193,7 +192,7 @@ def _when(stage: MutableCluster, present: bool) -> str:
 
 @on(events.RemoteConnectionClosed)
 def on_connection_lost(stage: MutableCluster, event: ScheduledEvent[events.RemoteConnectionClosed]) -> None:
-    """Notice at once that the other end has closed the connection."""
+    """Handle the closing of the connection by the remote end."""
     if get_connection(stage, event.node, event.data.remote) is not None:
         _mark_broken(stage, event.node, event.data.remote)
 
@@ -214,10 +213,10 @@ def _mark_broken(stage: MutableCluster, host: str, node: str) -> None:
     if executor is None:
         return
     recurring = dict(executor.recurring)
-    for name, one in executor.recurring.items():
-        if one.request.resource == node:
-            stage.cancel(one.event)
-            recurring[name] = replace(one, event=stage.schedule(0, events.MonitorDue(name), host))
+    for name, monitor in executor.recurring.items():
+        if monitor.request.resource == node:
+            stage.cancel(monitor.event)
+            recurring[name] = replace(monitor, event=stage.schedule(0, events.MonitorDue(name), host))
     update_stack(stage, host, executor=replace(executor, recurring=recurring))
 
 
@@ -244,20 +243,20 @@ def on_late_abort(stage: MutableCluster, event: ScheduledEvent[events.LateFailCo
 
 @on(events.RemoteShutdownRequested)
 def on_shutdown_request(stage: MutableCluster, event: ScheduledEvent[events.RemoteShutdownRequested]) -> None:
-    """Ask the DC, as a node wishes, to stop everything there and close the connection."""
+    """Ask the DC, on behalf of a remote node, to stop its resources and close the connection."""
     attributes.update(stage, event.node, event.data.remote, "shutdown", str(int(stage.now)))
 
 
 @on(events.GuestsFenced)
 def mark_guests_down(stage: MutableCluster, event: ScheduledEvent[events.GuestsFenced]) -> None:
-    """A guest node is as good as fenced when the resource that launches it is stopped, or its host is fenced."""
+    """Treat guest nodes as fenced when their launcher is stopped or their host is fenced."""
     for node in event.data.nodes:
         mark_node_down(stage, event.node, node, erase=True)
 
 
 @on(events.ControllerExited)
 def on_controller_exit(stage: MutableCluster, event: ScheduledEvent[events.ControllerExited]) -> None:
-    """The kernel closes the connections of a controller that has died."""
+    """Close the connections of a controller that has died, as the kernel would."""
     controller: ControllerState = event.data.controller
     for node in controller.connections:
         remoted = stage.stacks[node].remoted if node in stage.stacks else None

@@ -19,11 +19,11 @@ NAMES = ("pacemaker-remoted", "pacemaker_remoted")
 PORT = 3121
 KEY = "/etc/pacemaker/authkey"
 EXIT = 20
-"""Ms from the end of the last connection, or from a signal without any, to the end of the process."""
+"""Time in ms from the end of the last connection, or from a signal without any, to the end of the process."""
 
 
 def read_environment(stage: MutableCluster, node: str) -> dict[str, str]:
-    """The variables that the unit's environment file sets."""
+    """Return the variables that the unit's environment file sets."""
     file = stage.machines[node].find_file("/etc/sysconfig/pacemaker")
     lines = str(file.content).splitlines() if file is not None else []
     pairs = (line.partition("=") for line in lines if line.startswith("PCMK_"))
@@ -31,7 +31,7 @@ def read_environment(stage: MutableCluster, node: str) -> dict[str, str]:
 
 
 def read_authkey(stage: MutableCluster, node: str) -> str:
-    """The content of the key file on a machine; "" if it has none."""
+    """Return the content of the key file on a machine; "" if it has none."""
     file = stage.machines[node].find_file(read_environment(stage, node).get("PCMK_authkey_location") or KEY)
     return str(file.content) if file is not None else ""
 
@@ -75,7 +75,7 @@ def on_exit(stage: MutableCluster, event: ScheduledEvent[ProcessEnded]) -> None:
 
 @on(ProcessSignalled)
 def on_signal(stage: MutableCluster, event: ScheduledEvent[ProcessSignalled]) -> None:
-    """On SIGTERM, ask the cluster to stop everything here first; without a connection, end at once.
+    """On SIGTERM, ask the cluster to stop everything here first; without a connection, end immediately.
 
     Pacemaker 2.1.5 asks as well, but does not wait for the answer. Releases before and after it do.
     """
@@ -97,13 +97,13 @@ def cancel_recurring(stage: MutableCluster, node: str) -> None:
     """Cancel the recurring operations, which end with the connection that asked for them."""
     executor = stage.stacks[node].executor
     if executor is not None:
-        for one in executor.recurring.values():
-            stage.cancel(one.event)
+        for monitor in executor.recurring.values():
+            stage.cancel(monitor.event)
         update_stack(stage, node, executor=replace(executor, recurring={}))
 
 
 def on_disconnect(stage: MutableCluster, node: str) -> None:
-    """The cluster has closed its connection; a daemon that waits for that ends."""
+    """Finish a pending shutdown once the cluster has closed its connection."""
     remoted = stage.stacks[node].remoted
     if remoted is None:
         return
@@ -115,7 +115,7 @@ def on_disconnect(stage: MutableCluster, node: str) -> None:
 
 @on(events.RemotedExitDue)
 def leave(stage: MutableCluster, event: ScheduledEvent[events.RemotedExitDue]) -> None:
-    """End the process in an orderly way."""
+    """End the process cleanly."""
     remoted = stage.stacks[event.node].remoted
     if remoted is not None and remoted.pid == event.data.pid:
         finish(stage, event.node, remoted.pid, 0)

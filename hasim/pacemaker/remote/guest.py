@@ -1,7 +1,7 @@
 """Guest nodes: machines inside another machine, which run as long as their process there.
 
-A virtual machine or a container is a process on its host; its data name the machine in it (:class:`GuestSpec`). When the
-process starts, the machine boots; when it ends, whatever the reason, the machine is off.
+A virtual machine or a container is a process on its host; its data name the machine in it (:class:`GuestSpec`). When
+the process starts, the machine boots; when it ends, whatever the reason, the machine is off.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from hasim.pacemaker.world import MutableCluster
 INSIDE = "inside"
 """The name under which a process has its :class:`GuestSpec` among its data."""
 VIRTUAL_BOOT, CONTAINER_BOOT = 8000, 300
-"""Ms from the start of the process until the machine's services start; hardware takes longer."""
+"""Time in ms from the start of the process until the machine's services start; hardware takes longer."""
 WANTED = "/etc/systemd/system/multi-user.target.wants"
 FIRST_FREE = 230
 _PUBLISHED = re.compile(r"(?:^| )-p (?:([\d.]+):)?(\d+):(\d+)(?:/\w+)?(?= |$)")
@@ -56,7 +56,7 @@ def read_guest_spec(meta: Mapping[str, str]) -> GuestSpec | None:
 
 
 def read_container_spec(parameters: Mapping[str, str]) -> GuestSpec | None:
-    """The node in a bundle's container, by the options that the cluster gives it; None for other containers."""
+    """Return the node in a bundle's container, by the options that the cluster gives it; None for other containers."""
     options = parameters.get("run_opts", "")
     name, port = re.search(r"(?:^| )-h (\S+)", options), re.search(r"PCMK_remote_port=(\d+)", options)
     # Without ip-range-start there is no host name, but the log directory is named after the replica too.
@@ -68,15 +68,18 @@ def read_container_spec(parameters: Mapping[str, str]) -> GuestSpec | None:
 
 
 def find_guest_process(stage: MutableCluster, name: str) -> tuple[str, Process] | None:
-    """The process that runs a machine, and its host; None if the machine is no guest or does not run."""
+    """Return the process that runs a machine, and its host; None if the machine is no guest or does not run."""
     host = stage.network.carriers.get(name, "")
-    found = stage.machines[host].processes.by_pid.values() if host in stage.machines else ()
-    return next(((host, one) for one in found if _inside(one) is not None and _inside(one).name == name), None)  # type: ignore[union-attr]
+    processes = stage.machines[host].processes.by_pid.values() if host in stage.machines else ()
+    return next(
+        ((host, process) for process in processes if _inside(process) is not None and _inside(process).name == name),
+        None,
+    )  # type: ignore[union-attr]
 
 
 def _inside(process: Process) -> GuestSpec | None:
-    found = process.data.get(INSIDE)
-    return found if isinstance(found, GuestSpec) else None
+    spec = process.data.get(INSIDE)
+    return spec if isinstance(spec, GuestSpec) else None
 
 
 @on(ProcessStarted)
@@ -107,7 +110,7 @@ def on_start(stage: MutableCluster, event: ScheduledEvent[ProcessStarted]) -> No
 
 
 def _install(stage: MutableCluster, host: str, inside: GuestSpec) -> None:
-    """Make the machine: it has the programs and files of its host, but Pacemaker Remote instead of a cluster."""
+    """Create the guest machine with the programs and files of its host, but Pacemaker Remote instead of a cluster."""
     image = without_power(stage.machines[host])
     files = image.files
     for unit in ("corosync", "pacemaker"):
@@ -125,12 +128,12 @@ def _install(stage: MutableCluster, host: str, inside: GuestSpec) -> None:
     stage.stacks.setdefault(inside.name, NodeStack())
     stage.network = replace(stage.network, addresses={**stage.network.addresses, inside.name: address})
     if lookup_hosts_file(stage, host, inside.name) is None and not inside.container:
-        for name, each in stage.machines.items():
-            stage.machines[name] = each.append_to_file("/etc/hosts", f"{address} {inside.name}\n", now=stage.now)
+        for name, other in stage.machines.items():
+            stage.machines[name] = other.append_to_file("/etc/hosts", f"{address} {inside.name}\n", now=stage.now)
 
 
 def _interfaces(machine: Machine, address: str) -> tuple[NetworkInterface, ...]:
-    """The loopback and one network card, which is called like that of the host."""
+    """Return the loopback and one network card, which is called like that of the host."""
     loopback, card = machine.interfaces[0], machine.interfaces[1]
     mac = "52:54:" + ":".join(f"{int(part):02x}" for part in address.split("."))
     broadcast = f"{address.rpartition('.')[0]}.255"
@@ -139,7 +142,7 @@ def _interfaces(machine: Machine, address: str) -> tuple[NetworkInterface, ...]:
 
 
 def _address(stage: MutableCluster, host: str, inside: GuestSpec) -> str:
-    """Where the machine is found: as configured, else as /etc/hosts says, else the next free address."""
+    """Return the guest's address: the configured one, the one in /etc/hosts, or the next free one."""
     if is_address(inside.address):
         return inside.address
     known = lookup_hosts_file(stage, host, inside.address or inside.name)
@@ -148,7 +151,7 @@ def _address(stage: MutableCluster, host: str, inside: GuestSpec) -> str:
     network = "10.88.0" if inside.container else "192.168.0"
     taken = {*stage.network.addresses.values(), *stage.network.hosts}
     numbers = (*range(FIRST_FREE, 255), *range(2, FIRST_FREE))
-    return next(one for n in numbers if (one := f"{network}.{n}") not in taken)
+    return next(candidate for n in numbers if (candidate := f"{network}.{n}") not in taken)
 
 
 @on(ProcessEnded)
@@ -167,6 +170,6 @@ def on_power_loss(stage: MutableCluster, event: ScheduledEvent[MachineOff]) -> N
     for name, host in stage.network.carriers.items():
         if host == event.node:
             power_off(stage, name)
-    found = find_guest_process(stage, event.node)
-    if found is not None:
-        finish(stage, found[0], found[1].pid, 0)
+    hosted = find_guest_process(stage, event.node)
+    if hosted is not None:
+        finish(stage, hosted[0], hosted[1].pid, 0)

@@ -1,7 +1,7 @@
-"""Which cluster node's controller has operations run on a node, and receives their results.
+"""Finding the router node: the cluster node whose controller manages the operations on a given node.
 
-A cluster node's own controller does. A Pacemaker Remote node is served by the cluster node that is connected to it.
-Everything that concerns "the controller of a node" asks :func:`find_router_node`, so nothing else tells the two apart.
+A cluster node is its own router node. For a Pacemaker Remote node it is the node that holds the connection. Other
+modules use :func:`find_router_node` and do not need to distinguish the two cases.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 def find_router_node(stage: MutableCluster, node: str) -> str:
-    """The cluster node whose controller serves a node, perhaps the node itself; "" if nobody is connected to it."""
+    """Return the cluster node whose controller manages a node, or "" for a disconnected remote node."""
     stack = stage.stacks.get(node)
     if stack is not None and (stack.corosync is not None or stack.launcher is not None or stack.controller is not None):
         return node
@@ -34,7 +34,7 @@ def find_router_node(stage: MutableCluster, node: str) -> str:
 
 
 def get_remoted(stage: MutableCluster, node: str) -> RemotedState | None:
-    """The pacemaker-remoted of a machine; None if there is none, or no such machine."""
+    """Return the pacemaker-remoted of a machine, or None, or no such machine."""
     stack = stage.stacks.get(node)
     return stack.remoted if stack is not None else None
 
@@ -52,5 +52,5 @@ def is_linked(stage: MutableCluster, host: str, node: str) -> bool:
 
 
 def is_remote(state: Element) -> bool:
-    """Whether a ``node_state`` is that of a Pacemaker Remote node."""
+    """Return whether a ``node_state`` is that of a Pacemaker Remote node."""
     return is_true(state.get("remote_node"))

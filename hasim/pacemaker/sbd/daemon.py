@@ -1,4 +1,4 @@
-"""sbd as a daemon: how it starts, and what becomes of the machine when it ends."""
+"""The life cycle of the sbd daemon, and the effect of its exit on the machine."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from hasim.pacemaker.world import MutableCluster
 
 STARTUP = 50
 RETRY, PATIENCE = 1000, 120_000
-"""Ms between two attempts to read a disk at the start, and until sbd gives up."""
+"""Time in ms between two attempts to read a disk at the start, and until sbd gives up."""
 PID_FILE = "/run/sbd.pid"
 NO_SYNC = (
     "Set SBD_PACEMAKER=yes to allow resource startup syncing. Otherwise explicitly set SBD_SYNC_RESOURCE_STARTUP=no if "
@@ -48,7 +48,7 @@ def set_sbd(stage: MutableCluster, node: str, **changes: Any) -> SbdDaemon:
 
 
 def get_active_sbd(stage: MutableCluster, event: ScheduledEvent[ProcessTimer]) -> SbdDaemon | None:
-    """The running sbd that an event belongs to; None if it has ended."""
+    """Return the running sbd that an event belongs to; None if it has ended."""
     sbd = stage.stacks[event.node].sbd
     return sbd if sbd is not None and sbd.pid == event.data.pid else None
 
@@ -75,7 +75,7 @@ def exit_with_error(stage: MutableCluster, node: str, reason: str, severity: str
 
 @on(events.SbdStartDue)
 def start(stage: MutableCluster, event: ScheduledEvent[events.SbdStartDue]) -> None:
-    """Wait for the first disk that can be read, whose times count for all, and then as long as SBD_DELAY_START says."""
+    """Wait for the first readable disk, whose timeouts apply to all, and then for SBD_DELAY_START."""
     node, sbd = event.node, get_active_sbd(stage, event)
     if sbd is None:
         return
@@ -103,14 +103,14 @@ def allocate_slots(stage: MutableCluster, event: ScheduledEvent[events.SbdSlotsD
     if sbd is None:
         return
     name = slot_name(node, sbd.settings)
-    found = {
+    disks = {
         path: disk for path in sbd.settings.devices if (disk := find_usable_disk(stage, node, sbd, path)) is not None
     }
-    slots = {path: disk.slot(name) for path, disk in found.items()}
+    slots = {path: disk.slot(name) for path, disk in disks.items()}
     if sbd.settings.clean and any(slot is not None and slot.message not in (CLEAR, EXIT) for slot in slots.values()):
         exit_with_error(stage, node, FENCED_BEFORE, "warning")
         return
-    for path, disk in found.items():
+    for path, disk in disks.items():
         write(stage, node, path, disk.with_slot(MessageSlot(name)))
     pause = 1000 * sbd.times.allocate if None in slots.values() else 0
     number = stage.schedule(pause, events.SbdPollDue(sbd.pid), node)
@@ -118,12 +118,12 @@ def allocate_slots(stage: MutableCluster, event: ScheduledEvent[events.SbdSlotsD
 
 
 def slot_name(node: str, settings: SbdSettings) -> str:
-    """The name under which a node has its slot."""
+    """Return the name under which a node has its slot."""
     return settings.name or node
 
 
 def find_usable_disk(stage: MutableCluster, node: str, sbd: SbdDaemon, path: str) -> SbdDisk | None:
-    """The disk at a path if the node can read it and its times are those of the first disk."""
+    """Return the disk at a path if the node can read it and its times are those of the first disk."""
     disk = find_initialised_disk(stage, node, path)
     return disk if disk is not None and disk.times == sbd.times else None
 

@@ -33,10 +33,10 @@ FENCING: Final = frozenset({RESET, OFF, CRASHDUMP})
 
 @dataclass(frozen=True, slots=True)
 class SbdTimeouts:
-    """The times in a disk's header, in seconds.
+    """The timeouts in a disk's header, in seconds.
 
-    A node that does not read its disks for ``watchdog`` seconds is reset; a message is held to be delivered after
-    ``msgwait``. ``allocate`` is the pause after taking a slot, ``loop`` the one between two looks.
+    A node that cannot read its disks for ``watchdog`` seconds is reset, and a message counts as delivered after
+    ``msgwait``. ``allocate`` is the delay after allocating a slot, and ``loop`` the polling interval.
     """
 
     watchdog: int = 5
@@ -64,24 +64,24 @@ class SbdDisk:
     slots: tuple[MessageSlot, ...] = ()
 
     def slot(self, node: str) -> MessageSlot | None:
-        """The slot of a node, whose name may be written in capitals or not; None if it has none."""
-        return next((one for one in self.slots if one.node.lower() == node.lower()), None)
+        """Return the slot of a node, whose name may be written in capitals or not; None if it has none."""
+        return next((slot for slot in self.slots if slot.node.lower() == node.lower()), None)
 
     def with_slot(self, slot: MessageSlot) -> SbdDisk:
-        """A copy with a new slot, or with another message in it."""
-        others = [one.node for one in self.slots]
+        """Return a copy with a new slot, or with another message in it."""
+        others = [other.node for other in self.slots]
         if slot.node not in others:
             return replace(self, slots=(*self.slots, slot))
-        return replace(self, slots=tuple(slot if one.node == slot.node else one for one in self.slots))
+        return replace(self, slots=tuple(slot if other.node == slot.node else other for other in self.slots))
 
 
 def create_shared_disks() -> dict[str, SbdDisk]:
-    """The disks of a new world, which nobody has initialised."""
+    """Create the uninitialised disks of a new world."""
     return {path: SbdDisk(storage) for path, storage in STORAGES.items()}
 
 
 def resolve_disk_path(stage: MutableCluster, node: str, path: str) -> str | None:
-    """The shared disk behind a path on a node, which may be a link; None if there is no such block device."""
+    """Return the shared disk behind a path on a node, which may be a link; None if there is no such block device."""
     machine = stage.machines[node]
     try:
         real = machine.files.resolve(path)
@@ -91,7 +91,7 @@ def resolve_disk_path(stage: MutableCluster, node: str, path: str) -> str | None
 
 
 def find_readable_disk(stage: MutableCluster, node: str, path: str) -> SbdDisk | None:
-    """The disk at a path if the node reaches its storage, else None."""
+    """Return the disk at a path if the node reaches its storage, else None."""
     real = resolve_disk_path(stage, node, path)
     if real is None or not stage.machines[node].on:
         return None
@@ -100,7 +100,7 @@ def find_readable_disk(stage: MutableCluster, node: str, path: str) -> SbdDisk |
 
 
 def find_initialised_disk(stage: MutableCluster, node: str, path: str) -> SbdDisk | None:
-    """The disk at a path if the node reaches it and it has a header of SBD, else None."""
+    """Return the disk at a path if the node reaches it and it has a header of SBD, else None."""
     disk = find_readable_disk(stage, node, path)
     return disk if disk is not None and disk.uuid else None
 

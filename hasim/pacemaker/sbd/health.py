@@ -17,7 +17,7 @@ from hasim.pacemaker.world import MutableCluster
 PACEMAKER, CLUSTER = "pcmk", "cluster"
 """The names of the two watchers; those of the disks have the disks' paths as names."""
 SELF_FENCING: Final = frozenset({"suicide", "fence"})
-"""The values of no-quorum-policy with which a node without quorum has to be reset at once."""
+"""The values of no-quorum-policy with which a node without quorum has to be reset immediately."""
 
 
 class HealthStatus(Enum):
@@ -29,7 +29,7 @@ class HealthStatus(Enum):
 
 
 def check_pacemaker(stage: MutableCluster, node: str, sbd: SbdDaemon) -> tuple[HealthStatus, bool]:
-    """The report about Pacemaker, and whether the node has quorum by its copy of the CIB."""
+    """Return the report about Pacemaker, and whether the node has quorum by its copy of the CIB."""
     stack = stage.stacks[node]
     if stack.launcher is None or stack.cib is None:
         return HealthStatus.SILENT, False
@@ -56,7 +56,7 @@ def _of_view(stage: MutableCluster, node: str, sbd: SbdDaemon, seen: ClusterStat
 
 
 def check_corosync(stage: MutableCluster, node: str, sbd: SbdDaemon) -> HealthStatus:
-    """The report about Corosync.
+    """Return the report about Corosync.
 
     With two_node a single node keeps its quorum, so sbd does not trust that once it has seen both nodes. Nor does it
     trust a quorum device that may take longer than the watchdog to decide.
@@ -72,6 +72,6 @@ def check_corosync(stage: MutableCluster, node: str, sbd: SbdDaemon) -> HealthSt
 
 
 def list_protected_nodes(stage: MutableCluster, node: str) -> list[str]:
-    """The members of the node's partition on which sbd runs."""
+    """Return the members of the node's partition on which sbd runs."""
     corosync = stage.stacks[node].corosync
     return [name for name in corosync.members if stage.stacks[name].sbd is not None] if corosync else []

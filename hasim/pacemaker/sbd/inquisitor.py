@@ -1,7 +1,7 @@
-"""What sbd does once a second: it looks at its disks and at the cluster, and feeds the watchdog if all is well.
+"""The main loop of sbd, which polls the disks and the cluster once a second and feeds the watchdog.
 
-While nothing changes, no look is computed: sbd sleeps until its machine, the network, a disk or the membership changes.
-Whether the watchdog is fed is decided as by `inquisitor_child` in `src/sbd-inquisitor.c`.
+Polling is dormant until the machine, the network, a disk or the membership changes. The decision to feed the
+watchdog follows `inquisitor_child` in `src/sbd-inquisitor.c`.
 """
 
 from __future__ import annotations
@@ -27,14 +27,14 @@ from hasim.pacemaker.sbd.state import SbdDaemon
 from hasim.pacemaker.world import MutableCluster
 
 PERIOD = 1000
-"""Ms between two looks."""
+"""Polling interval in ms."""
 FRESH = 4000
-"""Ms for which a good report counts: the time limit of reading a disk, and one look."""
+"""Validity of a good report in ms: the disk read timeout plus one polling interval."""
 
 
 @on(events.SbdPollDue)
 def poll(stage: MutableCluster, event: ScheduledEvent[events.SbdPollDue]) -> None:
-    """Obey a message, ask all watchers, and feed the watchdog if enough of them have given a good report lately."""
+    """Process messages, poll the watchers, and feed the watchdog if enough of them report good health."""
     node, sbd = event.node, get_active_sbd(stage, event)
     if sbd is None or sbd.look != event.number:
         return
@@ -65,13 +65,13 @@ def poll(stage: MutableCluster, event: ScheduledEvent[events.SbdPollDue]) -> Non
 
 
 def _is_frozen(stage: MutableCluster, node: str, sbd: SbdDaemon) -> bool:
-    """Whether somebody has stopped the process with a signal, so that it does nothing at all."""
+    """Return whether the process was stopped by a signal."""
     process = stage.machines[node].find_process(sbd.pid)
     return process is not None and process.stopped
 
 
 def _poll_watchers(stage: MutableCluster, node: str, sbd: SbdDaemon) -> tuple[SbdDaemon, dict[str, HealthStatus]]:
-    """Ask all watchers; return sbd with the times of their last good reports, and what each has just said."""
+    """Poll the watchers; return sbd with the times of their last good reports, and their current reports."""
     reports = {
         path: HealthStatus.GOOD if find_usable_disk(stage, node, sbd, path) else HealthStatus.BAD
         for path in sbd.settings.devices
@@ -92,7 +92,7 @@ def _poll_watchers(stage: MutableCluster, node: str, sbd: SbdDaemon) -> tuple[Sb
 
 
 def _should_feed(sbd: SbdDaemon, fresh: set[str]) -> bool:
-    """Whether sbd feeds the watchdog.
+    """Return whether sbd feeds the watchdog.
 
     With disks, it does while it reads enough of them: one of one or two, two of three. If it does not, it survives on
     a healthy Pacemaker. Without a disk, Pacemaker and Corosync must both be well once they have been.
@@ -110,7 +110,7 @@ def _reads_enough(sbd: SbdDaemon, fresh: set[str]) -> bool:
 
 
 def _can_arm(sbd: SbdDaemon, fresh: set[str]) -> bool:
-    """Whether sbd opens the watchdog, which ends its start: the disks are there or, without one, Corosync is."""
+    """Return whether sbd opens the watchdog, which ends its start: the disks are there or, without one, Corosync is."""
     return bool(sbd.settings.devices) or CLUSTER in fresh
 
 
@@ -124,7 +124,7 @@ def _feed(stage: MutableCluster, node: str, sbd: SbdDaemon, outvoted: bool) -> N
 
 
 def _stop_feeding(stage: MutableCluster, node: str, sbd: SbdDaemon, why: str) -> None:
-    """Leave the watchdog alone: it resets the machine unless sbd can feed it again in time."""
+    """Stop feeding the watchdog, which resets the machine unless sbd recovers in time."""
     left = max(0, sbd.fed + sbd.timeout - stage.time)
     booted = stage.machines[node].booted
     set_sbd(stage, node, reset=stage.schedule(left, events.SbdWatchdogExpired(booted=booted, why=why), node))
@@ -194,7 +194,7 @@ def _die(stage: MutableCluster, node: str, path: str, slot: MessageSlot) -> None
 def _start_watchers(stage: MutableCluster, node: str, sbd: SbdDaemon) -> None:
     """Start the watchers that do not run, as processes of their own."""
     names = {path: path for path in sbd.settings.devices} | {PACEMAKER: "Pacemaker", CLUSTER: "Cluster"}
-    running = {one.command for one in stage.machines[node].processes.list_children(sbd.pid)}
+    running = {process.command for process in stage.machines[node].processes.list_children(sbd.pid)}
     for watcher, title in names.items():
         disk = find_usable_disk(stage, node, sbd, watcher) if watcher in sbd.settings.devices else None
         wanted = f"sbd: watcher: {title}"
@@ -207,7 +207,7 @@ def _start_watchers(stage: MutableCluster, node: str, sbd: SbdDaemon) -> None:
 
 
 def _sleep(stage: MutableCluster, node: str, steady: bool) -> None:
-    """Plan the next look: it may sleep if, as long as nothing changes, it would find the same."""
+    """Schedule the next poll, as a dormant event if its result cannot change by itself."""
     sbd = stage.stacks[node].sbd
     if sbd is None:
         return
@@ -220,14 +220,14 @@ def _sleep(stage: MutableCluster, node: str, steady: bool) -> None:
 
 @on(events.SbdDiskWritten)
 def on_disk_write(stage: MutableCluster, event: ScheduledEvent[events.SbdDiskWritten]) -> None:
-    """Have every sbd look at its disks again after somebody has written to one."""
+    """Wake every sbd after a disk was written to."""
     for node in stage.nodes:
         _wake(stage, node)
 
 
 @on(events.MembershipChanged)
 def on_membership_change(stage: MutableCluster, event: ScheduledEvent[events.MembershipChanged]) -> None:
-    """Have sbd look again when the membership has changed."""
+    """Wake sbd after a membership change."""
     _wake(stage, event.node)
 
 

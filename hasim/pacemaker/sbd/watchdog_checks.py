@@ -1,7 +1,7 @@
-"""What Pacemaker requires of sbd before it relies on ``stonith-watchdog-timeout``.
+"""The checks that Pacemaker makes before it relies on ``stonith-watchdog-timeout``.
 
-A lost node counts as fenced after that time only because its own watchdog resets it earlier. So Pacemaker ends at once,
-and stays down, on a node without sbd or whose watchdog takes longer (`pcmk__valid_sbd_timeout` in
+A lost node counts as fenced after that time only because its own watchdog resets it earlier. So Pacemaker ends
+immediately, and stays down, on a node without sbd or whose watchdog takes longer (`pcmk__valid_sbd_timeout` in
 `lib/common/watchdog.c`).
 """
 
@@ -24,7 +24,7 @@ OPTIONS = ("stonith-watchdog-timeout", "fencing-watchdog-timeout")
 
 
 def configured_timeout(cib: Cib) -> str:
-    """The value of stonith-watchdog-timeout in a CIB; "" if it is not set."""
+    """Return the value of stonith-watchdog-timeout in a CIB; "" if it is not set."""
     pairs = (pair for group in cib.crm_config.all("cluster_property_set") for pair in group.all("nvpair"))
     return next((pair.get("value") or "" for pair in pairs if pair.get("name") in OPTIONS), "")
 
@@ -73,7 +73,7 @@ def on_join(stage: MutableCluster, event: ScheduledEvent[events.JoinDue]) -> Non
 
 
 def _check(stage: MutableCluster, node: str) -> None:
-    """End Pacemaker on a node that is not fit; its resources go on running."""
+    """Stop Pacemaker on a node that fails the check; its resources keep running."""
     if stage.stacks[node].controller is None or not (reason := find_watchdog_problem(stage, node)):
         return
     log(stage, node, "pcmk__valid_sbd_timeout", f"Shutting down: {reason}", "emerg")

@@ -7,7 +7,7 @@
 unpack    reads the CIB into the working set: options, nodes, resources, constraints
 history   reads recorded operations: where resources are active, what failed, which nodes must be fenced
 placement assigns each primitive to a node, by scores with their causes
-actions   plans the actions that lead from the present state to the assigned one
+actions   plans the actions that lead from the current state to the assigned one
 ordering  turns orderings into edges between actions, and adapts the actions along these edges
 graph     builds the transition from the actions and edges; `transition` has its types
 summary   makes the rows of the transition summary; `summary_text` formats them

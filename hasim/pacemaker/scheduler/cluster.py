@@ -187,11 +187,11 @@ class WorkingSet:
         rule: str = "",
         detail: CauseDetail | None = None,
     ) -> ScoreCause | None:
-        """A cause for a score; None unless `explain` is set."""
+        """Return a cause for a score; None unless `explain` is set."""
         return ScoreCause(kind, score, id, resource, rule, detail) if self.explain else None
 
     def node(self, name: str) -> Node | None:
-        """The node whose id or name is `name`, in any letter case."""
+        """Return the node whose id or name is `name`, in any letter case."""
         return self._nodes_by_name.get(name.lower())
 
     def sort_nodes(self) -> None:
@@ -208,11 +208,11 @@ class WorkingSet:
         self._nodes_by_name.setdefault(node.id.lower(), node)
 
     def resource(self, name: str) -> Resource | None:
-        """The resource whose id or history name is `name`."""
+        """Return the resource whose id or history name is `name`."""
         return self.by_id.get(name) or self.by_history_name.get(name)
 
     def leaves(self) -> Iterator[Primitive]:
-        """All primitives, in list order."""
+        """Return all primitives, in list order."""
         for resource in self.resources:
             yield from resource.leaves()
 

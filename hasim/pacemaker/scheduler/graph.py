@@ -29,7 +29,7 @@ _CLUSTER_TASKS = frozenset({"stonith", "do_shutdown", "clear_failcount", "lrm_de
 
 
 def build_transition(plan: Plan) -> Transition:
-    """The transition that carries out a plan."""
+    """Return the transition that carries out a plan."""
     builder = _GraphBuilder(plan)
     for resource in plan.cluster.resources:
         builder.add_resource(resource)
@@ -105,7 +105,7 @@ class _GraphBuilder:
         self.synapses.append(Synapse(len(self.synapses), (graph_action(self.plan, action),), inputs, priority))
 
     def absent(self) -> tuple[GraphAction, ...]:
-        """The actions that synapses wait for although the transition does not contain them."""
+        """Return the actions that synapses wait for although the transition does not contain them."""
         inputs = {number for synapse in self.synapses for number in synapse.inputs}
         missing = (self.plan.actions[number - 1] for number in sorted(inputs))
         return tuple(graph_action(self.plan, action) for action in missing if not action.flags & IN_GRAPH)
@@ -126,7 +126,7 @@ def _merge_inputs(action: Action) -> None:
 
 
 def graph_action(plan: Plan, action: Action) -> GraphAction:
-    """The `GraphAction` for a planned action."""
+    """Return the `GraphAction` for a planned action."""
     pseudo = bool(action.flags & PSEUDO)
     kind = "pseudo_event" if pseudo else "crm_event" if action.task in _CLUSTER_TASKS else "rsc_op"
     node = action.node if not pseudo or action.task == "stonith" else None
@@ -153,7 +153,7 @@ def graph_action(plan: Plan, action: Action) -> GraphAction:
 
 
 def _history_key(action: Action) -> str:
-    """The operation key with the name that the resource has in the history; empty if that is its id."""
+    """Return the operation key with the name that the resource has in the history; empty if that is its id."""
     resource = action.resource
     if resource is None or resource.history_name is None:
         return ""
@@ -201,7 +201,7 @@ def _downed(plan: Plan, action: Action) -> tuple[str, ...]:
         return (action.node.id, *(node.id for node in guests))
     resource = action.resource
     if isinstance(resource, Primitive) and resource.is_remote_connection and action.task == "stop":
-        migrating = any(each.task == "migrate_from" for each in resource.actions)
+        migrating = any(other.task == "migrate_from" for other in resource.actions)
         return () if migrating else (resource.id,)
     return (action.node.id,) if action.task == "do_shutdown" else ()
 
@@ -213,26 +213,26 @@ def _host(guest: Node) -> Node | None:
 
 def _attributes(plan: Plan, action: Action, *, with_node: bool) -> Mapping[str, str]:
     feature_set = ".".join(map(str, plan.cluster.cib.feature_set))
-    found = {"crm_feature_set": feature_set} if feature_set else {}
+    attributes = {"crm_feature_set": feature_set} if feature_set else {}
     for name, value in operation_parameters(action).items():
-        found.setdefault(name, value)
+        attributes.setdefault(name, value)
     resource = action.resource
     if isinstance(resource, Primitive):
         for name, value in parameters(resource, action.node).items():
-            found.setdefault(name, value)
-        host = container_host(resource) if found.get("addr") == "#uname" else None
+            attributes.setdefault(name, value)
+        host = container_host(resource) if attributes.get("addr") == "#uname" else None
         if host is not None:
-            found["addr"] = host.name
+            attributes["addr"] = host.name
     for name, value in action_meta(action).items():
         if "#" not in name and ":" not in name:
-            found.setdefault(_meta_name(name), value)
+            attributes.setdefault(_meta_name(name), value)
     while resource is not None:
         for name, value in _resource_meta(resource).items():
-            found.setdefault(_meta_name(name), value)
+            attributes.setdefault(_meta_name(name), value)
         resource = resource.parent
     if with_node and action.node is not None:
-        found |= {"CRM_meta_on_node": action.node.name, "CRM_meta_on_node_uuid": action.node.id}
-    return dict(sorted(found.items()))
+        attributes |= {"CRM_meta_on_node": action.node.name, "CRM_meta_on_node_uuid": action.node.id}
+    return dict(sorted(attributes.items()))
 
 
 def _meta_name(name: str) -> str:

@@ -15,35 +15,35 @@ from hasim.pacemaker.scheduler.resource import Resource
 
 def find_resource(cluster: WorkingSet, name: str) -> Resource | None:
     """The resource with the id `name`; if only the history uses that name, the clone (or group) around the resource."""
-    found = cluster.resource(name)
-    if found is not None and found.id != name:
-        return found.top
-    return found
+    resource = cluster.resource(name)
+    if resource is not None and resource.id != name:
+        return resource.top
+    return resource
 
 
 def is_collective_name(cluster: WorkingSet, name: str) -> bool:
-    """Whether `name` is that of a template or tag rather than of a resource."""
+    """Return whether `name` is that of a template or tag rather than of a resource."""
     return find_resource(cluster, name) is None and (name in cluster.templates or name in cluster.tags)
 
 
 def resolve(cluster: WorkingSet, name: str) -> list[Resource]:
     """The resources that `name` stands for: one, those of a template, or those of a tag; none if it is unknown."""
-    found = find_resource(cluster, name)
-    if found is not None:
-        return [found]
+    resource = find_resource(cluster, name)
+    if resource is not None:
+        return [resource]
     names = cluster.templates.get(name) or cluster.tags.get(name) or []
-    members = (find_resource(cluster, each) for each in names)
+    members = (find_resource(cluster, member) for member in names)
     return [member for member in members if member is not None]
 
 
 def set_members(cluster: WorkingSet, resource_set: Element) -> list[Resource]:
-    """The resources of a ``resource_set``, in order; templates and tags are replaced by their members."""
+    """Return the resources of a ``resource_set``, in order; templates and tags are replaced by their members."""
     return [resource for reference in resource_set.all("resource_ref") for resource in resolve(cluster, reference.id)]
 
 
 def resource_sets(cluster: WorkingSet, constraint: Element) -> Iterator[Element]:
-    """The resource sets of a constraint."""
+    """Return the resource sets of a constraint."""
     for child in constraint.all("resource_set"):
-        found = cluster.rules.references.resolve(child)
-        if found is not None:
-            yield found
+        resolved = cluster.rules.references.resolve(child)
+        if resolved is not None:
+            yield resolved

@@ -26,7 +26,7 @@ _VALUES = {
 
 
 def find_operation(resource: Primitive, name: str, interval: int) -> Element | None:
-    """The first ``op`` with this name and interval (milliseconds), disabled ones included.
+    """Return the first ``op`` with this name and interval (milliseconds), disabled ones included.
 
     Both ends of a live migration fall back to an operation called ``migrate``.
     """
@@ -37,7 +37,7 @@ def find_operation(resource: Primitive, name: str, interval: int) -> Element | N
 
 
 def operation_options(resource: Primitive, name: str, interval: int) -> dict[str, str]:
-    """The options of an operation: attributes of its ``op``, the op's meta-attributes, op_defaults.
+    """Return the options of an operation: attributes of its ``op``, the op's meta-attributes, op_defaults.
 
     `interval` is in milliseconds. An operation that is not configured has the defaults alone.
     """
@@ -52,7 +52,7 @@ def operation_options(resource: Primitive, name: str, interval: int) -> dict[str
 
 
 def on_fail(resource: Primitive, task: str, interval: int) -> OnFail:
-    """The response to a failure of the operation `task` with `interval` (milliseconds)."""
+    """Return the response to a failure of the operation `task` with `interval` (milliseconds)."""
     fencing = resource.cluster.options.fencing_enabled
     options = operation_options(resource, task, interval)
     value = _valid(resource, task, interval, options)
@@ -74,14 +74,14 @@ def on_fail(resource: Primitive, task: str, interval: int) -> OnFail:
 
 
 def role_after_failure(resource: Primitive, task: str, response: OnFail) -> Role:
-    """The role that a resource should have after a failure of `task`, given the response to it."""
+    """Return the role that a resource should have after a failure of `task`, given the response to it."""
     if response is OnFail.STOP or (response is OnFail.RESET_REMOTE and resource.reconnect_interval):
         return Role.STOPPED
     return Role.UNPROMOTED if task == "promote" else Role.STARTED
 
 
 def _valid(resource: Primitive, task: str, interval: int, options: dict[str, str]) -> str | None:
-    """The configured ``on-fail``; None if there is none, or if it is not allowed for the operation."""
+    """Return the configured ``on-fail``, or None, or if it is not allowed for the operation."""
     value = options.get("on-fail")
     if task == "stop" and value is not None and value.lower() in ("standby", "demote", "stop"):
         return None
@@ -94,12 +94,12 @@ def _valid(resource: Primitive, task: str, interval: int, options: dict[str, str
 
 
 def _of_promoted_monitor(resource: Primitive) -> str | None:
-    """The ``on-fail`` of the last recurring monitor of the promoted role that has one other than demote."""
-    found = None
+    """Return the ``on-fail`` of the last recurring monitor of the promoted role that has one other than demote."""
+    response = None
     for (name, interval), element in resource.operation_by_key.items():
         if name != "monitor" or interval == 0 or parse_boolean(element.get("enabled")) is False:
             continue
         value = operation_options(resource, name, interval).get("on-fail")
         if Role.parse(element.get("role")) is Role.PROMOTED and value is not None and value.lower() != "demote":
-            found = value
-    return found
+            response = value
+    return response

@@ -22,26 +22,26 @@ def rule_context(resource: Resource, node: Node | None = None) -> RuleContext:
 
 
 def ancestry(resource: Resource) -> Iterator[Resource]:
-    """The resource, its parent, and so on."""
-    found: Resource | None = resource
-    while found is not None:
-        yield found
-        found = found.parent
+    """Return the resource, its parent, and so on."""
+    ancestor: Resource | None = resource
+    while ancestor is not None:
+        yield ancestor
+        ancestor = ancestor.parent
 
 
 def meta_attributes(resource: Resource) -> dict[str, str]:
-    """The meta-attributes of a resource.
+    """Return the meta-attributes of a resource.
 
     Each of these fills in what those before it left open: the XML attributes of the element, its own
     meta-attributes, those of its parents, rsc_defaults, and the parent's whole table.
     """
     context = rule_context(resource)
     values = dict(resource.element.attributes)
-    for each in ancestry(resource):
+    for ancestor in ancestry(resource):
         if resource.cluster.policy.keeps_inner_values:
-            values = unpack_nvpairs(each.element, "meta_attributes", context) | values
+            values = unpack_nvpairs(ancestor.element, "meta_attributes", context) | values
         else:
-            unpack_nvpairs(each.element, "meta_attributes", context, into=values)
+            unpack_nvpairs(ancestor.element, "meta_attributes", context, into=values)
     unpack_nvpairs(resource.cluster.cib.rsc_defaults, "meta_attributes", context, into=values)
     if resource.parent is not None:
         for name, value in resource.parent.meta.items():
@@ -55,7 +55,7 @@ def parameters(resource: Primitive, node: Node | None = None) -> dict[str, str]:
     if known is None:
         context = rule_context(resource, node)
         known = {}
-        for each in ancestry(resource):
-            unpack_nvpairs(each.element, "instance_attributes", context, into=known)
+        for ancestor in ancestry(resource):
+            unpack_nvpairs(ancestor.element, "instance_attributes", context, into=known)
         resource.parameters_on[node] = known
     return known

@@ -22,12 +22,12 @@ _COPIED = {"remote-allow-migrate": "allow-migrate", "is-managed": "is-managed"}
 
 
 def is_connection(element: Element) -> bool:
-    """Whether an element (a primitive, or the history of one) is a connection to a node."""
+    """Return whether an element (a primitive, or the history of one) is a connection to a node."""
     return _CONNECTION.items() <= element.attributes.items()
 
 
 def add_remote_nodes(cluster: WorkingSet) -> list[Element]:
-    """Add the remote and guest nodes that resources define; returns the implied connections of the guest nodes."""
+    """Add the remote and guest nodes that resources define; return the implied connections of the guest nodes."""
     connections = _connections(cluster.cib.resources)
     for element, _ in connections:
         add_remote_node(cluster, element.id)
@@ -39,16 +39,16 @@ def add_remote_nodes(cluster: WorkingSet) -> list[Element]:
 @cache_by_identity(16)
 def _connections(resources: Element) -> tuple[tuple[Element, bool], ...]:
     """All connections to remote and guest nodes, and whether each is implied by the resource that launches its node."""
-    found = []
+    connections = []
     for element in resources.all("primitive", "group"):
         if is_connection(element):
-            found.append((element, False))
+            connections.append((element, False))
             continue
         for primitive in [element] if element.tag == "primitive" else element.all("primitive"):
             connection = _implied_connection(primitive)
             if connection is not None:
-                found.append((connection, True))
-    return tuple(found)
+                connections.append((connection, True))
+    return tuple(connections)
 
 
 def add_remote_node(cluster: WorkingSet, name: str) -> Node:
@@ -62,12 +62,12 @@ def add_remote_node(cluster: WorkingSet, name: str) -> Node:
 
 
 def _implied_connection(launcher: Element) -> Element | None:
-    """The connection to the guest node that a primitive launches, if it launches any."""
+    """Return the connection to the guest node that a primitive launches, if it launches any."""
     meta = dict(_literal_meta(launcher))
     name = meta.get("remote-node")
     if name is None:
         return None
-    options = {option: meta[given] for given, option in _COPIED.items() if given in meta}
+    options = {option: meta[meta_name] for meta_name, option in _COPIED.items() if meta_name in meta}
     parameters = {name: meta[f"remote-{name}"] for name in ("addr", "port") if f"remote-{name}" in meta}
     return connection_element(
         name, launcher.id, options, parameters, start_timeout=meta.get("remote-connect-timeout", "")
@@ -88,7 +88,7 @@ def connection_element(
     *,
     start_timeout: str = "",
 ) -> Element:
-    """The configuration of an implied connection to the node `name`, which the resource `launcher` launches."""
+    """Return the configuration of an implied connection to the node `name`, which the resource `launcher` launches."""
     meta = {"container": launcher, "internal-rsc": "true", **options}
     operations = [
         Element("op", {"id": f"{name}-monitor-interval-30s", "name": "monitor", "interval": "30s", "timeout": "30s"})
@@ -123,8 +123,8 @@ def link_connection(cluster: WorkingSet, resource: Primitive) -> None:
 
 
 def guest_of(resource: Resource) -> Primitive | None:
-    """The connection to the guest node that a resource launches; None if it launches none."""
-    for each in resource.launched:
-        if isinstance(each, Primitive) and each.is_remote_connection:
-            return each
+    """Return the connection to the guest node that a resource launches; None if it launches none."""
+    for launched in resource.launched:
+        if isinstance(launched, Primitive) and launched.is_remote_connection:
+            return launched
     return None

@@ -135,16 +135,16 @@ class Resource:
 
     @property
     def implied(self) -> bool:
-        """Whether the cluster made it itself, as it makes the connection to a guest node. Tools do not list it."""
+        """Whether the cluster created it implicitly, like the connection to a guest node. Tools do not list it."""
         return is_true(self.meta.get("internal-rsc"))
 
     @property
     def top(self) -> Resource:
         """The outermost ancestor, or the resource itself; within a bundle, the one just below the bundle."""
-        found = self
-        while found.parent is not None and not isinstance(found.parent, Bundle):
-            found = found.parent
-        return found
+        ancestor = self
+        while ancestor.parent is not None and not isinstance(ancestor.parent, Bundle):
+            ancestor = ancestor.parent
+        return ancestor
 
     @property
     def bundle(self) -> Bundle | None:
@@ -179,7 +179,7 @@ class Resource:
         return self.history_name or self.id
 
     def leaves(self) -> Iterator[Primitive]:
-        """The primitives in it, in list order."""
+        """Return the primitives in it, in list order."""
         for child in self.children:
             yield from child.leaves()
 
@@ -190,11 +190,11 @@ class Resource:
             yield from child.walk()
 
     def contains(self, other: Resource) -> bool:
-        """Whether `other` is this resource or below it."""
-        found: Resource | None = other
-        while found is not None and found is not self:
-            found = found.parent
-        return found is self
+        """Return whether `other` is this resource or below it."""
+        ancestor: Resource | None = other
+        while ancestor is not None and ancestor is not self:
+            ancestor = ancestor.parent
+        return ancestor is self
 
     @property
     def is_failed(self) -> bool:
@@ -207,13 +207,13 @@ class Resource:
         return self.blocked or any(child.is_blocked for child in self.children)
 
     def is_active(self, *, fully: bool = False) -> bool:
-        """Whether any part (`fully`: every part) is active somewhere."""
+        """Return whether any part (`fully`: every part) is active somewhere."""
         check = all if fully else any
         return check(child.is_active(fully=fully) for child in self.children)
 
     @property
     def current_role(self) -> Role:
-        """The present role; for groups and clones, the greatest of their parts."""
+        """The current role; for groups and clones, the greatest of their parts."""
         return max((child.current_role for child in self.children), default=Role.UNKNOWN)
 
     @property
@@ -224,11 +224,11 @@ class Resource:
     @property
     def assigned_nodes(self) -> list[Node]:
         """Where it and its parts were assigned, without duplicates, in the order of the parts."""
-        found: list[Node] = []
+        nodes: list[Node] = []
         for leaf in self.leaves():
-            if leaf.assigned is not None and leaf.assigned not in found:
-                found.append(leaf.assigned)
-        return found
+            if leaf.assigned is not None and leaf.assigned not in nodes:
+                nodes.append(leaf.assigned)
+        return nodes
 
     @property
     def current_nodes(self) -> list[Node]:
@@ -311,7 +311,7 @@ class Primitive(Resource):
         yield self
 
     def is_active(self, *, fully: bool = False) -> bool:
-        """Whether it is active. A node that is offline but clean counts only if the resource is unmanaged."""
+        """Return whether it is active. A node that is offline but clean counts only if the resource is unmanaged."""
         return any(node.unclean or node.online or not self.managed for node in self.active_on)
 
     @property

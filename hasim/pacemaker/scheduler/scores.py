@@ -71,7 +71,7 @@ class CauseDetail:
 
     @classmethod
     def of(cls, key: str, **values: object) -> CauseDetail:
-        """The fact with these values as text.
+        """Return the fact with these values as text.
 
         >>> Fact.of("clone-max", most=2)
         Fact(key='clone-max', values=(('most', '2'),))
@@ -121,7 +121,7 @@ class ScoreEntry:
     causes: tuple[ScoreCause, ...] = ()
 
     def copy(self) -> ScoreEntry:
-        """An independent entry with the same values."""
+        """Return an independent entry with the same values."""
         return ScoreEntry(self.node, self.score, self.count, self.discovery, self.causes)
 
     def add(self, score: int, cause: ScoreCause | None = None) -> None:
@@ -146,18 +146,18 @@ class ScoreTable(dict["Node", ScoreEntry]):
     """The nodes that a resource may be considered for, with their scores ("allowed nodes")."""
 
     def copy(self) -> ScoreTable:
-        """An independent table with independent entries."""
+        """Return an independent table with independent entries."""
         table = ScoreTable()
         for node, entry in self.items():
             table[node] = entry.copy()
         return table
 
     def entry(self, node: Node) -> ScoreEntry:
-        """The entry of `node`; a missing one is made from the node's master entry."""
-        found = self.get(node)
-        if found is None:
-            found = self[node] = node.master.copy()
-        return found
+        """Return the entry of `node`; a missing one is made from the node's master entry."""
+        entry = self.get(node)
+        if entry is None:
+            entry = self[node] = node.master.copy()
+        return entry
 
     def add(self, node: Node, score: int, cause: ScoreCause | None = None) -> None:
         """Add to the score on `node`."""
@@ -174,11 +174,11 @@ class ScoreTable(dict["Node", ScoreEntry]):
                 entry.ban(cause)
 
     def in_order(self) -> list[ScoreEntry]:
-        """The entries in the order in which nodes are listed."""
+        """Return the entries in the order in which nodes are listed."""
         return sorted(self.values(), key=attrgetter("node.position"))
 
     def has_room(self) -> bool:
-        """Whether any entry has a score of at least 0 on an available node."""
+        """Return whether any entry has a score of at least 0 on an available node."""
         return any(entry.score >= 0 and entry.node.available for entry in self.values())
 
 
@@ -196,7 +196,7 @@ class ScoreRecord(NamedTuple):
     causes: tuple[ScoreCause, ...] = ()
 
     def text(self) -> str:
-        """The line as ``crm_simulate -s`` prints it.
+        """Return the line as ``crm_simulate -s`` prints it.
 
         >>> ScoreRecord("pcmk__primitive_assign", "web", "node1", -INFINITY).text()
         'pcmk__primitive_assign: web allocation score on node1: -INFINITY'
@@ -209,7 +209,7 @@ class ScoreRecord(NamedTuple):
 
 
 def sum_of(causes: Iterable[ScoreCause]) -> int:
-    """The score that `causes` add up to."""
+    """Return the score that `causes` add up to."""
     total = 0
     for cause in causes:
         total = arithmetic.add(total, cause.score)

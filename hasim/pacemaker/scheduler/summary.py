@@ -58,7 +58,7 @@ class TransitionSummary:
 
 
 def summarize(plan: Plan) -> TransitionSummary:
-    """The summary of a plan whose orderings have been applied."""
+    """Return the summary of a plan whose orderings have been applied."""
     fencing = [
         FencingRow(action.node.name, action.meta["stonith_action"], action.reason, _launcher_name(action.node))
         for action in reversed(plan.actions)
@@ -84,7 +84,7 @@ def _add_rows(plan: Plan, resource: Resource, rows: list[ResourceRow]) -> None:
 
 
 def _parts(resource: Resource) -> Iterator[Resource]:
-    """The parts in the order of the summary: of a bundle, replica by replica."""
+    """Return the parts in the order of the summary: of a bundle, replica by replica."""
     if not isinstance(resource, Bundle):
         yield from resource.children
         return
@@ -130,15 +130,15 @@ class _RowBuilder:
         return start, stop, self._oldest("promote", self.next), self._oldest("demote", self.next)
 
     def _oldest(self, task: str, node: Node | None) -> Action | None:
-        found = self.plan.find(self.resource, operation_key(self.resource.id, task), node)
-        return found[0] if found else None
+        actions = self.plan.find(self.resource, operation_key(self.resource.id, task), node)
+        return actions[0] if actions else None
 
     def _row(
         self, verb: str, action: Action | None, source: Action | None = None, stopped_on: Node | None = None
     ) -> ResourceRow:
-        """A row of the summary; with `stopped_on`, that of a stop on this node, without a destination."""
+        """Return a row of the summary; with `stopped_on`, that of a stop on this node, without a destination."""
         origin, destination = (stopped_on, None) if stopped_on is not None else (self.current, self.next)
-        told = source or action
+        origin_action = source or action
         return ResourceRow(
             verb,
             self.resource.id,
@@ -146,7 +146,7 @@ class _RowBuilder:
             destination.name if destination else "",
             self.resource.role,
             self.resource.next_role,
-            told.reason if told else None,
+            origin_action.reason if origin_action else None,
             runnable=action is None or action.runnable,
         )
 

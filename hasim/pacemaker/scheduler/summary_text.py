@@ -22,7 +22,7 @@ def column_widths(summary: TransitionSummary, known: tuple[int, int] = (5, 5)) -
 
 
 def summary_lines(summary: TransitionSummary, known: tuple[int, int] = (5, 5)) -> Iterator[str]:
-    """The lines of the transition summary, with columns of the same width."""
+    """Return the lines of the transition summary, with columns of the same width."""
     for fence in summary.fencing:
         launcher = f" (resource: {fence.launcher})" if fence.launcher else ""
         yield f"Fence ({fence.operation}) {fence.node}{launcher} '{fence.reason}'"
@@ -34,7 +34,7 @@ def summary_lines(summary: TransitionSummary, known: tuple[int, int] = (5, 5)) -
 
 
 def _details(row: ResourceRow) -> str:
-    """The change of node and role, such as ``node1 -> node2``."""
+    """Return the change of node and role, such as ``node1 -> node2``."""
     before, after = row.role.text, row.next_role.text
     origin, destination = row.origin, row.destination
     with_roles = row.role > Role.STARTED or row.next_role > Role.UNPROMOTED

@@ -106,10 +106,10 @@ class Transition:
     def carried_out(self) -> list[GraphAction]:
         """The actions that will be started if all succeed: not those that wait for one another or for an absent one."""
         waiting, done = list(self.synapses), set[int]()
-        found: list[GraphAction] = []
-        while ready := [each for each in waiting if done.issuperset(each.inputs)]:
-            waiting = [each for each in waiting if not done.issuperset(each.inputs)]
+        started: list[GraphAction] = []
+        while ready := [synapse for synapse in waiting if done.issuperset(synapse.inputs)]:
+            waiting = [synapse for synapse in waiting if not done.issuperset(synapse.inputs)]
             for synapse in ready:
-                found += synapse.actions
+                started += synapse.actions
                 done |= {action.id for action in synapse.actions}
-        return found
+        return started

@@ -29,7 +29,7 @@ def request_fencing(
 
 
 def mark_unclean(node: Node) -> bool:
-    """Mark `node` as unclean; returns whether a fencing action is needed for it.
+    """Mark `node` as unclean; return whether a fencing action is needed for it.
 
     None is needed for a cluster node that is unclean already, nor for a guest node: that is fenced by recovering its
     launcher, which is marked as failed instead. If the launcher is not configured any more, the connection is marked.
@@ -62,12 +62,12 @@ def request_stop(cluster: WorkingSet, resource: Primitive, node: Node) -> None:
 
 
 def is_unstarted_guest(node: Node) -> bool:
-    """Whether `node` is a guest node that needs no recovery: if it is offline, it is just not started yet."""
+    """Return whether `node` is a guest node that needs no recovery: if it is offline, it is just not started yet."""
     return node.is_guest and not node.needs_reset
 
 
 def can_fence(cluster: WorkingSet, node: Node, beyond: frozenset[Node] = frozenset()) -> bool:
-    """Whether `node` can be fenced: fence devices exist, and this partition may use them.
+    """Return whether `node` can be fenced: fence devices exist, and this partition may use them.
 
     A guest node can be fenced if each host of its launcher is online or can be fenced. `beyond` holds the guest nodes
     examined so far, because a status section can claim that guests host each other.

@@ -36,7 +36,7 @@ class VersionPolicy:
     # the status
 
     default_join: str = "down"
-    """What a node state without ``join`` stands for."""
+    """The default for a node state without ``join``."""
     failures_name_operation: bool = True
     """The names of fail counts end in the operation and its interval (``fail-count-web#start_0``)."""
     takes_any_exit_status: bool = False

@@ -1,1 +1,1 @@
-"""Plays a transition on a copy of the CIB, without machines."""
+"""Simulation of a transition on a copy of the CIB, as in ``crm_simulate``."""

@@ -113,7 +113,7 @@ class _Injector:
         self.problems: list[str] = []
 
     def build(self) -> Cib:
-        """The CIB with all changes."""
+        """Return the CIB with all changes."""
         return self.cib.with_section(self.draft.status())
 
     def nodes_and_quorum(self, injections: Injections) -> None:
@@ -188,15 +188,15 @@ class _Injector:
         action = GraphAction(0, "rsc_op", spec.task, text.partition("@")[0], node=spec.node, attributes=meta)
         feature_set = ".".join(str(part) for part in self.cib.feature_set)
         entry = state.resource(spec.resource, reference)
-        told = "Simulated action result"
-        record_result(entry, action, spec.resource, spec.rc, self.cluster.now, feature_set, told, with_digest=False)
+        reason = "Simulated action result"
+        record_result(entry, action, spec.resource, spec.rc, self.cluster.now, feature_set, reason, with_digest=False)
 
 
 _ALL_FIELDS = 3
 
 
 def _fields(text: str) -> int:
-    """How many fields of an operation's specification could be read: key, node and number."""
+    """Return how many fields of an operation's specification could be read: key, node and number."""
     key, _, rest = text.partition("@")
     node, _, number = rest.partition("=")
     if not key or not node:
@@ -205,15 +205,15 @@ def _fields(text: str) -> int:
 
 
 def _with_property(cib: Cib, name: str, value: str) -> Cib:
-    """The CIB with a cluster option set."""
+    """Return the CIB with a cluster option set."""
     sets = cib.crm_config.all("cluster_property_set")
-    found = next((each for each in sets if each.id == BOOTSTRAP), sets[0] if sets else None)
-    if found is None:
+    target = next((nvset for nvset in sets if nvset.id == BOOTSTRAP), sets[0] if sets else None)
+    if target is None:
         pair = Element("nvpair", {"id": f"{BOOTSTRAP}-{name}", "name": name, "value": value})
         added = Element("cluster_property_set", {"id": BOOTSTRAP}, (pair,))
         return cib.with_section(cib.crm_config.with_child(added))
-    for pair in found.children:
+    for pair in target.children:
         if pair.get("name") == name:
             return cib.edit(pair, pair.with_attributes({"value": value}))
-    pair = Element("nvpair", {"id": f"{found.id}-{name}", "name": name, "value": value})
-    return cib.edit(found, found.with_child(pair))
+    pair = Element("nvpair", {"id": f"{target.id}-{name}", "name": name, "value": value})
+    return cib.edit(target, target.with_child(pair))

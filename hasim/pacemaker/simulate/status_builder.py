@@ -1,4 +1,4 @@
-"""A mutable draft of a status section: node states and operation histories, written over the immutable document."""
+"""Mutable builders for the status section of an immutable CIB."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ class ResourceHistoryBuilder:
         self.entries = list(element.children)
 
     def last_call(self) -> int:
-        """The highest call id in the history; 0 if it is empty."""
+        """Return the highest call id in the history; 0 if it is empty."""
         calls = [entry.get("call-id", "0") or "0" for entry in self.entries]
         return max((int(call) for call in calls if call.lstrip("-").isdecimal()), default=0)
 
@@ -36,13 +36,13 @@ class ResourceHistoryBuilder:
         self.entries.append(entry)
 
     def build(self) -> Element:
-        """The ``lrm_resource`` element."""
+        """Return the ``lrm_resource`` element."""
         return self.element.with_children(self.entries)
 
 
 @dataclass(slots=True)
 class NodeStateBuilder:
-    """A draft of one node state; its history is unpacked only when something is recorded."""
+    """Builds one node state; its history is unpacked only when a result is recorded."""
 
     attributes: dict[str, str]
     children: list[Element]
@@ -55,15 +55,15 @@ class NodeStateBuilder:
         self.histories = None
 
     def resource(self, name: str, primitive: PrimitiveReference) -> ResourceHistoryBuilder:
-        """The history with the id `name`, else with the primitive's id, else a new one.
+        """Return the history with the id `name`, else with the primitive's id, else a new one.
 
         An id that occurs more than once is ignored.
         """
         histories = self._open()
         for wanted in (name, primitive.id):
-            found = [draft for draft in histories if draft.element.id == wanted]
-            if len(found) == 1:
-                return found[0]
+            matches = [builder for builder in histories if builder.element.id == wanted]
+            if len(matches) == 1:
+                return matches[0]
         attributes = {"id": primitive.id, "class": primitive.agent_class}
         if primitive.provider:
             attributes["provider"] = primitive.provider
@@ -79,7 +79,7 @@ class NodeStateBuilder:
         return self.histories
 
     def attribute(self, name: str) -> str | None:
-        """The value of a transient attribute, None if it is not set."""
+        """Return the value of a transient attribute, None if it is not set."""
         for set_ in self._attribute_sets():
             for pair in set_.children:
                 if pair.get("name") == name:
@@ -125,7 +125,7 @@ class NodeStateBuilder:
         return tuple(written)
 
     def build(self) -> Element:
-        """The ``node_state`` element."""
+        """Return the ``node_state`` element."""
         children = list(self.children)
         if self.histories is not None:
             resources = Element("lrm_resources", {}, tuple(draft.build() for draft in self.histories))
@@ -145,7 +145,7 @@ def _increment(count: str | None) -> str:
 
 @dataclass
 class StatusBuilder:
-    """A draft of the whole status section of a CIB."""
+    """Builds the status section of a CIB."""
 
     base: Cib
     nodes: list[NodeStateBuilder] = field(init=False)
@@ -157,14 +157,14 @@ class StatusBuilder:
         self.others = [child for child in self.base.status.children if child.tag != "node_state"]
 
     def find(self, name: str, id: str = "") -> NodeStateBuilder | None:
-        """The state of the node with this name, else with this id; None if there is none."""
+        """Return the state of the node with this name, else with this id, or None."""
         for draft in self.nodes:
             if draft.attributes.get("uname", "").lower() == name.lower():
                 return draft
         return next((draft for draft in self.nodes if id and draft.attributes.get("id") == id), None)
 
     def node(self, name: str, id: str = "", *, remote: bool = False) -> NodeStateBuilder:
-        """The state of a node, which is created if it is missing."""
+        """Return the state of a node, which is created if it is missing."""
         draft = self.find(name, id)
         if draft is None:
             attributes = {"id": id or name, "uname": name}
@@ -190,10 +190,10 @@ class StatusBuilder:
         self.others[index] = self.others[index].with_children(states)
 
     def status(self) -> Element:
-        """The status section with all changes."""
+        """Return the status section with all changes."""
         states = tuple(draft.build() for draft in self.nodes)
         return self.base.status.with_children((*states, *self.others))
 
     def cib(self) -> Cib:
-        """The CIB with all changes."""
+        """Return the CIB with all changes."""
         return self.base.with_section(self.status())

@@ -1,4 +1,4 @@
-"""Plays a transition on a CIB without machines: every action returns the expected result, unless a failure is given.
+"""Simulated execution of a transition: every action returns the expected result unless a failure is injected.
 
 This is what ``crm_simulate -S`` does. No time passes. The results are written to the status section as executor and
 controller would write them, so the resulting CIB shows the outcome.
@@ -76,7 +76,7 @@ def simulate_transition(
     fatal_starts: bool = True,
     feature_set: str = "",
 ) -> SimulatedTransition:
-    """Play `transition` on `cib`.
+    """Simulate `transition` on `cib`.
 
     `known` has the ids and history names of all resources; they decide under which name an instance is recorded. `now`
     (epoch seconds) is the time of every result.
@@ -135,7 +135,7 @@ class _TransitionSimulator:
             self.draft.node(action.node, action.node_id).take_down()
 
     def printed_name(self, primitive: PrimitiveReference) -> str:
-        """The name by which ``crm_simulate`` calls a resource."""
+        """Return the name by which ``crm_simulate`` calls a resource."""
         if primitive.id in self.known:
             return primitive.id
         return primitive.long_id or primitive.id

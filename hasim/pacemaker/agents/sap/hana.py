@@ -1,8 +1,4 @@
-"""SAPHana and SAPHanaTopology: a database that replicates from one site to the other, and who may take over.
-
-The database counts as installed on the first two nodes, with replication from the first to the second. Simulated are
-the processes, the direction of the replication, and the attributes from which the promotion follows.
-"""
+"""The SAPHana and SAPHanaTopology agents: system replication between two sites, and takeover."""
 
 from __future__ import annotations
 
@@ -37,19 +33,19 @@ CUT_OFF = "-INFINITY"
 
 
 def mode_path(system: str) -> str:
-    """The file with the mode of a node's database."""
+    """Return the file with the mode of a node's database."""
     return f"/usr/sap/{system}/SYS/global/hdb/mode"
 
 
 class HanaAgent(ResourceAgent):
-    """What both agents know of the database."""
+    """Base class of both SAP HANA agents."""
 
     fits_any_server = False
     has_metadata = False
     wide = True
 
     def _mode(self, call: AgentCall, node: str = "") -> str:
-        """The mode of a node's database; before anything has happened, the first node is the primary."""
+        """Return the mode of a node's database; before anything has happened, the first node is the primary."""
         path, node = mode_path(call.parameters.get("SID", "")), node or call.node
         files = call.stage.machines[node].files
         if files.is_file(path):
@@ -58,7 +54,10 @@ class HanaAgent(ResourceAgent):
 
     def _database(self, machine: Machine, parameters: Mapping[str, str]) -> Process | None:
         system = parameters.get("SID", "")
-        return next((one for one in machine.processes.find_by_name(PROGRAM) if one.data.get("system") == system), None)
+        return next(
+            (process for process in machine.processes.find_by_name(PROGRAM) if process.data.get("system") == system),
+            None,
+        )
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
         missing = next((name for name in ("SID", "InstanceNumber") if not call.parameters.get(name)), None)
@@ -71,7 +70,7 @@ class HanaAgent(ResourceAgent):
 
 @register_agent("ocf:suse:SAPHanaTopology", "ocf:heartbeat:SAPHanaTopology")
 class SapHanaTopology(HanaAgent, StateFileAgent):
-    """ocf:suse:SAPHanaTopology: tells in node attributes which role each node's database has."""
+    """ocf:suse:SAPHanaTopology: publishes the role of each node's database in node attributes."""
 
     parameters = ("SID", "InstanceNumber")
     required = ("SID", "InstanceNumber")
@@ -91,7 +90,7 @@ class SapHanaTopology(HanaAgent, StateFileAgent):
         return ActionResult(OK, after=QUICK)
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Begin to tell."""
+        """Start publishing the attributes."""
         lacking = self._validate(call)
         if not lacking:
             self._set(call, True)
@@ -99,7 +98,7 @@ class SapHanaTopology(HanaAgent, StateFileAgent):
         return lacking or ActionResult(OK, after=QUICK)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """No longer tell."""
+        """Stop publishing the attributes."""
         self._set(call, False)
         return ActionResult(OK, after=QUICK)
 
@@ -117,16 +116,16 @@ class SapHana(HanaAgent):
     }  # fmt: skip
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether the database runs."""
+        """Return whether the database runs."""
         return self._database(machine, parameters) is not None
 
     def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """While the running database is the one that is written to."""
+        """Return whether the running database is the primary."""
         process = self._database(machine, parameters)
         return process is not None and bool(process.data.get("primary"))
 
     def _find_primary(self, call: AgentCall) -> str:
-        """A node that this one reaches, with a running primary; "" if there is none."""
+        """Return a node that this one reaches, with a running primary, or ""."""
         for node, machine in call.stage.machines.items():
             linked = node != call.node and machine.on and call.stage.network.is_connected(call.node, node)
             if linked and self._mode(call, node) == PRIMARY and self.is_running(machine, call.parameters):
@@ -143,7 +142,7 @@ class SapHana(HanaAgent):
         attributes.update(call.stage, call.node, call.node, f"master-{call.request.resource}", score)
 
     def _is_in_sync(self, call: AgentCall) -> bool:
-        """Whether the secondary has all data: it replicates now, or did until its primary was lost."""
+        """Return whether the secondary has all data: it replicates now, or did until its primary was lost."""
         cut = f"{mode_path(call.parameters['SID'])}.behind"
         primary = self._find_primary(call)
         machine = call.machine
@@ -159,7 +158,7 @@ class SapHana(HanaAgent):
         return call.machine.find_file(cut) is None
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Tell whether the database runs, and as what; update the score."""
+        """Report the state and role of the database, and update the promotion score."""
         lacking = self._validate(call)
         if lacking or not self.is_running(call.machine, call.parameters):
             return lacking or ActionResult(NOT_RUNNING, after=QUICK)
@@ -214,7 +213,7 @@ class SapHana(HanaAgent):
         return ActionResult(OK, after=TAKEOVER if taken else QUICK)
 
     def demote(self, call: AgentCall) -> ActionOutcome:
-        """No longer count as the primary."""
+        """Give up the primary role."""
         if not self.is_running(call.machine, call.parameters):
             return ActionResult(NOT_RUNNING, after=QUICK)
         self._terminate(call)

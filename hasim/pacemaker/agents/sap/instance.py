@@ -37,11 +37,16 @@ class SapAgent(ResourceAgent):
     def _process(self, machine: Machine, parameters: Mapping[str, str]) -> Process | None:
         name = parameters.get("InstanceName", "")
         return next(
-            (one for one in machine.processes.find_by_name(self.program) if one.data.get("instance") == name), None
+            (
+                process
+                for process in machine.processes.find_by_name(self.program)
+                if process.data.get("instance") == name
+            ),
+            None,
         )
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether the instance's process is alive."""
+        """Return whether the instance's process is alive."""
         return self._process(machine, parameters) is not None
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
@@ -51,7 +56,7 @@ class SapAgent(ResourceAgent):
         return ActionResult(ARGUMENTS, f"'{name}' is not the name of an instance profile", QUICK)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Look for the process."""
+        """Check that the process is running."""
         up = self.is_running(call.machine, call.parameters)
         return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=QUICK)
 
@@ -88,7 +93,7 @@ class SapInstance(SapAgent):
     timeouts: ClassVar[Mapping[str, int]] = {"start": 180, "stop": 240, "monitor": 60}
 
     def _publish_ers(self, call: AgentCall, value: str) -> None:
-        """Say where the enqueue replication runs, for rules that send the central services there (ENSA1)."""
+        """Publish where enqueue replication runs, for rules that move the central services there (ENSA1)."""
         if is_true(call.parameters.get("IS_ERS")):
             name = f"runs_ers_{call.parameters.get('InstanceName', '')[:3]}"
             attributes.update(call.stage, call.node, call.node, name, value)

@@ -38,11 +38,11 @@ class Controld(ResourceAgent):
     timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 100}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether the daemon runs."""
+        """Return whether the daemon runs."""
         return bool(machine.processes.find_by_name(parameters.get("daemon") or DLM))
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Look for the daemon's process."""
+        """Check that the daemon is running."""
         return ActionResult(OK if self.is_running(call.machine, call.parameters) else NOT_RUNNING, after=QUICK)
 
     def start(self, call: AgentCall) -> ActionOutcome:
@@ -62,11 +62,12 @@ class Controld(ResourceAgent):
         return is_true(get_cluster_option(call.stage, call.node, "fencing-enabled", old))
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """End the daemon, which waits as long as somebody holds locks: GFS2 or lvmlockd."""
+        """Stop the daemon, which waits while GFS2 or lvmlockd holds locks."""
         if not self.is_running(call.machine, call.parameters):
             return ActionResult(OK, after=QUICK)
         shared = any(
-            name == call.node and one.fstype == "gfs2" for (name, _), one in call.stage.storage.attached.items()
+            name == call.node and attachment.fstype == "gfs2"
+            for (name, _), attachment in call.stage.storage.attached.items()
         )
         if shared or find_pids(call.stage, call.node, LOCKD):
             return ActionPending("locks", 1000)
@@ -84,7 +85,7 @@ class Lvmlockd(ResourceAgent):
     timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 90, "monitor": 90}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether the daemon runs."""
+        """Return whether the daemon runs."""
         return bool(machine.processes.find_by_name(LOCKD))
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
@@ -96,7 +97,7 @@ class Lvmlockd(ResourceAgent):
         )
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Look for the daemon's process."""
+        """Check that the daemon is running."""
         up = self.is_running(call.machine, call.parameters)
         return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=QUICK)
 
@@ -126,7 +127,7 @@ class Lvmlockd(ResourceAgent):
         lacking = self._validate(call)
         if lacking or not self.is_running(call.machine, call.parameters):
             return lacking or ActionResult(OK, after=QUICK)
-        if any("=" in one for one in get_locks(call.machine)):
+        if any("=" in lock for lock in get_locks(call.machine)):
             return ActionResult(ERROR, "Failed to close lockspace, exit code: 1", STOP)
         for pid in find_pids(call.stage, call.node, LOCKD):
             kill(call.stage, call.node, pid, TERM)

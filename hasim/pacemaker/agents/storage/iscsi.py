@@ -31,7 +31,7 @@ class IscsiAgent(ResourceAgent):
     fits_any_server = False
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
-        """The error for missing parameters, or if there is no program for targets."""
+        """Return the error for missing parameters, or if there is no program for targets."""
         if missing := [name for name in self.required if not call.parameters.get(name)]:
             return ActionResult(NOT_CONFIGURED, f'Missing resource parameter "{missing[0]}"!', QUICK)
         there = (kind for kind, name in PROGRAMS.items() if self._program(call.machine, name))
@@ -56,11 +56,11 @@ class IscsiTarget(IscsiAgent):
     required = ("iqn",)
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether the machine has the target."""
+        """Return whether the machine has the target."""
         return has_target(machine, parameters.get("iqn", ""))
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Look for the target."""
+        """Check that the target exists."""
         up = self.is_running(call.machine, call.parameters)
         return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=QUICK)
 
@@ -87,12 +87,12 @@ class IscsiLogicalUnit(IscsiAgent):
     required = ("target_iqn", "lun", "path")
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether the target exports the device under this number."""
+        """Return whether the target exports the device under this number."""
         path = parameters.get("path", "")
         return bool(path) and get_luns(machine, parameters.get("target_iqn", "")).get(parameters.get("lun", "")) == path
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Look for the device, then for the logical unit."""
+        """Check that the device and the logical unit exist."""
         there = call.machine.find_file(call.parameters.get("path", "")) is not None
         up = there and self.is_running(call.machine, call.parameters)
         return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=QUICK)
@@ -109,7 +109,7 @@ class IscsiLogicalUnit(IscsiAgent):
         return ActionResult(OK, after=CHANGE)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """No longer export the device."""
+        """Remove the logical unit."""
         lacking = self._validate(call)
         if not lacking and self.is_running(call.machine, call.parameters):
             set_lun(call.stage, call.node, call.parameters["target_iqn"], call.parameters["lun"], "")

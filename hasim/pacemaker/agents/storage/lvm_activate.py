@@ -1,4 +1,4 @@
-"""LVM-activate: a volume group that one machine after the other uses, or all at once with locks."""
+"""The LVM-activate agent, which activates a volume group exclusively or, with lvmlockd, on several nodes."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ class LvmActivate(ResourceAgent):
     timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 90, "monitor": 90}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether a volume of the group, or the one that is named, is active."""
+        """Return whether a volume of the group, or the one that is named, is active."""
         group, volume = parameters.get("vgname", ""), parameters.get("lvname", "")
         if volume:
             return machine.find_file(get_mapper_path(group, volume)) is not None
@@ -61,20 +61,27 @@ class LvmActivate(ResourceAgent):
         return self.is_running(call.machine, call.parameters)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Look for active devices; at level 10 also read from one, which fails without a path to the disk."""
+        """Check for active volumes; at level 10, also read from one, which fails without a path to the disk."""
         if not self._is_active(call):
             return ActionResult(NOT_RUNNING if call.probe else ERROR, after=QUICK)
         level = call.parameters.get("OCF_CHECK_LEVEL", "0")
         if level not in ("0", "10"):
             return ActionResult(NOT_CONFIGURED, f"unsupported monitor level {level}", QUICK)
-        group = next((one for one in call.stage.storage.groups.values() if one.name == call.parameters["vgname"]), None)
+        group = next(
+            (
+                candidate
+                for candidate in call.stage.storage.groups.values()
+                if candidate.name == call.parameters["vgname"]
+            ),
+            None,
+        )
         lost = group is None or not all(can_reach(call.stage, call.node, place) for place in group.places)
         return ActionResult(ERROR if level == "10" and lost else OK, after=QUICK)
 
     # -- before a start ------------------------------------------------------------------------------------------------
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
-        """The error for parameters that can never work."""
+        """Return the error for parameters that can never work."""
         mode = call.parameters.get("activation_mode") or "exclusive"
         if not call.parameters.get("vgname"):
             return ActionResult(NOT_CONFIGURED, "You must identify the volume group name!", QUICK)
@@ -83,7 +90,7 @@ class LvmActivate(ResourceAgent):
         return None
 
     def _group(self, call: AgentCall) -> VolumeGroup | ActionResult:
-        """The group to start, or the error for which the agent does not touch it."""
+        """Return the group to start, or the error for which the agent does not touch it."""
         name, wanted = call.parameters["vgname"], call.parameters.get("vg_access_mode", "")
         try:
             group = get_group(call.stage, call.node, name, others=True)
@@ -103,7 +110,7 @@ class LvmActivate(ResourceAgent):
         return "lvmlockd" if group.lock_type else "system_id" if group.system_id else "tagging" if group.tags else ""
 
     def _check_setup(self, call: AgentCall, group: VolumeGroup) -> ActionResult | None:
-        """The error if lvm.conf or the daemons do not fit the way in which the group is shared."""
+        """Return an error if lvm.conf or the daemons do not match the access mode."""
         mode, machine = call.parameters.get("vg_access_mode", ""), call.machine
         if mode == "system_id" and not get_system_id(machine):
             return ActionResult(ARGUMENTS, "system_id_source in lvm.conf is not set correctly!", QUICK)
@@ -131,7 +138,7 @@ class LvmActivate(ResourceAgent):
     # -- actions -------------------------------------------------------------------------------------------------------
 
     def start(self, call: AgentCall) -> ActionOutcome:
-        """Make the group this machine's own, or start its locks, and activate its volumes."""
+        """Take ownership of the group or start its lockspace, and activate its volumes."""
         group = self._validate(call) or self._group(call)
         if isinstance(group, ActionResult):
             return group
@@ -151,7 +158,7 @@ class LvmActivate(ResourceAgent):
         return [call.parameters["lvname"]] if call.parameters.get("lvname") else list(group.volumes)
 
     def _claim_group(self, call: AgentCall, group: VolumeGroup) -> VolumeGroup:
-        """The group with this machine as its owner, as far as the way of sharing has one."""
+        """Return the group with this machine as its owner, if the access mode has owners."""
         mode = call.parameters.get("vg_access_mode")
         changed = group
         if mode == "system_id":
@@ -172,7 +179,9 @@ class LvmActivate(ResourceAgent):
         if not self._is_active(call):
             return ActionResult(OK, after=QUICK)
         name = call.parameters["vgname"]
-        group = next((one for one in list_reachable_groups(call.stage, call.node) if one.name == name), None)
+        group = next(
+            (candidate for candidate in list_reachable_groups(call.stage, call.node) if candidate.name == name), None
+        )
         named = f"{name}/{call.parameters['lvname']}" if call.parameters.get("lvname") else name
         if group is None or is_foreign(call.machine, group):
             return ActionResult(ERROR, f"{named}: failed to deactivate.", STOP)
@@ -192,6 +201,6 @@ class LvmActivate(ResourceAgent):
             start_locks(call.stage, call.node, group, start=False)
 
     def validate_all(self, call: AgentCall) -> ActionOutcome:
-        """The checks of a start."""
-        found = self._validate(call) or self._group(call)
-        return found if isinstance(found, ActionResult) else ActionResult(OK, after=QUICK)
+        """Run the checks of a start."""
+        result = self._validate(call) or self._group(call)
+        return result if isinstance(result, ActionResult) else ActionResult(OK, after=QUICK)

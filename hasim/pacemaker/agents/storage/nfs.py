@@ -44,7 +44,7 @@ class NfsServer(ResourceAgent):
     timeouts: ClassVar[Mapping[str, int]] = {"start": 40, "stop": 20, "monitor": 20}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether the server's unit is active."""
+        """Return whether the server's unit is active."""
         return is_serving(machine)
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
@@ -56,7 +56,7 @@ class NfsServer(ResourceAgent):
         return None
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Look at the server, then at the daemon for locks, without which it fails."""
+        """Check the server and the lock daemon."""
         lacking = self._validate(call)
         if lacking or not is_serving(call.machine):
             return lacking or ActionResult(NOT_RUNNING, after=QUICK)
@@ -116,19 +116,21 @@ class Exportfs(StateFileAgent):
     timeouts: ClassVar[Mapping[str, int]] = {"start": 40, "stop": 120, "monitor": 20}
 
     def _directories(self, parameters: Mapping[str, str]) -> list[str]:
-        return [one.rstrip("/") or "/" for one in parameters.get("directory", "").split()]
+        return [directory.rstrip("/") or "/" for directory in parameters.get("directory", "").split()]
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether all directories are exported to the client."""
-        known = {(one.directory, one.client) for one in list_exports(machine)}
+        """Return whether all directories are exported to the client."""
+        known = {(entry.directory, entry.client) for entry in list_exports(machine)}
         client = parameters.get("clientspec", "")
-        return bool(known) and all((one, client) in known for one in self._directories(parameters))
+        return bool(known) and all((entry, client) in known for entry in self._directories(parameters))
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
-        """What the agent checks before any action; a directory may be missing where it is not exported."""
+        """Run the checks that precede any action; a directory may be missing where it is not exported."""
         if missing := [name for name in ("directory", "fsid", "clientspec") if name not in call.parameters]:
             return ActionResult(NOT_CONFIGURED, f"{missing[0]}: required parameter not set", QUICK)
-        missing = [one for one in self._directories(call.parameters) if not call.machine.files.is_dir(one)]
+        missing = [
+            directory for directory in self._directories(call.parameters) if not call.machine.files.is_dir(directory)
+        ]
         if missing and call.request.operation not in ("stop", "monitor"):
             return ActionResult(NOT_CONFIGURED, f"{missing[0]} does not exist", QUICK)
         if call.machine.find_file("/usr/sbin/exportfs") is None:
@@ -145,7 +147,7 @@ class Exportfs(StateFileAgent):
         return ActionResult(rc, reason, QUICK)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Look for the directories in the list of exports."""
+        """Check that the directories are exported."""
         up = self._is_up(call) and self.is_running(call.machine, call.parameters)
         return self._validate(call) or ActionResult(OK if up else NOT_RUNNING, after=QUICK)
 
@@ -158,7 +160,9 @@ class Exportfs(StateFileAgent):
         for number, directory in enumerate(self._directories(call.parameters)):
             fsid = str(int(first) + number) if first.isdecimal() else first
             words = [
-                one for one in call.parameters.get("options", "").split(",") if one and not one.startswith("fsid=")
+                option
+                for option in call.parameters.get("options", "").split(",")
+                if option and not option.startswith("fsid=")
             ]
             options = ",".join((*words, f"fsid={fsid}"))
             export(call.stage, call.node, NfsExport(directory, call.parameters["clientspec"], options))
@@ -166,7 +170,7 @@ class Exportfs(StateFileAgent):
         return ActionResult(OK, after=QUICK)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """End the exports; waits for the clients' leases if it is told to."""
+        """Remove the exports, optionally waiting for the clients' leases to expire."""
         lacking = self._validate(call)
         if lacking:
             return lacking
@@ -180,18 +184,18 @@ class Exportfs(StateFileAgent):
 
 @register_agent("ocf:heartbeat:nfsnotify")
 class Nfsnotify(StateFileAgent):
-    """ocf:heartbeat:nfsnotify: tells NFSv3 clients to claim their locks again, here by a line in the log."""
+    """ocf:heartbeat:nfsnotify: asks NFSv3 clients to reclaim their locks, which is only logged here."""
 
     fits_any_server = False
     parameters = ("source_host", "notify_args")
     timeouts: ClassVar[Mapping[str, int]] = {"start": 90, "stop": 90, "monitor": 90}
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Whether it has notified, and the daemon for locks still runs."""
+        """Return whether it has notified, and the daemon for locks still runs."""
         return super().is_running(machine, parameters) and machine.is_active(HELPERS[0])
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Fail if the daemon for locks is no longer the one that clients were told of."""
+        """Fail if the lock daemon has restarted since the clients were notified."""
         if not self._is_up(call):
             return ActionResult(NOT_RUNNING, after=QUICK)
         text = "rpc.statd is no longer running, sm-notify needs to re-notify clients"
@@ -208,6 +212,6 @@ class Nfsnotify(StateFileAgent):
         return ActionResult(OK, after=QUICK)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Forget that clients were notified."""
+        """Remove the state file."""
         self._set(call, False)
         return ActionResult(OK, after=QUICK)

@@ -34,7 +34,7 @@ def create_actions(plan: Plan, resource: Resource) -> None:
 
 
 def get_pseudo_action(plan: Plan, resource: Resource, task: str, *, optional: bool, runnable: bool) -> Action:
-    """The pseudo-action of a group, clone or bundle for a task or its completion, created if it is missing."""
+    """Return the pseudo-action of a group, clone or bundle for a task or its completion, created if it is missing."""
     action = plan.get(resource, task, None, optional=optional)
     action.flags |= PSEUDO | (RUNNABLE if runnable else 0)
     return action

@@ -103,7 +103,7 @@ def _flags_of(plan: Plan, action: Action, instances: list[Resource], task: str, 
 
 
 def flags_for_ordering(plan: Plan, action: Action, node: Node | None) -> int:
-    """The flags of an action as an ordering with an action on `node` sees them."""
+    """Return the flags of an action as an ordering with an action on `node` sees them."""
     if action.resource is None or isinstance(action.resource, Primitive):
         return action.flags
     flags = collective_flags(plan, action, None)

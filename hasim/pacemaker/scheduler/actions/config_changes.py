@@ -60,12 +60,12 @@ def handle_changes(plan: Plan) -> None:
 
 
 def _by_recorded_name(cluster: WorkingSet) -> dict[str, list[Primitive]]:
-    """The primitives that a history under each name may belong to, in list order."""
-    found: dict[str, list[Primitive]] = {}
+    """Return the primitives that a history under each name may belong to, in list order."""
+    by_name: dict[str, list[Primitive]] = {}
     for leaf in cluster.leaves():
         for name in {leaf.id, leaf.history_name or leaf.id}:
-            found.setdefault(name, []).append(leaf)
-    return found
+            by_name.setdefault(name, []).append(leaf)
+    return by_name
 
 
 def _compare_history(plan: Plan, resource: Primitive, node: Node, history: ResourceHistory) -> None:
@@ -133,7 +133,7 @@ def _cancel(plan: Plan, resource: Primitive, node: Node, operation: HistoryEntry
 
 
 def _react_to_change(plan: Plan, resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
-    """Respond to a change in the definition of a recorded operation; returns whether there was one."""
+    """Respond to a change in the definition of a recorded operation; return whether there was one."""
     task, interval = operation.operation, operation.interval_ms
     if interval > 0 and not _is_configured(resource, task, interval):
         values = plan.cluster.options.values
@@ -174,7 +174,7 @@ def _is_configured(resource: Primitive, task: str, interval: int) -> bool:
 
 
 def compare_digests(resource: Primitive, node: Node, operation: HistoryEntry) -> DigestComparison:
-    """How the parameters recorded with an operation compare with those it would have now."""
+    """Return how the parameters recorded with an operation compare with those it would have now."""
     values = operation_parameters(resource, node, operation.operation, operation.interval_ms)
     recurring = operation.interval_ms > 0
     restart_digest, digest = operation.other.get("op-restart-digest"), operation.other.get("op-digest")

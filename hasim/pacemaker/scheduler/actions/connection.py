@@ -30,7 +30,7 @@ class ConnectionState(Enum):
 
 
 def connection_state(node: Node) -> ConnectionState:
-    """The state of the connection to a remote node; its connection must be known."""
+    """Return the state of the connection to a remote node; its connection must be known."""
     connection = node.connection
     assert connection is not None
     host = connection.current_node
@@ -53,7 +53,7 @@ def connection_state(node: Node) -> ConnectionState:
 
 
 def is_failed_remote(node: Node) -> bool:
-    """Whether `node` is a remote node (not a guest node) with an unrecoverable connection."""
+    """Return whether `node` is a remote node (not a guest node) with an unrecoverable connection."""
     if not node.is_remote or node.is_guest or node.connection is None:
         return False
     return connection_state(node) is ConnectionState.FAILED
@@ -63,7 +63,7 @@ _BEFORE_MOVE = frozenset({"cancel", "stop", "demote", "migrate_from", "migrate_t
 
 
 def find_router_node(action: Action) -> Node | None:
-    """The cluster node through which an action on a remote or guest node goes; None for other actions.
+    """Return the cluster node through which an action on a remote or guest node goes; None for other actions.
 
     While the connection moves to another cluster node, actions such as stop and demote still go through the old one.
     """

@@ -95,7 +95,7 @@ def _order_dc_last(
 
 
 def _shutdown(plan: Plan, node: Node) -> Action:
-    """The shutdown of a node, after all stops there."""
+    """Return the shutdown of a node, after all stops there."""
     action = plan.get(None, "do_shutdown", node, optional=False, key=f"do_shutdown-{node.name}")
     action.meta["op_no_wait"] = "true"
     for stop in reversed(list(plan.actions)):

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 def priority_fencing_delay(cluster: WorkingSet) -> int:
-    """The configured delay in seconds, 0 for none."""
+    """Return the configured delay in seconds, 0 for none."""
     return to_seconds(parse_duration(cluster.options.values.get("priority-fencing-delay")))
 
 
@@ -41,6 +41,6 @@ def delay_for(cluster: WorkingSet, target: Node) -> int:
 
 
 def _priority(node: Node) -> int:
-    """The sum of the priorities of the resources active on a node; a promoted instance counts one more."""
+    """Return the sum of the priorities of the resources active on a node; a promoted instance counts one more."""
     active = [leaf for leaf in node.running if isinstance(leaf, Primitive) and not leaf.failed]
     return sum(leaf.priority + (leaf.priority != 0 and leaf.role is Role.PROMOTED) for leaf in active)

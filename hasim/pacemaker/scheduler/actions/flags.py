@@ -11,7 +11,7 @@ from typing import Final
 
 # Flags of an action.
 OPTIONAL: Final = 1 << 0
-"""Not needed in the present state; an ordering can make it required."""
+"""Not needed in the current state; an ordering can make it required."""
 RUNNABLE: Final = 1 << 1
 PSEUDO: Final = 1 << 2
 """A pseudo-action: a milestone that executes nothing."""

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 
 def can_migrate(plan: Plan, resource: Primitive, current: Node | None, target: Node | None) -> bool:
-    """Whether a resource that moves can be migrated live."""
+    """Return whether a resource that moves can be migrated live."""
     if current is None or target is None or current.unclean or target.unclean:
         return False
     starting = resource.start_pending or resource in plan.start_pending

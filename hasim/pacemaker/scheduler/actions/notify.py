@@ -31,7 +31,7 @@ class NotifyActions:
     post_done: Action
 
     def milestones(self) -> tuple[Action, Action, Action, Action]:
-        """All four, in the order of their creation."""
+        """Return all four, in the order of their creation."""
         return self.pre, self.pre_done, self.post, self.post_done
 
 
@@ -193,7 +193,7 @@ def _collect_notify_data(collective: Resource) -> _NotifyData:
 
 
 def _pair(entries: list[_NotifyEntry]) -> tuple[str, str]:
-    """The names of the resources and of their nodes, each once, in the order of their ids."""
+    """Return the names of the resources and of their nodes, each once, in the order of their ids."""
     ordered = sorted(entries, key=lambda entry: (entry.resource.id, entry.node.id if entry.node else ""))
     resources: list[str] = []
     nodes: list[str] = []
@@ -246,7 +246,7 @@ def _notify_instances(
 
 
 def _can_be_notified(plan: Plan, node: Node) -> bool:
-    """Whether instances on a node can be notified: not on a remote node whose connection cannot be started."""
+    """Return whether instances on a node can be notified: not on a remote node whose connection cannot be started."""
     start = plan.newest(node.connection, "start") if node.connection is not None else None
     return start is None or start.runnable
 

@@ -35,7 +35,7 @@ def action_meta(action: Action) -> dict[str, str]:
 
 
 def configured_name(action: Action) -> str:
-    """The name under which an action's operation is configured."""
+    """Return the name under which an action's operation is configured."""
     if "_notify_" in action.key:
         return "notify"
     if action.cancel_task and action.config is not None:  # first planned to run, then to be cancelled
@@ -44,7 +44,7 @@ def configured_name(action: Action) -> str:
 
 
 def operation_meta(resource: Resource, name: str, interval: int, action: Action) -> dict[str, str]:
-    """The options of an operation of a resource."""
+    """Return the options of an operation of a resource."""
     context = _context(resource, name, interval)
     values: dict[str, str] = {}
     config = action.config
@@ -107,15 +107,15 @@ def _normalize_on_fail(resource: Resource, name: str, interval: int, values: dic
 
 
 def _promoted_monitor_on_fail(resource: Primitive) -> str | None:
-    found = None
+    on_fail = None
     for op in resource.operations:
         value = op.get("on-fail")
         if op.get("name") != "monitor" or value is None or parse_boolean(op.get("enabled")) is False:
             continue
         recurring = parse_duration(op.get("interval")) > 0
         if recurring and Role.parse(op.get("role")) is Role.PROMOTED and value.lower() != "demote":
-            found = value
-    return found
+            on_fail = value
+    return on_fail
 
 
 def _normalize_delay(resource: Resource, interval: int, values: dict[str, str]) -> None:
@@ -129,7 +129,7 @@ def _normalize_delay(resource: Resource, interval: int, values: dict[str, str]) 
 
 
 def operation_parameters(action: Action) -> dict[str, str]:
-    """The instance attributes in the configuration of the operation itself."""
+    """Return the instance attributes in the configuration of the operation itself."""
     if action.config is None or action.resource is None or action.config.first("instance_attributes") is None:
         return {}
     resource, node = action.resource, action.node

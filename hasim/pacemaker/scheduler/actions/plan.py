@@ -55,13 +55,13 @@ class Plan:
 
     def find(self, resource: Resource | None, key: str, node: Node | None = None) -> list[Action]:
         """The actions with a key, the oldest first; with `node`, those there and those without a node, which get it."""
-        found = self._index.get((resource, key))
-        if not found:
+        actions = self._index.get((resource, key))
+        if not actions:
             return []
         if node is None:
-            return list(found)
+            return list(actions)
         matches = []
-        for action in found:
+        for action in actions:
             if action.node is None:
                 action.node = node
             if action.node is node:
@@ -69,11 +69,11 @@ class Plan:
         return matches
 
     def find_exact(self, resource: Resource | None, key: str, node: Node | None) -> list[Action]:
-        """The actions with a key that are already on `node`, the oldest first; none for None."""
+        """Return the actions with a key that are already on `node`, the oldest first; none for None."""
         return [action for action in self._index.get((resource, key), ()) if node is not None and action.node is node]
 
     def newest(self, resource: Resource, task: str, node: Node | None = None) -> Action | None:
-        """The newest action of a resource with this task; with a node, only one that is there."""
+        """Return the newest action of a resource with this task; with a node, only one that is there."""
         for action in reversed(resource.actions):
             if action.task == task and (node is None or action.node is node):
                 found: Action = action
@@ -92,7 +92,7 @@ class Plan:
         interval: int = 0,
         key: str = "",
     ) -> Action:
-        """The action with this task (or `key`), made if it does not exist yet."""
+        """Return the action with this task (or `key`), made if it does not exist yet."""
         if not key:
             assert resource is not None
             key = operation_key(resource.id, task, interval)
@@ -103,7 +103,7 @@ class Plan:
         return action
 
     def pseudo(self, task: str, *, key: str = "") -> Action:
-        """A runnable pseudo-action that belongs to no resource, created if it is missing."""
+        """Return a runnable pseudo-action that belongs to no resource, created if it is missing."""
         action = self.get(None, task, None, optional=True, key=key or task)
         action.flags |= PSEUDO | RUNNABLE
         return action
@@ -172,7 +172,7 @@ class Plan:
             action.flags |= RUNNABLE
 
     def effective_quorum_policy(self, resource: Resource) -> str:
-        """The no-quorum-policy that applies to a resource; ``ignore`` if there is quorum.
+        """Return the no-quorum-policy that applies to a resource; ``ignore`` if there is quorum.
 
         With ``demote``, this also changes the next role of a promotable resource from promoted to unpromoted.
         """
@@ -193,7 +193,7 @@ class Plan:
             self.fence_action(node, optional=True, reason=reason)
 
     def fence_action(self, node: Node, *, optional: bool, reason: Reason | None = None, operation: str = "") -> Action:
-        """The action that fences a node (`operation`: by default the cluster's fencing-action)."""
+        """Return the action that fences a node (`operation`: by default the cluster's fencing-action)."""
         operation = operation or self.cluster.options.fencing_action
         key = f"stonith-{node.name}-{operation}"
         existing = self._index.get((None, key))
@@ -253,7 +253,7 @@ _WHY = {OPTIONAL: ReasonKind.REQUIRED, RUNNABLE: ReasonKind.UNRUNNABLE, MIGRATAB
 
 
 def clear(action: Action, flag: int, because: Action) -> bool:
-    """Clear a flag of an action because of another action; returns whether it was set.
+    """Clear a flag of an action because of another action; return whether it was set.
 
     The reason names the other action only if it belongs to another resource.
     """

@@ -1,4 +1,4 @@
-"""Planning the actions that change a primitive from its present role to its next role.
+"""Planning the actions that change a primitive from its current role to its next role.
 
 The change goes through the roles step by step, and each step creates its action on the nodes concerned. A resource that
 needs no change gets a stop and a start too, as optional actions that an ordering can make required.
@@ -41,7 +41,7 @@ _NEXT_STEP = {
     _U: {_S: _S, _R: _S, _P: _P},
     _P: {_S: _U, _R: _U, _U: _U},
 }
-"""The next role on the way from the present role (first key) to the wanted one (second key)."""
+"""The next role on the way from the current role (first key) to the wanted one (second key)."""
 
 
 def representative_node(resource: Primitive) -> tuple[Node | None, int, int]:
@@ -134,7 +134,7 @@ def _need_of_staying(plan: Plan, resource: Primitive, need: _RequiredActions, cu
 
 
 def _restart(plan: Plan, resource: Primitive, current: Node | None, need: _RequiredActions) -> None:
-    """Plan the stop of a resource and its return to the present role; both are optional unless `need` requires them."""
+    """Plan the stop of a resource and its return to the current role; both are optional unless `need` requires them."""
     plan.restarting.add(resource)
     role = resource.role
     while role is not Role.STOPPED:
@@ -178,7 +178,7 @@ def _act(plan: Plan, resource: Primitive, role: Role, following: Role, node: Nod
 
 
 def _is_expected(plan: Plan, resource: Primitive, node: Node | None) -> bool:
-    """Whether a resource that is active on several nodes is to stay active on this one without a restart."""
+    """Return whether a resource that is active on several nodes is to stay active on this one without a restart."""
     return (
         resource in plan.stop_unexpected
         and resource in plan.restarting

@@ -42,7 +42,7 @@ def create_probes(plan: Plan) -> None:
 
 
 def _probe(plan: Plan, resource: Resource, node: Node) -> bool:
-    """Plan the probes that a resource needs on a node; returns whether there are any."""
+    """Plan the probes that a resource needs on a node; return whether there are any."""
     if isinstance(resource, Clone):
         return _probe_clone(plan, resource, node)
     if isinstance(resource, Bundle):
@@ -71,9 +71,9 @@ def _probe_replica(plan: Plan, replica: Replica, node: Node) -> bool:
     connection = replica.connection
     if connection is not None and _probe(plan, connection, node):
         made = True
-        found = plan.find_exact(connection, operation_key(connection.id, "monitor"), node)
-        if found:
-            plan.order(container, operation_key(container.id, "start"), connection, found[-1], NESTED_REMOTE_PROBE)
+        probes = plan.find_exact(connection, operation_key(connection.id, "monitor"), node)
+        if probes:
+            plan.order(container, operation_key(container.id, "start"), connection, probes[-1], NESTED_REMOTE_PROBE)
     return made
 
 
@@ -83,7 +83,7 @@ def _discovery(resource: Resource, node: Node) -> Discovery:
 
 
 def _is_probed(resource: Primitive, node: Node) -> bool:
-    """Whether a probe is unnecessary, because the state is known, or not allowed."""
+    """Return whether a probe is unnecessary, because the state is known, or not allowed."""
     if resource.removed or node in resource.known_on:
         return True
     if node.is_remote and (resource.is_fence_device or resource.is_remote_connection):

@@ -42,11 +42,11 @@ class RecurringOperation:
 
 
 def recurring_operations(resource: Primitive) -> list[RecurringOperation]:
-    """The recurring operations of a resource in document order.
+    """Return the recurring operations of a resource in document order.
 
     Operations that share name and interval are ambiguous and all left out, whatever their roles.
     """
-    found = []
+    operations = []
     for (name, interval), op in resource.operation_by_key.items():
         if interval <= 0 or name in _NEVER_RECURRING or (name, interval) in resource.ambiguous or not _is_enabled(op):
             continue
@@ -54,8 +54,8 @@ def recurring_operations(resource: Primitive) -> list[RecurringOperation]:
         role = Role.parse(text)
         if text and role is Role.UNKNOWN:
             continue
-        found.append(RecurringOperation(name, interval, operation_key(resource.id, name, interval), role))
-    return found
+        operations.append(RecurringOperation(name, interval, operation_key(resource.id, name, interval), role))
+    return operations
 
 
 def _is_enabled(op: Element) -> bool:

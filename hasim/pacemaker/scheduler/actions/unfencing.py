@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 def unfence_action(plan: Plan, node: Node, *, optional: bool, reason: Reason | None = None) -> Action:
-    """The action that unfences a node."""
+    """Return the action that unfences a node."""
     return plan.fence_action(node, optional=optional, reason=reason, operation="on")
 
 

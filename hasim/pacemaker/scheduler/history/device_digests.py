@@ -33,7 +33,7 @@ class DeviceDigests:
 
 
 def device_digests(cluster: WorkingSet, node: Node) -> DeviceDigests:
-    """The digests of the unfencing devices for a node, and whether they differ from those it was unfenced with.
+    """Return the digests of the unfencing devices for a node, and whether they differ from those it was unfenced with.
 
     A device has not changed if either of its two digests is known (`pe__compare_fencing_digest` in
     lib/pengine/pe_digest.c).
@@ -53,4 +53,6 @@ def device_digests(cluster: WorkingSet, node: Node) -> DeviceDigests:
         public.append(f"{head}{parameter_digest(values, without=hidden)}")
         if known is not None and everything[-1] not in known and public[-1] not in known_public:
             changed = True
-    return DeviceDigests("".join(f"{one}," for one in everything), "".join(f"{one}," for one in public), changed)
+    return DeviceDigests(
+        "".join(f"{digest}," for digest in everything), "".join(f"{digest}," for digest in public), changed
+    )

@@ -21,7 +21,7 @@ def parameter_digest(
     only: Collection[str] | None = None,
     without: Collection[str] = (),
 ) -> str:
-    """The MD5 digest of the parameters in `attributes` (of an action or a resource), as hexadecimal text.
+    """Return the MD5 digest of the parameters in `attributes` (of an action or a resource), as hexadecimal text.
 
     Meta-attributes do not count, except the timeout of a recurring operation. `only` restricts the names (the digest
     that decides about a restart), `without` leaves some out (the digest that may be shown to others).

@@ -63,10 +63,10 @@ def _active_where_offline(reading: HistoryState) -> None:
 
 
 def _mark_known(reading: HistoryState) -> None:
-    found: Resource | None = reading.resource
-    while found is not None:
-        found.known_on.add(reading.node)
-        found = None if found.unique else found.parent
+    ancestor: Resource | None = reading.resource
+    while ancestor is not None:
+        ancestor.known_on.add(reading.node)
+        ancestor = None if ancestor.unique else ancestor.parent
 
 
 def _apply_on_fail(reading: HistoryState, response: OnFail) -> None:

@@ -1,7 +1,7 @@
 """Evaluating recorded operations for the state of their resource.
 
-The entries of a history are read from the oldest to the newest; a `HistoryState` holds what is known so far. After the last
-one, `hasim.pacemaker.scheduler.history.end_state` settles the state.
+The entries of a history are read from the oldest to the newest; a `HistoryState` holds what is known so far. After the
+last one, `hasim.pacemaker.scheduler.history.end_state` settles the state.
 
 Corresponds to `unpack_rsc_op`, `update_resource_state` and `check_operation_expiry` in Pacemaker.
 """
@@ -98,7 +98,7 @@ def read_operation(reading: HistoryState, operation: HistoryEntry) -> None:
 
 
 def _check_expiry(reading: HistoryState, operation: HistoryEntry) -> bool:
-    """Whether an entry is older than failure-timeout. Also requests the clearing of outdated fail counts."""
+    """Return whether an entry is older than failure-timeout. Also requests the clearing of outdated fail counts."""
     resource, node = reading.resource, reading.history.node
     expired = _outlived(resource, operation) and not _must_be_remembered(resource, operation)
     kind: ReasonKind | None = None
@@ -137,7 +137,7 @@ def _must_be_remembered(resource: Primitive, operation: HistoryEntry) -> bool:
 
 
 def _is_ignored(reading: HistoryState, result: RecordedResult) -> bool:
-    """Whether an expired entry is to be ignored."""
+    """Return whether an expired entry is to be ignored."""
     operation = result.operation
     if result.masked and operation.rc != result.expected:
         if reading.resource.role <= Role.STOPPED:
@@ -160,13 +160,13 @@ def _force_reschedule(history: ResourceHistory, operation: HistoryEntry) -> None
     different entry of that operation, recorded since the resource became active, is compared first.
     """
     start, _ = find_active_range(history.sorted_operations)
-    for each in history.sorted_operations[max(start, 0) :]:
-        if (each.operation, each.interval_ms) == (operation.operation, operation.interval_ms):
-            if each is not operation:
+    for other in history.sorted_operations[max(start, 0) :]:
+        if (other.operation, other.interval_ms) == (operation.operation, operation.interval_ms):
+            if other is not operation:
                 return
             break
     changed = replace(operation, other={**operation.other, "op-digest": "calculated-failure-timeout"})
-    history.sorted_operations = [changed if each is operation else each for each in history.sorted_operations]
+    history.sorted_operations = [changed if other is operation else other for other in history.sorted_operations]
 
 
 # what a result means
@@ -381,7 +381,8 @@ def record_failure(reading: HistoryState, operation: HistoryEntry, response: OnF
     key = operation.operation_key or operation.id
     failures = reading.cluster.failures
     if reading.node.online and not any(
-        each.node is reading.node and (each.operation.operation_key or each.operation.id) == key for each in failures
+        other.node is reading.node and (other.operation.operation_key or other.operation.id) == key
+        for other in failures
     ):
-        element = next((each for each in reading.history.element.children if each.id == operation.id), None)
+        element = next((other for other in reading.history.element.children if other.id == operation.id), None)
         failures.append(FailedOperation(reading.node, operation, reading.resource, response, element))

@@ -35,7 +35,7 @@ _NONE = FailCount()
 
 
 def attribute_name(resource: Resource) -> str:
-    """The name under which failures are counted; all instances of an anonymous clone share one."""
+    """Return the name under which failures are counted; all instances of an anonymous clone share one."""
     name = resource.attribute_name
     return name if resource.unique else _INSTANCE.sub("", name)
 
@@ -43,7 +43,7 @@ def attribute_name(resource: Resource) -> str:
 def fail_count(
     resource: Primitive, node: Node, *, effective: bool = True, entry: HistoryEntry | None = None
 ) -> FailCount:
-    """The failures of `resource` on `node`; unless `effective`, those older than failure-timeout count as well.
+    """Return the failures of `resource` on `node`; unless `effective`, those older than failure-timeout count as well.
 
     If an operation with on-fail=block failed, failures never expire: the resource's failure_timeout is set to 0. Such
     operations are looked for in `entry` alone if it is given, else in the whole history.
@@ -79,11 +79,11 @@ def _pattern(name: str, unique: bool, with_operation: bool) -> re.Pattern[str]:
 
 
 def _is_held(resource: Primitive, node: Node, entry: HistoryEntry | None) -> bool:
-    """Whether an operation with on-fail=block failed, so that failures of the resource must not expire."""
+    """Return whether an operation with on-fail=block failed, so that failures of the resource must not expire."""
     blocking = [op for op in resource.operations if op.get("on-fail") == "block"]
     name = _INSTANCE.sub("", resource.id)  # so the histories of a unique clone's instances are not looked at
     entries = [entry] if entry is not None else _entries(resource, node, name) if blocking else []
-    return any(_failed(each, name, op.get("name") or "", _interval(op)) for op in blocking for each in entries)
+    return any(_failed(entry, name, op.get("name") or "", _interval(op)) for op in blocking for entry in entries)
 
 
 def _interval(op: Element) -> int:
@@ -91,11 +91,11 @@ def _interval(op: Element) -> int:
 
 
 def _entries(resource: Primitive, node: Node, name: str) -> list[HistoryEntry]:
-    state = next((each for each in resource.cluster.node_states if each.get("uname") == node.name), None)
+    state = next((element for element in resource.cluster.node_states if element.get("uname") == node.name), None)
     lists = state.find("lrm", "lrm_resources") if state is not None else None
     for history in lists.all("lrm_resource") if lists is not None else ():
         if history.id == name:
-            return [HistoryEntry.from_element(each) for each in history.all("lrm_rsc_op")]
+            return [HistoryEntry.from_element(element) for element in history.all("lrm_rsc_op")]
     return []
 
 

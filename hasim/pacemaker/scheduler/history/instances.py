@@ -11,7 +11,7 @@ from hasim.pacemaker.scheduler.unpack.resources import ResourceBuilder
 
 
 def instance_for(builder: ResourceBuilder, clone: Clone, node: Node, base_id: str) -> Primitive | None:
-    """The primitive with the configured id `base_id` in the instance to which the history on `node` belongs.
+    """Return the primitive with the configured id `base_id` in the instance to which the history on `node` belongs.
 
     This is an instance already known to be on the node, else the first one on no node, else a new one beyond clone-max.
     """
@@ -44,13 +44,13 @@ def _known_or_spare(clone: Clone, node: Node, base_id: str) -> Primitive | None:
 
 
 def _places(instance: Resource) -> list[Node]:
-    """The nodes where a member is active or has a pending operation, in the order of members."""
-    found: list[Node] = []
+    """Return the nodes where a member is active or has a pending operation, in the order of members."""
+    nodes: list[Node] = []
     for leaf in instance.leaves():
-        found.extend(leaf.active_on)
+        nodes.extend(leaf.active_on)
         if leaf.pending_node is not None:
-            found.append(leaf.pending_node)
-    return found
+            nodes.append(leaf.pending_node)
+    return nodes
 
 
 def _member(instance: Resource, base_id: str) -> Primitive | None:

@@ -88,12 +88,12 @@ def _add_if_online(resource: Primitive, node: Node | None) -> None:
 
 
 def _ends(operation: HistoryEntry) -> tuple[str, str]:
-    """The names of the source and the target of a migration."""
+    """Return the names of the source and the target of a migration."""
     return operation.other.get("migrate_source", ""), operation.other.get("migrate_target", "")
 
 
 def _operations(cluster: WorkingSet, resource: Primitive, node: str) -> list[HistoryEntry]:
-    """All recorded operations of `resource` on a node, even if the node's history has not been read yet."""
+    """Return all recorded operations of `resource` on a node, even if the node's history has not been read yet."""
     for state in cluster.node_states:
         lists = state.find("lrm", "lrm_resources") if state.get("uname") == node else None
         for history in lists.all("lrm_resource") if lists is not None else ():
@@ -105,22 +105,22 @@ def _operations(cluster: WorkingSet, resource: Primitive, node: str) -> list[His
 def _find(
     cluster: WorkingSet, resource: Primitive, node: str, task: str, other_end: str, rc: int | None = None
 ) -> HistoryEntry | None:
-    """The record of `task` on `node` whose other end is the node `other_end`; None if there are several."""
+    """Return the record of `task` on `node` whose other end is the node `other_end`; None if there are several."""
     attribute = "migrate_source" if task == "migrate_from" else "migrate_target"
     operations = _operations(cluster, resource, node)
-    found = [each for each in operations if each.operation == task and each.other.get(attribute) == other_end]
-    if len(found) != 1 or (rc is not None and (found[0].rc, found[0].status) != (rc, 0)):
+    matches = [entry for entry in operations if entry.operation == task and entry.other.get(attribute) == other_end]
+    if len(matches) != 1 or (rc is not None and (matches[0].rc, matches[0].status) != (rc, 0)):
         return None
-    return found[0]
+    return matches[0]
 
 
 def _known(cluster: WorkingSet, resource: Primitive, node: str) -> bool:
-    """Whether an operation of `resource` with a known result is recorded on `node`."""
+    """Return whether an operation of `resource` with a known result is recorded on `node`."""
     return any(operation.rc != _UNKNOWN_RC for operation in _operations(cluster, resource, node))
 
 
 def _moved_after(cluster: WorkingSet, resource: Primitive, node: str, event: HistoryEntry, *, same_node: bool) -> bool:
-    """Whether the resource was started, stopped or migrated on `node` after `event`."""
+    """Return whether the resource was started, stopped or migrated on `node` after `event`."""
     return any(
         operation.operation in _MOVING and compare_age(operation, event, same_node=same_node) > 0
         for operation in _operations(cluster, resource, node)
@@ -130,7 +130,7 @@ def _moved_after(cluster: WorkingSet, resource: Primitive, node: str, event: His
 def _found_stopped_after(
     cluster: WorkingSet, resource: Primitive, node: str, event: HistoryEntry, *, same_node: bool
 ) -> bool:
-    """Whether a monitor found the resource stopped on `node` after `event`."""
+    """Return whether a monitor found the resource stopped on `node` after `event`."""
     return any(
         operation.operation == "monitor"
         and (operation.rc, operation.status) == (7, 0)
@@ -142,7 +142,7 @@ def _found_stopped_after(
 def _newer_state(
     cluster: WorkingSet, resource: Primitive, node: str, leaving: HistoryEntry | None, arrival: HistoryEntry | None
 ) -> bool:
-    """Whether the history of the resource on `node` has a state that is newer than the migration.
+    """Return whether the history of the resource on `node` has a state that is newer than the migration.
 
     It is compared with the migration's record on that node if there is one, as call ids are more precise than times.
     """

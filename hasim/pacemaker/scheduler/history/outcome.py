@@ -68,7 +68,7 @@ class RecordedResult:
 
 
 def expected_rc(operation: HistoryEntry) -> int:
-    """The exit status that was expected of the operation; -1 if the entry does not record it."""
+    """Return the exit status that was expected of the operation; -1 if the entry does not record it."""
     parts = operation.transition_key.split(":")
     try:
         return int(parts[2])
@@ -77,7 +77,7 @@ def expected_rc(operation: HistoryEntry) -> int:
 
 
 def read_result(operation: HistoryEntry) -> RecordedResult:
-    """The entry with its result as recorded."""
+    """Return the entry with its result as recorded."""
     is_probe = operation.operation == "monitor" and operation.interval_ms == 0
     hopeless = (
         operation.rc in (ExitStatus.NOT_INSTALLED, ExitStatus.INVALID_PARAM)

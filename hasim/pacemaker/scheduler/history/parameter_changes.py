@@ -19,7 +19,7 @@ DEFAULT_TIMEOUT = 20_000
 
 
 def operation_parameters(resource: Primitive, node: Node, name: str, interval: int) -> dict[str, str]:
-    """The parameters with which an operation would run on `node` now: the resource's, then the operation's own.
+    """Return the parameters with which an operation would run on `node` now: the resource's, then the operation's own.
 
     A recurring operation (`interval` in milliseconds) also has its timeout among them.
     """
@@ -44,7 +44,7 @@ def is_addressed_by_host(resource: Primitive) -> bool:
 
 
 def container_host(connection: Primitive) -> Node | None:
-    """The host of the container that a connection leads into: the assigned node, or else the current one."""
+    """Return the host of the container that a connection leads into: the assigned node, or else the current one."""
     container = connection.replica.container if connection.replica is not None else None
     if container is None:
         return None
@@ -52,7 +52,7 @@ def container_host(connection: Primitive) -> Node | None:
 
 
 def definition_changed(resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
-    """Whether a digest recorded with `operation` differs from that of the parameters now."""
+    """Return whether a digest recorded with `operation` differs from that of the parameters now."""
     restart_digest, digest = operation.other.get("op-restart-digest"), operation.other.get("op-digest")
     if (restart_digest is None and digest is None) or is_addressed_by_host(resource):
         return False

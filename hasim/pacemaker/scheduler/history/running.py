@@ -45,16 +45,16 @@ def add_running(resource: Resource, node: Node) -> None:
 
 
 def _why_unmanaged(resource: Resource, node: Node) -> CauseDetail:
-    """The options and attributes because of which the resource is unmanaged on the node."""
+    """Return the options and attributes because of which the resource is unmanaged on the node."""
     meta, options = resource.meta, resource.cluster.options
-    found = {
+    settings = {
         "maintenance-mode=true": options.maintenance_mode,
         f"{node.name}: maintenance={node.attributes.get('maintenance')}": node.maintenance,
         "maintenance=true": is_true(meta.get("maintenance")),
         "is-managed=false": parse_boolean(meta.get("is-managed")) is False,
         "blocked": resource.blocked,
     }
-    return CauseDetail.of("unmanaged", by=", ".join(name for name, holds in found.items() if holds) or "-")
+    return CauseDetail.of("unmanaged", by=", ".join(name for name, holds in settings.items() if holds) or "-")
 
 
 def is_on_several(resource: Primitive) -> bool:

@@ -15,7 +15,7 @@ from hasim.pacemaker.scheduler.scores import CauseDetail, CauseKind
 
 
 def lock_time(history: Element) -> int:
-    """The time (epoch seconds) at which the lock recorded in an ``lrm_resource`` began; 0 for no lock."""
+    """Return the time (epoch seconds) at which the lock recorded in an ``lrm_resource`` began; 0 for no lock."""
     return parse_integer(history.get("shutdown-lock")) or 0
 
 

@@ -15,7 +15,7 @@ PENDING = -1
 
 
 def sort_by_age(operations: Sequence[HistoryEntry]) -> list[HistoryEntry]:
-    """The operations of one history in the order in which they happened."""
+    """Return the operations of one history in the order in which they happened."""
     if len(operations) < 2:
         return list(operations)
     newest_entry_first = list(reversed(operations))  # of equal age, the later entry counts as older
@@ -26,7 +26,7 @@ Item = TypeVar("Item")
 
 
 def merge_sort(items: list[Item], compare: Callable[[Item, Item], int]) -> list[Item]:
-    """The items in ascending order, by merge sort.
+    """Return the items in ascending order, by merge sort.
 
     `compare_age` is not transitive: a pending operation may seem older than one entry and newer than an older one. So
     the result depends on which pairs are compared, and this is the algorithm of the list library that Pacemaker uses.
@@ -35,14 +35,14 @@ def merge_sort(items: list[Item], compare: Callable[[Item, Item], int]) -> list[
         return items
     middle = len(items) // 2
     left, right = merge_sort(items[:middle], compare), merge_sort(items[middle:], compare)
-    found = []
+    merged = []
     while left and right:
-        found.append((left if compare(left[0], right[0]) <= 0 else right).pop(0))
-    return found + left + right
+        merged.append((left if compare(left[0], right[0]) <= 0 else right).pop(0))
+    return merged + left + right
 
 
 def compare_age(left: HistoryEntry, right: HistoryEntry, *, same_node: bool) -> int:
-    """Less than 0 if `left` is older than `right`, greater than 0 if it is newer, 0 if that is unknown.
+    """Return a negative number if `left` is older than `right`, greater than 0 if it is newer, 0 if that is unknown.
 
     Call ids can be compared only for operations on one node. `same_node` says whether they are, unless both entries
     name their nodes.
@@ -79,7 +79,7 @@ def _by_transition(left: HistoryEntry, right: HistoryEntry) -> int:
 
 
 def _transition(operation: HistoryEntry) -> tuple[int, str] | None:
-    """The number of the transition and the id of the controller that ran the operation."""
+    """Return the number of the transition and the id of the controller that ran the operation."""
     parts = operation.transition_magic.partition(";")[2].split(":")
     if len(parts) < 4:
         return None
@@ -113,6 +113,6 @@ def find_active_range(operations: Sequence[HistoryEntry]) -> tuple[int, int]:
 
 
 def find_active_recurring(operations: Sequence[HistoryEntry], start: int, stop: int) -> list[HistoryEntry]:
-    """The recurring operations that are active, given the indexes of `find_active_range`."""
+    """Return the recurring operations that are active, given the indexes of `find_active_range`."""
     first = stop + 1 if start < stop else max(start, 0)
-    return [each for each in operations[first:] if each.interval_ms > 0 and each.status != PENDING]
+    return [entry for entry in operations[first:] if entry.interval_ms > 0 and entry.status != PENDING]

@@ -51,7 +51,7 @@ def unpack_histories(cluster: WorkingSet, builder: ResourceBuilder) -> None:
 
 
 def _read_states(cluster: WorkingSet, builder: ResourceBuilder, read: set[Node], *, everything: bool = False) -> bool:
-    """Read the histories that are readable so far, which may make others readable; returns whether there were any."""
+    """Read the histories that are readable so far, which may make others readable; return whether there were any."""
     progress = False
     for state in cluster.node_states:
         node = state_node(cluster, state)
@@ -63,7 +63,7 @@ def _read_states(cluster: WorkingSet, builder: ResourceBuilder, read: set[Node],
 
 
 def _is_readable(cluster: WorkingSet, node: Node) -> bool:
-    """Whether the history of a node can be relied on, as far as is known yet."""
+    """Return whether the history of a node can be relied on, as far as is known yet."""
     if node.is_remote:
         return is_readable(cluster, node)
     return cluster.options.fencing_enabled or cluster.options.shutdown_lock or node.online
@@ -91,7 +91,7 @@ def _find_launcher(cluster: WorkingSet, element: Element) -> None:
 
 
 def state_node(cluster: WorkingSet, state: Element) -> Node | None:
-    """The node that a ``node_state`` is about, by id, else by name."""
+    """Return the node that a ``node_state`` is about, by id, else by name."""
     return cluster.node(state.id) or cluster.node(state.get("uname") or "")
 
 
@@ -119,13 +119,13 @@ def _read_history(cluster: WorkingSet, builder: ResourceBuilder, node: Node, ele
 
 @cache_by_identity(2000)
 def _entries(element: Element) -> tuple[tuple[HistoryEntry, ...], tuple[HistoryEntry, ...]]:
-    """The operations of a history as they stand there, and the oldest first; most histories are as they were."""
+    """Return the operations of a history as they stand there, and the oldest first; most histories are as they were."""
     operations = [read_entry(entry) for entry in element.all("lrm_rsc_op")]
     return tuple(operations), tuple(sort_by_age(operations))
 
 
 def read_entry(element: Element) -> HistoryEntry:
-    """The operation that an entry records. If its numbers cannot be read, its status is `UNREADABLE`."""
+    """Return the operation that an entry records. If its numbers cannot be read, its status is `UNREADABLE`."""
     operation = HistoryEntry.from_element(element)
     numbers = (operation.status, "op-status"), (operation.rc, "rc-code")
     if any(number == -1 and parse_integer(element.get(name)) is None for number, name in numbers):
@@ -134,26 +134,26 @@ def read_entry(element: Element) -> HistoryEntry:
 
 
 def _find(cluster: WorkingSet, builder: ResourceBuilder, node: Node, name: str) -> Primitive | None:
-    """The configured resource that a history called `name` on `node` belongs to."""
-    found = cluster.resource(name)
+    """Return the configured resource that a history called `name` on `node` belongs to."""
+    resource = cluster.resource(name)
     base = _INSTANCE.sub("", name)
-    if found is None:
+    if resource is None:
         first = cluster.by_id.get(f"{base}:0")
         if first is not None and not first.unique:
-            found = first
-    if not isinstance(found, Primitive):
+            resource = first
+    if not isinstance(resource, Primitive):
         return None
-    clone = found.top
+    clone = resource.top
     if isinstance(clone, Clone) and not clone.unique:
         bundle = clone.bundle
         if bundle is not None:
             return next((replica.child for replica in bundle.replicas if replica.node is node), None)
         return instance_for(builder, clone, node, base)
-    return found
+    return resource
 
 
 def _create_orphan(cluster: WorkingSet, builder: ResourceBuilder, element: Element) -> Primitive | None:
-    """A resource that is no longer configured ("orphan"), made from what the history says about it."""
+    """Create an orphan: a resource that is in the history but no longer configured."""
     names = ("id", "class", "provider", "type")
     known = {name: value for name in names if (value := element.get(name)) is not None}
     resource = builder.make(Element("primitive", known), removed=True)

@@ -59,9 +59,9 @@ def _apply(plan: Plan, relation: Relation) -> None:
 
 
 def _actions(plan: Plan, resource: Resource, key: str) -> list[Action]:
-    found = plan.find(resource, key)
-    if found or key.startswith(f"{resource.id}_"):
-        return found
+    actions = plan.find(resource, key)
+    if actions or key.startswith(f"{resource.id}_"):
+        return actions
     _, task, interval = split_key(key)
     return plan.find(resource, operation_key(resource.id, task, interval))
 
@@ -72,9 +72,9 @@ def _firsts(plan: Plan, relation: Relation) -> list[Action]:
     assert resource is not None
     if relation.first_action is not None:
         return [relation.first_action]
-    found = _actions(plan, resource, relation.first_key)
-    if found or resource is relation.then_resource:
-        return found
+    actions = _actions(plan, resource, relation.first_key)
+    if actions or resource is relation.then_resource:
+        return actions
     _, task, interval = split_key(relation.first_key)
     if task == "stop" and resource.current_role is Role.STOPPED:
         return []
@@ -156,7 +156,7 @@ def _order_before_restarts(plan: Plan, probe: Action, after: Action, visited: se
 
 
 def _leads_into(probe: Action, after: Action, then: Action) -> bool:
-    """Whether an edge leads from an action of a group, clone or bundle to that of one of its parts.
+    """Return whether an edge leads from an action of a group, clone or bundle to that of one of its parts.
 
     The parent of the probed resource does not count. Of an interleaved clone, only the instance on the same node as the
     probed resource counts.
@@ -235,7 +235,7 @@ def _is_illegal(edge: Edge, action: Action, resource: Resource) -> bool:
 
 
 def _closes_loop(goal: Action, action: Action, edge: Edge, seen: set[int]) -> bool:
-    """Whether following what an action waits for leads back to `goal`."""
+    """Return whether following what an action waits for leads back to `goal`."""
     if edge.action.id in seen or not is_input(action, edge):
         return False
     if edge.action is goal:

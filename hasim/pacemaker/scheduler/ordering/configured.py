@@ -116,10 +116,10 @@ def read_order_kind(element: Element) -> OrderKind:
 
 
 def _is_symmetric(element: Element, kind: OrderKind) -> bool:
-    given = parse_boolean(element.get("symmetrical"))
-    if given is None:
+    symmetrical = parse_boolean(element.get("symmetrical"))
+    if symmetrical is None:
         return kind is not OrderKind.SERIALIZE
-    return given and kind is not OrderKind.SERIALIZE
+    return symmetrical and kind is not OrderKind.SERIALIZE
 
 
 def _flags(kind: OrderKind, first_task: str, mode: OrderSymmetry) -> int:
@@ -204,7 +204,7 @@ def _side(plan: Plan, name: str, task: str) -> _ResourceSet:
 
 
 def _outermost(resource: Resource) -> Resource:
-    """The clone of `resource`, if that is (part of) an instance; else `resource` itself."""
+    """Return the clone of `resource`, if that is (part of) an instance; else `resource` itself."""
     return resource.in_clone if resource.instance is not None and resource.in_clone is not None else resource
 
 
@@ -238,8 +238,8 @@ def _order_sets(plan: Plan, element: Element, kind: OrderKind, *, symmetric: boo
 
 def _set_symmetric(element: Element, constraint: Element, kind: OrderKind) -> bool:
     text = element.get("symmetrical", constraint.get("symmetrical"))
-    given = parse_boolean(text)
-    return (given is not False) and kind is not OrderKind.SERIALIZE
+    symmetrical = parse_boolean(text)
+    return (symmetrical is not False) and kind is not OrderKind.SERIALIZE
 
 
 def _order_inside(plan: Plan, current: _ResourceSet, kind: OrderKind, *, symmetric: bool) -> None:
@@ -270,8 +270,8 @@ def _order_two_sets(plan: Plan, first: _ResourceSet, then: _ResourceSet, kind: O
         _order_set_pair(plan, then, first, kind, OrderSymmetry.INVERSE)
 
 
-def _set_task(given: _ResourceSet, mode: OrderSymmetry) -> str:
-    task = given.task or "start"
+def _set_task(resource_set: _ResourceSet, mode: OrderSymmetry) -> str:
+    task = resource_set.task or "start"
     return INVERSE.get(task, task) if mode is OrderSymmetry.INVERSE else task
 
 
@@ -291,11 +291,11 @@ def _order_set_pair(plan: Plan, first: _ResourceSet, then: _ResourceSet, kind: O
             plan.order_tasks(first_resource, first_task, then_resource, then_task, flags)
 
 
-def _end(given: _ResourceSet, *, last: bool) -> Sequence[Resource]:
-    """The last (or first) member of a set that is explicitly sequential, else all members."""
-    if not given.sequential:
-        return given.members
-    return given.members[-1:] if last else given.members[:1]
+def _end(resource_set: _ResourceSet, *, last: bool) -> Sequence[Resource]:
+    """Return the last (or first) member of a set that is explicitly sequential, else all members."""
+    if not resource_set.sequential:
+        return resource_set.members
+    return resource_set.members[-1:] if last else resource_set.members[:1]
 
 
 def _count_any(plan: Plan, first: _ResourceSet, task: str) -> Action:

@@ -31,7 +31,7 @@ _WEAK = THEN_IMPLIES_FIRST_GRAPHED | FIRST_IMPLIES_THEN_GRAPHED | ORDERED
 
 
 def is_eligible(action: Action) -> bool:
-    """Whether an action goes into the transition."""
+    """Return whether an action goes into the transition."""
     if not action.flags & RUNNABLE:
         return False
     if action.flags & OPTIONAL and not action.flags & FORCED:
@@ -50,27 +50,27 @@ def is_eligible(action: Action) -> bool:
 
 def is_input(action: Action, edge: Edge) -> bool:
     """Whether an action waits for the one at the other end of an edge. An edge without effect loses its flags."""
-    given, meaning = edge.action, edge.flags
+    predecessor, meaning = edge.action, edge.flags
     if meaning == NONE:
         return False
-    if not given.flags & RUNNABLE:
+    if not predecessor.flags & RUNNABLE:
         if not meaning & ~_WEAK or meaning & (MIN_RUNNABLE | UNMIGRATABLE_THEN_BLOCKS):
             return False
-    if given.flags & MIGRATABLE and (
-        meaning & IF_FIRST_UNMIGRATABLE or (meaning == ORDERED and given.key.endswith("_stop_0"))
+    if predecessor.flags & MIGRATABLE and (
+        meaning & IF_FIRST_UNMIGRATABLE or (meaning == ORDERED and predecessor.key.endswith("_stop_0"))
     ):
         return False
     if meaning == IF_ON_SAME_NODE_OR_TARGET:
-        if _is_void_for_capacity(action, given):
+        if _is_void_for_capacity(action, predecessor):
             edge.flags = NONE
             return False
     elif meaning == IF_REQUIRED_ON_SAME_NODE:
-        elsewhere = action.node is not None and given.node is not None and action.node is not given.node
-        if elsewhere or given.flags & OPTIONAL:
+        elsewhere = action.node is not None and predecessor.node is not None and action.node is not predecessor.node
+        if elsewhere or predecessor.flags & OPTIONAL:
             edge.flags = NONE
             return False
     else:
-        return not _is_lost_stop(action, given) and _is_shown(given)
+        return not _is_lost_stop(action, predecessor) and _is_shown(predecessor)
     return True
 
 
@@ -78,19 +78,19 @@ def _is_shown(action: Action) -> bool:
     return not action.flags & OPTIONAL or bool(action.flags & (FORCED | IN_GRAPH)) or is_eligible(action)
 
 
-def _is_void_for_capacity(action: Action, given: Action) -> bool:
-    """Whether `action` needs none of the capacity that `given` frees: it concerns another node.
+def _is_void_for_capacity(action: Action, predecessor: Action) -> bool:
+    """Return whether `action` needs none of the capacity that `given` frees: it concerns another node.
 
     A live migration needs capacity on its target.
     """
     if action.resource is not None and action.task == "migrate_to":
-        return given.node is None or action.resource.assigned_nodes[:1] != [given.node]
-    return given.node is None or given.node is not action.node or bool(given.flags & OPTIONAL)
+        return predecessor.node is None or action.resource.assigned_nodes[:1] != [predecessor.node]
+    return predecessor.node is None or predecessor.node is not action.node or bool(predecessor.flags & OPTIONAL)
 
 
-def _is_lost_stop(action: Action, given: Action) -> bool:
+def _is_lost_stop(action: Action, predecessor: Action) -> bool:
     """Whether `given` is the stop of a failed, unmanaged resource, for which an action of a clone does not wait."""
-    resource = given.resource
-    if resource is None or resource is action.resource or given.task != "stop":
+    resource = predecessor.resource
+    if resource is None or resource is action.resource or predecessor.task != "stop":
         return False
     return resource.failed and not resource.managed and isinstance(action.resource, Clone)

@@ -39,7 +39,7 @@ def find_interleave_partner(resource: Resource, clone: Clone | Bundle, *, curren
 
 
 def _placed(clone: Clone | Bundle, *, current: bool) -> Iterator[tuple[Node, Resource]]:
-    """The instances that are on exactly one node and not blocked, in list order."""
+    """Return the instances that are on exactly one node and not blocked, in list order."""
     for instance in clone.instances:
         node = single_node(instance, current=current)
         if node is not None and not instance.is_blocked:
@@ -47,7 +47,7 @@ def _placed(clone: Clone | Bundle, *, current: bool) -> Iterator[tuple[Node, Res
 
 
 def withdraw_instance(instance: Resource) -> bool:
-    """Unassign an instance, so that it will run nowhere; returns whether it was assigned to a node."""
+    """Unassign an instance, so that it will run nowhere; return whether it was assigned to a node."""
     changed = False
     for leaf in instance.leaves():
         changed = changed or leaf.assigned is not None
@@ -59,7 +59,7 @@ def withdraw_instance(instance: Resource) -> bool:
 
 
 def adapt_to_no_node(leaf: Primitive) -> None:
-    """Adapt the present actions of a primitive that is assigned to no node: it must stop, and cannot start."""
+    """Adapt the current actions of a primitive that is assigned to no node: it must stop, and cannot start."""
     for action in leaf.actions:
         if action.task == "stop":
             action.flags &= ~OPTIONAL

@@ -54,7 +54,7 @@ THEN: int = 2
 def propagate(
     updater: ActionUpdater, first: Action, then: Action, first_flags: int, then_flags: int, edge: Edge
 ) -> int:
-    """Apply all flags of an edge; returns which of its actions were changed, as `FIRST` and `THEN` combined."""
+    """Apply all flags of an edge; return which of its actions were changed, as `FIRST` and `THEN` combined."""
     node = then.node
     if edge.flags & FIRST_IMPLIES_SAME_NODE_THEN:
         edge.flags = (edge.flags & ~FIRST_IMPLIES_SAME_NODE_THEN) | FIRST_IMPLIES_THEN
@@ -299,11 +299,15 @@ def _apply_clone(
 
 
 def _is_interleaved(first: Action, then: Action) -> bool:
-    """Whether an ordering of two clones (or bundles) applies to pairs of instances on the same node."""
-    one, other = first.resource, then.resource
-    if not isinstance(one, (Clone, Bundle)) or not isinstance(other, (Clone, Bundle)) or one is other:
+    """Return whether an ordering of two clones (or bundles) applies to pairs of instances on the same node."""
+    first_resource, then_resource = first.resource, then.resource
+    if (
+        not isinstance(first_resource, (Clone, Bundle))
+        or not isinstance(then_resource, (Clone, Bundle))
+        or first_resource is then_resource
+    ):
         return False
-    concerned = one if then.key.endswith(("_stop_0", "_demote_0")) else other
+    concerned = first_resource if then.key.endswith(("_stop_0", "_demote_0")) else then_resource
     return is_true(concerned.meta.get("interleave", ""))
 
 

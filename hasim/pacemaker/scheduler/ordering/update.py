@@ -68,8 +68,13 @@ class ActionUpdater:
             first.flags |= OPTIONAL
             if first.task == "reload-agent":
                 self.plan.reloading.discard(first.resource)
-        one, other = first.resource, then.resource
-        if one is not None and other is not None and one is not other and not one.contains(other):
+        first_resource, then_resource = first.resource, then.resource
+        if (
+            first_resource is not None
+            and then_resource is not None
+            and first_resource is not then_resource
+            and not first_resource.contains(then_resource)
+        ):
             first = self._remap(first)
         if first is edge.action:
             first_flags = flags_for_ordering(self.plan, first, then_node)
@@ -88,8 +93,8 @@ class ActionUpdater:
         key = operation_key(resource.id, done)
         if isinstance(resource, (Clone, Bundle)) and resource.notify:  # there is none for a bundle
             key = notify_key(resource.id, "confirmed-post", done)
-        found = self.plan.find(resource, key)
-        return found[0] if found else action
+        actions = self.plan.find(resource, key)
+        return actions[0] if actions else action
 
     def block_colocated(self, action: Action) -> None:
         """If a resource cannot start (or be promoted), prevent this for those that must be colocated with it."""
@@ -111,27 +116,27 @@ class ActionUpdater:
 
     def _block_dependent(self, action: Action, dependent: Resource, task: str) -> None:
         assert action.resource is not None
-        for found in reversed(dependent.actions):
-            if found.task != task or not found.flags & RUNNABLE:
+        for candidate in reversed(dependent.actions):
+            if candidate.task != task or not candidate.flags & RUNNABLE:
                 continue
-            found.flags &= ~RUNNABLE
-            set_reason(found, Reason(ReasonKind.COLOCATION, action.resource.id))
-            self.block_colocated(found)
-            self.update(found)
+            candidate.flags &= ~RUNNABLE
+            set_reason(candidate, Reason(ReasonKind.COLOCATION, action.resource.id))
+            self.block_colocated(candidate)
+            self.update(candidate)
         for child in dependent.children:
             self._block_dependent(action, child, task)
 
     def compatible_instance(self, instance: Resource, other: Clone | Bundle, *, current: bool) -> Resource | None:
-        """The instance of the clone `other` on the same node as `instance`, if there is one."""
+        """Return the instance of the clone `other` on the same node as `instance`, if there is one."""
         return find_interleave_partner(instance, other, current=current)
 
     def unassign(self, instance: Resource) -> bool:
-        """Unassign an instance that has no partner on its node; returns whether it was assigned."""
+        """Unassign an instance that has no partner on its node; return whether it was assigned."""
         return withdraw_instance(instance)
 
 
 def _place(action: Action) -> Node | None:
-    """The node of an action; for the start of a group, the node to which the group is assigned."""
+    """Return the node of an action; for the start of a group, the node to which the group is assigned."""
     if isinstance(action.resource, Group) and action.task == "start":
         nodes = action.resource.assigned_nodes
         return nodes[0] if len(nodes) == 1 else None

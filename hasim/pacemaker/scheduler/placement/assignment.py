@@ -69,7 +69,9 @@ def assign_all(cluster: WorkingSet) -> None:
         _add_internal_colocations(cluster, resource)
     if cluster.options.placement_strategy != "default":
         _sort_by_scores(cluster)
-    connections = [each for each in cluster.resources if isinstance(each, Primitive) and each.is_remote_connection]
+    connections = [
+        resource for resource in cluster.resources if isinstance(resource, Primitive) and resource.is_remote_connection
+    ]
     for connection in connections:  # they decide which remote nodes are available
         assign(connection, connection.partial_target)
     for resource in cluster.resources:

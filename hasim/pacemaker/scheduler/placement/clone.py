@@ -29,10 +29,10 @@ def assign_clone(resource: Clone, prefer: Node | None = None, stop_if_fail: bool
     resource.deciding = True
     if resource.promotable:
         add_promotion_scores(resource)
-    for each in this_with(resource):
-        assign(each.primary, prefer, stop_if_fail)
-    for each in with_this(resource):
-        add_dependent_scores(each, resource)
+    for colocation in this_with(resource):
+        assign(colocation.primary, prefer, stop_if_fail)
+    for colocation in with_this(resource):
+        add_dependent_scores(colocation, resource)
     record_tables(resource, FUNCTION)
     resource.children.sort(key=cmp_to_key(InstanceOrder().compare))
     InstanceAssigner(resource, resource.children, resource.clone_max, resource.clone_node_max).run()
@@ -88,7 +88,7 @@ class InstanceAssigner:
             self.assigned += 1
 
     def _early(self, instance: Resource, current: Node) -> bool:
-        """Try to assign `instance` to its current node; returns whether that succeeded.
+        """Try to assign `instance` to its current node; return whether that succeeded.
 
         Whenever another node is chosen, a place there is reserved for another instance, and the next attempt is made.
         """
@@ -141,7 +141,7 @@ class InstanceAssigner:
 
 
 def explain_limit(per_node: int, limits: ScoreTable, node: Node) -> CauseDetail:
-    """The reason why no further instance can be assigned to `node`."""
+    """Return the reason why no further instance can be assigned to `node`."""
     entry = limits.get(node)
     if not node.available:
         return CauseDetail.of("not-available")

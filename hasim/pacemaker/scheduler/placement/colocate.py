@@ -47,12 +47,12 @@ def get_colocation_effect(
 
 
 def _with_role(resource: Resource) -> Resource:
-    """The resource whose role counts for a colocation: for a container, the bundled resource inside."""
+    """Return the resource whose role counts for a colocation: for a container, the bundled resource inside."""
     return resource.in_container if isinstance(resource, Primitive) else resource
 
 
 def apply_colocation(dependent: Resource, primary: Resource, colocation: Colocation) -> int:
-    """Apply `colocation` to the scores of `dependent`; returns what it adds to the dependent's promotion score."""
+    """Apply `colocation` to the scores of `dependent`; return what it adds to the dependent's promotion score."""
     if isinstance(dependent, Group):
         return _of_group(dependent, primary, colocation)
     match primary:
@@ -170,7 +170,7 @@ def _with_bundle(dependent: Resource, bundle: Bundle, colocation: Colocation) ->
 
 
 def _serves(replica: Replica, role: Role) -> bool:
-    """Whether a resource that must be colocated with a bundle in this role can be with this replica."""
+    """Return whether a resource that must be colocated with a bundle in this role can be with this replica."""
     if replica.container.is_blocked:
         return False
     return role < Role.PROMOTED or (replica.child is not None and replica.child.next_role >= Role.PROMOTED)

@@ -95,11 +95,11 @@ def _merge_scores(
         _add_matching(result, source, colocation, factor, how)
     if result.has_room():
         further = how if how.active else replace(how, active=True)
-        for each in this_with(source) if how.follow_primaries else with_this(source):
-            other = each.primary if how.follow_primaries else each.dependent
-            if how.follow_primaries or has_influence(each):
-                onward = factor * each.score / INFINITY
-                result = add_colocated_scores(other, result, each, onward, further)
+        for related in this_with(source) if how.follow_primaries else with_this(source):
+            other = related.primary if how.follow_primaries else related.dependent
+            if how.follow_primaries or has_influence(related):
+                onward = factor * related.score / INFINITY
+                result = add_colocated_scores(other, result, related, onward, further)
     elif how.active and table is not None:
         return table
     if how.nonnegative:
@@ -161,11 +161,11 @@ def _scores_of(source: Resource, colocation: Colocation) -> ScoreTable:
 
 
 def best_entry(source: Resource, scores: ScoreTable, value: str | None, attribute: str) -> ScoreEntry | None:
-    """The best entry of `source` on an available node whose `attribute` has this value; None if none has."""
+    """Return the best entry of `source` on an available node whose `attribute` has this value; None if none has."""
     usable = (
         entry for node, entry in scores.items() if node.available and place_value(node, attribute, source) == value
     )
-    return max(usable, key=lambda each: each.score, default=None)
+    return max(usable, key=lambda candidate: candidate.score, default=None)
 
 
 def place_value(node: Node, attribute: str, resource: Resource) -> str | None:
@@ -178,7 +178,7 @@ def place_value(node: Node, attribute: str, resource: Resource) -> str | None:
 
 
 def _counts_by_host(node: Node, resource: Resource) -> bool:
-    """Whether the attributes of a guest node's host count for a resource, rather than those of the guest node.
+    """Return whether the attributes of a guest node's host count for a resource, rather than those of the guest node.
 
     For a bundled resource they always do, because no other resource can be inside the container.
     """
@@ -190,7 +190,7 @@ def _counts_by_host(node: Node, resource: Resource) -> bool:
 
 
 def host_attribute(guest: Node, attribute: str, *, assigned: bool) -> str | None:
-    """An attribute of the host of a guest node's launcher: its assigned node (`assigned`) or its current one."""
+    """Return an attribute of the host of a guest node's launcher: its assigned node (`assigned`) or its current one."""
     launcher = guest.launcher
     if launcher is None:
         return None
@@ -200,7 +200,7 @@ def host_attribute(guest: Node, attribute: str, *, assigned: bool) -> str | None
 
 
 def _cannot_help(colocation: Colocation, best: int) -> bool:
-    """Whether a primary ignores that an anti-colocated dependent avoids a node, with the score `best`.
+    """Return whether a primary ignores that an anti-colocated dependent avoids a node, with the score `best`.
 
     It matters only if the dependent can run on just one node, has influence, and outweighs the primary's stickiness.
     """

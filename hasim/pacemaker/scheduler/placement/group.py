@@ -23,8 +23,8 @@ def assign_group(resource: Group, prefer: Node | None = None, stop_if_fail: bool
     record_tables(resource, FUNCTION)
     node: Node | None = None
     for member in resource.children:
-        found = assign(member, prefer, stop_if_fail)
-        node = node or found
+        assigned = assign(member, prefer, stop_if_fail)
+        node = node or assigned
     resource.next_role = first.coming_role
     resource.deciding, resource.decided = False, True
     return node if resource.colocated else None

@@ -20,7 +20,7 @@ class InstanceOrder:
         self._wishes: dict[Resource, int] = {}
 
     def compare(self, left: Resource, right: Resource) -> int:
-        """Less than 0 if `left` comes before `right`."""
+        """Return a negative number if `left` comes before `right`."""
         places = len(left.current_nodes), len(right.current_nodes)
         if all(places) and places[0] != places[1]:
             return places[0] - places[1]
@@ -48,7 +48,7 @@ class InstanceOrder:
         return wishes or _number(left) - _number(right)
 
     def _colocation_score(self, instance: Resource, node: Node) -> int:
-        """The score that the colocations of `instance` give to `node`, its current one."""
+        """Return the score that the colocations of `instance` give to `node`, its current one."""
         known = self._wishes.get(instance)
         if known is None:
             known = self._wishes[instance] = _colocated_score(instance, node)
@@ -62,7 +62,7 @@ def _number(instance: Resource) -> int:
 
 
 def _allowed_node(instance: Resource) -> tuple[Node | None, bool]:
-    """The current node if the instance may stay there, else None; and False if it must leave its node."""
+    """Return the current node if the instance may stay there, else None; and False if it must leave its node."""
     node = instance.current_node
     if node is None:
         return None, True
@@ -77,11 +77,17 @@ def _limit(instance: Resource, node: Node) -> ScoreEntry | None:
 
 def _colocated_score(instance: Resource, node: Node) -> int:
     table = ScoreTable({node: node.master.copy()})
-    for each in this_with(instance):
-        table = add_colocated_scores(each.primary, table, each, each.score / INFINITY, ScoreMergeOptions(instance))
-    for each in with_this(instance):
-        if has_influence(each, instance):
+    for colocation in this_with(instance):
+        table = add_colocated_scores(
+            colocation.primary, table, colocation, colocation.score / INFINITY, ScoreMergeOptions(instance)
+        )
+    for colocation in with_this(instance):
+        if has_influence(colocation, instance):
             table = add_colocated_scores(
-                each.dependent, table, each, each.score / INFINITY, ScoreMergeOptions(instance, nonnegative=True)
+                colocation.dependent,
+                table,
+                colocation,
+                colocation.score / INFINITY,
+                ScoreMergeOptions(instance, nonnegative=True),
             )
     return table[node].score

@@ -17,7 +17,7 @@ ASSIGNERS: dict[type[Resource], Callable[..., Node | None]] = {}
 
 
 def assign(resource: Resource, prefer: Node | None = None, stop_if_fail: bool = True) -> Node | None:
-    """Assign `resource` to a node, after the resources on which that depends; returns the (first) node.
+    """Assign `resource` to a node, after the resources on which that depends; return the (first) node.
 
     `prefer` is chosen if no other node is better. With `stop_if_fail`, a resource that can run nowhere is to be
     stopped; otherwise it is left without a node for now.

@@ -56,17 +56,17 @@ def _too_many(leaf: Primitive, node: Node) -> CauseDetail:
 
 
 def threshold_reached(leaf: Primitive, node: Node) -> bool:
-    """Whether `leaf` failed on `node` as often as migration-threshold allows."""
+    """Return whether `leaf` failed on `node` as often as migration-threshold allows."""
     count = failures(leaf, node)
     return count > 0 and 0 < leaf.migration_threshold <= count
 
 
 def failures(leaf: Primitive, node: Node) -> int:
-    """The fail count of `leaf` on `node`, plus those of the resources that it launches."""
+    """Return the fail count of `leaf` on `node`, plus those of the resources that it launches."""
     if not leaf.launched or leaf.bundle is not None:
         return fail_count(leaf, node).count
-    launched = (each for each in leaf.launched if isinstance(each, Primitive))
-    return fail_count(leaf, node).count + sum(fail_count(each, node).count for each in launched)
+    launched = (child for child in leaf.launched if isinstance(child, Primitive))
+    return fail_count(leaf, node).count + sum(fail_count(child, node).count for child in launched)
 
 
 def _check_discovery(resource: Resource, node: Node) -> None:

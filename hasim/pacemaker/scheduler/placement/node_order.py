@@ -17,7 +17,7 @@ from hasim.pacemaker.scheduler.scores import ScoreEntry
 def sort_by_preference(
     cluster: WorkingSet, entries: Iterable[ScoreEntry], current: Node | None = None
 ) -> list[ScoreEntry]:
-    """The entries in the order of preference.
+    """Return the entries in the order of preference.
 
     By score (nodes that are not available last), then free capacity (placement-strategy balanced), then the number
     of resources placed there so far, then the resource's `current` node, then the name, byte by byte.
@@ -37,19 +37,19 @@ def sort_by_preference(
 def find_tied_nodes(
     cluster: WorkingSet, best: ScoreEntry, entries: Iterable[ScoreEntry], current: Node | None
 ) -> list[Node]:
-    """The nodes that nothing but their names puts behind the best one."""
-    strategy, found = cluster.options.placement_strategy, []
+    """Return the nodes that nothing but their names puts behind the best one."""
+    strategy, tied = cluster.options.placement_strategy, []
     for entry in entries:
         same = entry is not best and usable_score(entry) == usable_score(best)
         if same and strategy == "balanced":
             same = compare_capacity(entry.node.capacity, best.node.capacity) == 0
         if same and (strategy == "minimal" or _order(entry, current)[:2] == _order(best, current)[:2]):
-            found.append(entry.node)
-    return found
+            tied.append(entry.node)
+    return tied
 
 
 def usable_score(entry: ScoreEntry) -> int:
-    """The score, or -INFINITY if the node is not available."""
+    """Return the score, or -INFINITY if the node is not available."""
     return entry.score if entry.node.available else -INFINITY
 
 

@@ -80,12 +80,12 @@ def _apply_colocations(resource: Primitive) -> None:
     if not dependencies and not dependents:
         return
     for mandatory in (True, False):
-        for each in dependencies:
-            if each.mandatory is mandatory:
-                _apply_this_with(resource, each)
-        for each in dependents:
-            if each.mandatory is mandatory:
-                add_dependent_scores(each, resource)
+        for colocation in dependencies:
+            if colocation.mandatory is mandatory:
+                _apply_this_with(resource, colocation)
+        for colocation in dependents:
+            if colocation.mandatory is mandatory:
+                add_dependent_scores(colocation, resource)
 
 
 def _apply_this_with(resource: Primitive, colocation: Colocation) -> None:
@@ -108,7 +108,7 @@ def _assign_unmanaged(resource: Primitive, stop_if_fail: bool) -> None:
 
 
 def _choose(resource: Primitive, prefer: Node | None) -> ScoreEntry | None:
-    """The best entry of the table, if there is any."""
+    """Return the best entry of the table, if there is any."""
     freest = reserve_capacity(resource)
     prefer = prefer or freest
     current = resource.current_node
@@ -128,7 +128,7 @@ def _choose(resource: Primitive, prefer: Node | None) -> ScoreEntry | None:
 
 
 def _keep_current(best: ScoreEntry, nodes: list[ScoreEntry], current: Node | None) -> ScoreEntry:
-    """The entry of the current node if its score equals that of the best one, else the best one."""
+    """Return the entry of the current node if its score equals that of the best one, else the best one."""
     if current is not None and current.available and current.master.score >= 0:
         for entry in nodes:
             if entry.score != best.score:

@@ -50,14 +50,14 @@ def promotion_score(resource: Resource, node: Node) -> tuple[int, bool]:
 
 
 def _attribute(resource: Primitive, node: Node, name: str) -> str | None:
-    """An attribute of a node; of a guest node's host if the resource has ``container-attribute-target=host``."""
+    """Return an attribute of a node; of a guest node's host if the resource has ``container-attribute-target=host``."""
     if node.is_guest and resource.meta.get("container-attribute-target", "").lower() == "host":
         return host_attribute(node, name, assigned=resource.decided)
     return node.attributes.get(name)
 
 
 def _applies(resource: Primitive, node: Node) -> bool:
-    """Whether the promotion score on `node` applies to this instance rather than to another one of its clone."""
+    """Return whether the promotion score on `node` applies to this instance rather than to another one of its clone."""
     entry = resource.scores.get(node)
     if entry is None or entry.score < 0:
         return False
@@ -119,9 +119,9 @@ class _PromotionChooser:
             rating.put(instance.priority, self.cluster.cause(CauseKind.PROMOTION, instance.priority))
         self._add_locations(instance, rating)
         instance.priority = rating.score
-        for each in this_with(instance):
-            delta = apply_colocation(instance, each.primary, each)
-            rating.add(delta, self._cause(each.id, each.primary, delta) if delta else None)
+        for colocation in this_with(instance):
+            delta = apply_colocation(instance, colocation.primary, colocation)
+            rating.add(delta, self._cause(colocation.id, colocation.primary, delta) if delta else None)
         instance.priority = rating.score
         if coming is Role.PROMOTED:
             rating.put(INFINITY, self.cluster.cause(CauseKind.TARGET_ROLE, INFINITY))
@@ -133,10 +133,12 @@ class _PromotionChooser:
     def _add_locations(self, instance: Resource, rating: ScoreEntry) -> None:
         for location in (*instance.locations, *self.clone.locations):
             if location.role is Role.PROMOTED:
-                for each in location.entries:
-                    if each.node is rating.node:
-                        cause = self.cluster.cause(CauseKind.LOCATION, each.score, location.id, rule=each.rule)
-                        rating.add(each.score, cause)
+                for node_score in location.entries:
+                    if node_score.node is rating.node:
+                        cause = self.cluster.cause(
+                            CauseKind.LOCATION, node_score.score, location.id, rule=node_score.rule
+                        )
+                        rating.add(node_score.score, cause)
 
     def sort(self) -> None:
         """Complete the promotion scores by the clone's own score table, and sort the instances by them."""
@@ -147,10 +149,12 @@ class _PromotionChooser:
             if rating.score >= 0 and entry is not None:
                 entry.score = arithmetic.add(entry.score, rating.score)
                 entry.causes += rating.causes
-        for each in with_this(clone):
-            if each.primary_role is Role.PROMOTED and has_influence(each):
+        for colocation in with_this(clone):
+            if colocation.primary_role is Role.PROMOTED and has_influence(colocation):
                 how = ScoreMergeOptions(clone, active=True, nonnegative=True)
-                clone.scores = add_colocated_scores(each.dependent, clone.scores, each, each.score / INFINITY, how)
+                clone.scores = add_colocated_scores(
+                    colocation.dependent, clone.scores, colocation, colocation.score / INFINITY, how
+                )
         self._check_tickets()
         for instance in clone.children:
             self._set_final(instance)
@@ -159,11 +163,14 @@ class _PromotionChooser:
         clone.spreading = False
 
     def _check_tickets(self) -> None:
-        for each in self.clone.tickets:
-            ticket = self.cluster.tickets.get(each.ticket, Ticket(each.ticket))
-            if each.role is Role.PROMOTED and (ticket.standby or not ticket.granted):
+        for constraint in self.clone.tickets:
+            ticket = self.cluster.tickets.get(constraint.ticket, Ticket(constraint.ticket))
+            if constraint.role is Role.PROMOTED and (ticket.standby or not ticket.granted):
                 ban_everywhere(
-                    self.clone, CauseKind.TICKET, id=each.id, detail=CauseDetail.of("ticket", ticket=each.ticket)
+                    self.clone,
+                    CauseKind.TICKET,
+                    id=constraint.id,
+                    detail=CauseDetail.of("ticket", ticket=constraint.ticket),
                 )
 
     def _set_final(self, instance: Resource) -> None:
@@ -214,7 +221,7 @@ class _PromotionChooser:
         self.cluster.records.append(record)
 
     def _place_to_promote(self, resource: Resource) -> ScoreEntry | None:
-        """The clone's entry for the node where `resource` can be promoted, or None."""
+        """Return the clone's entry for the node where `resource` can be promoted, or None."""
         if not all(self._place_to_promote(child) for child in resource.children):
             return None
         node = single_node(resource)
@@ -232,13 +239,13 @@ class _PromotionChooser:
 
 
 def _will_be_there(node: Node) -> bool:
-    """Whether a node is available; a guest node only if its launcher is assigned to a node."""
+    """Return whether a node is available; a guest node only if its launcher is assigned to a node."""
     launcher = node.launcher if node.is_guest else None
     return node.available and (launcher is None or launcher.assigned is not None)
 
 
 def single_node(instance: Resource) -> Node | None:
-    """The one node that `instance` was assigned to; None if there are none or several."""
+    """Return the one node that `instance` was assigned to; None if there are none or several."""
     nodes = instance.assigned_nodes
     return nodes[0] if len(nodes) == 1 else None
 

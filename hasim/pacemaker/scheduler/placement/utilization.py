@@ -50,26 +50,26 @@ def _suffices(node: Node, needed: Mapping[str, int]) -> bool:
 
 def _shortage(node: Node, needed: Mapping[str, int]) -> CauseDetail:
     short = (name for name, amount in needed.items() if node.capacity.get(name, 0) < amount)
-    found = ", ".join(f"{name} {node.capacity.get(name, 0)} < {needed[name]}" for name in short)
-    return CauseDetail.of("shortage", found=found)
+    shortage = ", ".join(f"{name} {node.capacity.get(name, 0)} < {needed[name]}" for name in short)
+    return CauseDetail.of("shortage", found=shortage)
 
 
-def _bound(resource: Resource, found: dict[Resource, None]) -> dict[Resource, None]:
+def _bound(resource: Resource, colocated: dict[Resource, None]) -> dict[Resource, None]:
     """`resource` and all that must be placed together with it, added to `found`."""
-    if resource in found:
-        return found
-    found[resource] = None
+    if resource in colocated:
+        return colocated
+    colocated[resource] = None
     if isinstance(resource, Group):
         for member in _counted_members(resource):
-            _bound(member, found)
-    for each in this_with(resource):
-        if _binds(each, resource, each.primary):
-            _bound(each.primary, found)
-    for each in with_this(resource):
-        any_instance_will_do = isinstance(resource, Clone) and not isinstance(each.dependent, Clone)
-        if not any_instance_will_do and _binds(each, each.dependent, resource):
-            _bound(each.dependent, found)
-    return found
+            _bound(member, colocated)
+    for colocation in this_with(resource):
+        if _binds(colocation, resource, colocation.primary):
+            _bound(colocation.primary, colocated)
+    for colocation in with_this(resource):
+        any_instance_will_do = isinstance(resource, Clone) and not isinstance(colocation.dependent, Clone)
+        if not any_instance_will_do and _binds(colocation, colocation.dependent, resource):
+            _bound(colocation.dependent, colocated)
+    return colocated
 
 
 def _binds(colocation: Colocation, dependent: Resource, primary: Resource) -> bool:
@@ -79,7 +79,7 @@ def _binds(colocation: Colocation, dependent: Resource, primary: Resource) -> bo
 
 
 def _counted_members(group: Group) -> list[Resource]:
-    """The members whose utilization is added up; of a group that is not colocated, only the first."""
+    """Return the members whose utilization is added up; of a group that is not colocated, only the first."""
     together = group.colocated or isinstance(group.parent, Clone)
     return group.children if together else group.children[:1]
 

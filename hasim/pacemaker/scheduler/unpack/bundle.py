@@ -118,7 +118,7 @@ def _connect(builder: ResourceBuilder, bundle: Bundle, config: BundleConfig, rep
 
 
 def _guest_node(cluster: WorkingSet, name: str) -> Node:
-    """The guest node inside a container, created if missing. All other resources are banned from it."""
+    """Return the guest node inside a container, created if missing. All other resources are banned from it."""
     node = add_remote_node(cluster, name)
     cause = cluster.cause(CauseKind.LAUNCHER, -INFINITY)
     node.master.put(-INFINITY, cause)

@@ -64,10 +64,10 @@ class BundleConfig:
         """The address of each replica; empty texts without a range."""
         if not self.first_address:
             return [""] * self.replicas
-        found = [self.first_address]
-        while len(found) < self.replicas:
-            found.append(_next_address(found[-1]))
-        return found
+        addresses = [self.first_address]
+        while len(addresses) < self.replicas:
+            addresses.append(_next_address(addresses[-1]))
+        return addresses
 
     def host_options(self) -> str:
         """Options that add the names and addresses of all replicas to the hosts file of a container."""
@@ -123,7 +123,7 @@ def read_bundle(element: Element) -> BundleConfig | None:
 
 
 def _number(element: Element, default: int, *names: str) -> int:
-    """The first of these attributes that is there, as a number of at least 0."""
+    """Return the first of these attributes that is there, as a number of at least 0."""
     for name in names:
         text = element.get(name)
         if text is not None:
@@ -136,8 +136,8 @@ def _read_network(config: BundleConfig, network: Element) -> None:
     config.netmask = network.get("host-netmask") or "32"
     config.interface = network.get("host-interface")
     config.control_port = network.get("control-port")
-    given = network.get("add-host")
-    config.add_hosts = given is None or is_true(given)
+    add_host = network.get("add-host")
+    config.add_hosts = add_host is None or is_true(add_host)
     for mapping in network.all("port-mapping"):
         port = mapping.get("port") or mapping.get("range") or ""
         inner = mapping.get("internal-port") if mapping.get("port") else None
@@ -146,7 +146,7 @@ def _read_network(config: BundleConfig, network: Element) -> None:
 
 
 def _next_address(address: str) -> str:
-    """The address after this one. A last octet of 254 is followed by 1 in the next network of 256."""
+    """Return the address after this one. A last octet of 254 is followed by 1 in the next network of 256."""
     try:
         parsed = ip_address(address)
     except ValueError:
@@ -157,7 +157,7 @@ def _next_address(address: str) -> str:
 
 
 def clone_element(config: BundleConfig, primitive: Element) -> Element:
-    """The configuration of the clone of the bundled primitive."""
+    """Return the configuration of the clone of the bundled primitive."""
     name = f"{config.name}-{'master' if config.promoted_max else 'clone'}"
     meta = {
         "ordered": "true",
@@ -171,7 +171,7 @@ def clone_element(config: BundleConfig, primitive: Element) -> Element:
 
 
 def container_element(config: BundleConfig, number: int, address: str) -> Element:
-    """The configuration of the container of one replica."""
+    """Return the configuration of the container of one replica."""
     mounts = [_source(config, mount, number) for mount in config.mounts if mount.per_replica]
     values = {
         "image": config.image,
@@ -196,7 +196,7 @@ def _source(config: BundleConfig, mount: _Mount, number: int) -> str:
 
 
 def _run_options(config: BundleConfig, number: int, address: str) -> str:
-    """The command-line options of a container. Every blank counts: a digest of them is recorded."""
+    """Return the command-line options of a container. Every blank counts: a digest of them is recorded."""
     text = " --restart=no" if config.agent == "docker" else ""
     if config.first_address:
         text += f" -h {config.name}-{number}"
@@ -218,7 +218,7 @@ def _run_options(config: BundleConfig, number: int, address: str) -> str:
 
 
 def address_element(config: BundleConfig, number: int, address: str) -> Element:
-    """The configuration of the IP address of one replica."""
+    """Return the configuration of the IP address of one replica."""
     values = {"ip": address}
     if config.interface:
         values["nic"] = config.interface
@@ -228,7 +228,7 @@ def address_element(config: BundleConfig, number: int, address: str) -> Element:
 
 
 def replica_connection_element(config: BundleConfig, name: str, container: str, address: str) -> Element:
-    """The configuration of the connection to the guest node `name` inside the container of one replica."""
+    """Return the configuration of the connection to the guest node `name` inside the container of one replica."""
     parameters = {"addr": address or _HOST_NAME, "port": config.control_port or _REMOTE_PORT}
     return connection_element(name, container, {}, parameters)
 

@@ -43,7 +43,7 @@ def unpack_colocation(cluster: WorkingSet, element: Element) -> None:
 
 
 def _role(text: str | None) -> Role:
-    """The role that a colocation names; UNKNOWN, for any role, if that is Started."""
+    """Return the role that a colocation names; UNKNOWN, for any role, if that is Started."""
     role = Role.parse(text)
     return Role.UNKNOWN if role is Role.STARTED else role
 
@@ -58,11 +58,11 @@ def _unpack_collective(cluster: WorkingSet, element: Element, score: int, names:
 
 def _unpack_sets(cluster: WorkingSet, element: Element, score: int, sets: Sequence[Element]) -> None:
     previous: Element | None = None
-    for each in sets:
-        _within_set(cluster, element, score, each)
+    for resource_set in sets:
+        _within_set(cluster, element, score, resource_set)
         if previous is not None:
-            _between_sets(cluster, element, score, previous, each)
-        previous = each
+            _between_sets(cluster, element, score, previous, resource_set)
+        previous = resource_set
 
 
 def _is_sequential(resource_set: Element) -> bool:
@@ -111,15 +111,15 @@ def _configure(
     id: str = "",
     influenced_by: Resource | None = None,
 ) -> None:
-    given = parse_boolean(element.get("influence"))
-    influence = (influenced_by or dependent).critical if given is None else given
+    configured = parse_boolean(element.get("influence"))
+    influence = (influenced_by or dependent).critical if configured is None else configured
     colocation = Colocation(id or element.id, dependent, primary, score, *roles, attribute, influence)
     if add_colocation(cluster, colocation):
         cluster.constraint_log.append(colocation)
 
 
 def add_colocation(cluster: WorkingSet, colocation: Colocation) -> bool:
-    """Add a colocation to the cluster and to its two resources; returns False if it has no effect (score 0)."""
+    """Add a colocation to the cluster and to its two resources; return False if it has no effect (score 0)."""
     if colocation.score == 0:
         return False
     cluster.colocations.append(colocation)
@@ -146,63 +146,63 @@ _Key = tuple[int, int, bool, str]
 
 
 def _rank(resource: Resource) -> _Key:
-    kind = next((rank for each, rank in _KINDS if isinstance(resource, each)), 0)
+    kind = next((rank for resource_type, rank in _KINDS if isinstance(resource, resource_type)), 0)
     return -resource.priority, -kind, not resource.promotable, resource.id
 
 
 def insert(colocations: list[Colocation], new: Colocation, *, by_primary: bool) -> None:
     """Insert `new` into a sorted list, before colocations of the same rank."""
     rank = _rank(new.primary if by_primary else new.dependent)
-    for index, each in enumerate(colocations):
-        if _rank(each.primary if by_primary else each.dependent) >= rank:
+    for index, other in enumerate(colocations):
+        if _rank(other.primary if by_primary else other.dependent) >= rank:
             colocations.insert(index, new)
             return
     colocations.append(new)
 
 
 def this_with(resource: Resource) -> list[Colocation]:
-    """The colocations of which `resource` is a dependent, including those of the groups and clones around it."""
-    found: list[Colocation] = []
-    _collect(resource, resource, found, by_primary=True)
-    return found
+    """Return the colocations of which `resource` is a dependent, including those of the groups and clones around it."""
+    colocations: list[Colocation] = []
+    _collect(resource, resource, colocations, by_primary=True)
+    return colocations
 
 
 def with_this(resource: Resource) -> list[Colocation]:
-    """The colocations of which `resource` is a primary, including those of the groups and clones around it."""
-    found: list[Colocation] = []
-    _collect(resource, resource, found, by_primary=False)
-    return found
+    """Return the colocations of which `resource` is a primary, including those of the groups and clones around it."""
+    colocations: list[Colocation] = []
+    _collect(resource, resource, colocations, by_primary=False)
+    return colocations
 
 
-def _collect(resource: Resource, origin: Resource, found: list[Colocation], *, by_primary: bool) -> None:
+def _collect(resource: Resource, origin: Resource, collected: list[Colocation], *, by_primary: bool) -> None:
     match resource:
         case Primitive():
             if resource is origin:
-                _merge(found, _own(resource, by_primary), by_primary)
+                _merge(collected, _own(resource, by_primary), by_primary)
                 if resource.parent is not None:
-                    _collect(resource.parent, origin, found, by_primary=by_primary)
+                    _collect(resource.parent, origin, collected, by_primary=by_primary)
             else:
-                for each in _own(resource, by_primary):
-                    if each.explicit:
-                        insert(found, each, by_primary=by_primary)
+                for colocation in _own(resource, by_primary):
+                    if colocation.explicit:
+                        insert(collected, colocation, by_primary=by_primary)
         case Group() if by_primary:
-            _collect_of_dependent_group(resource, origin, found)
+            _collect_of_dependent_group(resource, origin, collected)
         case Group():
             if origin is resource or (resource.children and origin is resource.children[-1]):
-                _merge(found, _own(resource, by_primary), by_primary)
+                _merge(collected, _own(resource, by_primary), by_primary)
                 if resource.parent is not None:
-                    _collect(resource.parent, origin, found, by_primary=by_primary)
+                    _collect(resource.parent, origin, collected, by_primary=by_primary)
                 if resource.colocated:
                     for member in resource.children:
                         if member is not origin:
-                            _collect(member, origin, found, by_primary=by_primary)
+                            _collect(member, origin, collected, by_primary=by_primary)
         case Bundle():
             if _is_placed_by(resource, origin):
-                _merge(found, _own(resource, by_primary), by_primary)
+                _merge(collected, _own(resource, by_primary), by_primary)
         case _:
-            _merge(found, _own(resource, by_primary), by_primary)
+            _merge(collected, _own(resource, by_primary), by_primary)
             if resource.parent is not None:
-                _collect(resource.parent, origin, found, by_primary=by_primary)
+                _collect(resource.parent, origin, collected, by_primary=by_primary)
 
 
 def _is_placed_by(bundle: Bundle, origin: Resource) -> bool:
@@ -219,27 +219,27 @@ def _own(resource: Resource, by_primary: bool) -> list[Colocation]:
     return resource.this_with if by_primary else resource.with_this
 
 
-def _collect_of_dependent_group(group: Group, origin: Resource, found: list[Colocation]) -> None:
+def _collect_of_dependent_group(group: Group, origin: Resource, collected: list[Colocation]) -> None:
     if origin is group or (group.children and origin is group.children[0]):
-        _merge(found, group.this_with, True)
+        _merge(collected, group.this_with, True)
         if group.parent is not None:
-            _collect(group.parent, origin, found, by_primary=True)
+            _collect(group.parent, origin, collected, by_primary=True)
         if group.colocated:
             for member in group.children:
                 if member is not origin:
-                    _collect(member, origin, found, by_primary=True)
+                    _collect(member, origin, collected, by_primary=True)
         return
     for member in group.children:
         if member is origin:
             return
         if not member.managed:  # as it cannot be moved, `origin` must follow these itself
-            for each in group.this_with:
-                if each.score >= INFINITY:
-                    insert(found, each, by_primary=True)
+            for colocation in group.this_with:
+                if colocation.score >= INFINITY:
+                    insert(collected, colocation, by_primary=True)
             return
 
 
-def _merge(found: list[Colocation], extra: Iterable[Colocation], by_primary: bool) -> None:
+def _merge(collected: list[Colocation], extra: Iterable[Colocation], by_primary: bool) -> None:
     """Add `extra` to `found`.
 
     If `found` is not empty, the first of `extra` is added once for each of them, and the others never. This is a fault
@@ -248,15 +248,15 @@ def _merge(found: list[Colocation], extra: Iterable[Colocation], by_primary: boo
     those several times. Pacemaker 2.1.5 still added each of them.
     """
     added = list(extra)
-    if not found:
-        found.extend(added)
+    if not collected:
+        collected.extend(added)
         return
     for _ in added:
-        insert(found, added[0], by_primary=by_primary)
+        insert(collected, added[0], by_primary=by_primary)
 
 
 def has_influence(colocation: Colocation, primary: Resource | None = None) -> bool:
-    """Whether the dependent's scores influence where `primary` (by default that of the colocation) is placed."""
+    """Return whether the dependent's scores influence where `primary` (by default that of the colocation) is placed."""
     primary = primary or colocation.primary
     dependent = colocation.dependent
     if isinstance(dependent, Primitive) and dependent.may_nest and not primary.failed and len(primary.active_on) == 1:

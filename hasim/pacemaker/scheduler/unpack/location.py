@@ -60,13 +60,13 @@ def _targets(cluster: WorkingSet, element: Element) -> Iterator[_Target]:
     elif pattern is not None:
         yield from _matching(cluster, pattern)
     else:
-        for each in resource_sets(cluster, element):
-            for resource in set_members(cluster, each):
-                yield _Target(resource, each.get("role"), each.get("score"))
+        for resource_set in resource_sets(cluster, element):
+            for resource in set_members(cluster, resource_set):
+                yield _Target(resource, resource_set.get("role"), resource_set.get("score"))
 
 
 def _matching(cluster: WorkingSet, pattern: str) -> Iterator[_Target]:
-    """The top-level resources whose ids match; with a leading "!", those whose ids do not."""
+    """Return the top-level resources whose ids match; with a leading "!", those whose ids do not."""
     inverted = pattern.startswith("!")
     try:
         compiled = compile_pattern(pattern[1:] if inverted else pattern)
@@ -100,7 +100,7 @@ def _read(cluster: WorkingSet, element: Element, target: _Target) -> Location | 
 
 
 def _filter(text: str | None) -> Role:
-    """The role to which a constraint is limited; UNKNOWN (any role) unless it is Stopped or Promoted."""
+    """Return the role to which a constraint is limited; UNKNOWN (any role) unless it is Stopped or Promoted."""
     role = Role.parse(text)
     return role if role in (Role.STOPPED, Role.PROMOTED) else Role.UNKNOWN
 
@@ -129,7 +129,7 @@ def _scored_nodes(cluster: WorkingSet, rule: Element, target: _Target) -> Iterat
 
 @cache_by_identity(500)
 def _uses_parameters(rule: Element) -> bool:
-    return any(each.get("value-source") == "param" for each in rule.walk())
+    return any(element.get("value-source") == "param" for element in rule.walk())
 
 
 def _with_parameters(context: RuleContext, resource: Resource, node_name: str) -> RuleContext:
@@ -192,12 +192,12 @@ def apply_to_table(resource: Resource, location: Location, factor: int = 1, tabl
         return
     cluster = resource.cluster
     scores = resource.scores if table is None else table
-    for each in location.entries:
-        score = each.score * factor
-        entry = scores.get(each.node)
-        cause = cluster.cause(location.kind, score, location.id, rule=each.rule) if score else None
+    for node_score in location.entries:
+        score = node_score.score * factor
+        entry = scores.get(node_score.node)
+        cause = cluster.cause(location.kind, score, location.id, rule=node_score.rule) if score else None
         if entry is None:
-            entry = scores[each.node] = each.node.master.copy()
+            entry = scores[node_score.node] = node_score.node.master.copy()
             entry.put(0)
         entry.add(score, cause)
         if entry.discovery < location.discovery:

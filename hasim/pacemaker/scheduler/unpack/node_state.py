@@ -39,7 +39,7 @@ def _score_master(cluster: WorkingSet, node: Node) -> None:
 
 
 class _Membership:
-    """What the membership and the controllers say about a node."""
+    """The state of a node according to the membership layer and the controllers."""
 
     def __init__(self, cluster: WorkingSet, node: Node, state: Element) -> None:
         self.cluster = cluster

@@ -23,7 +23,7 @@ _HEALTH_STRATEGIES = ("none", "migrate-on-red", "only-green", "progressive", "cu
 
 
 def read_options(cib: Cib, context: RuleContext) -> ClusterOptions:
-    """The options of a CIB. What is absent or not a valid value has its default."""
+    """Return the options of a CIB. What is absent or not a valid value has its default."""
     values = unpack_nvpairs(cib.crm_config, "cluster_property_set", context, first=BOOTSTRAP)
     had_quorum = parse_boolean(cib.root.get("have-quorum")) or parse_integer(cib.root.get("no-quorum-panic"))
     return _options(tuple(values.items()), bool(had_quorum))
@@ -38,12 +38,12 @@ def _options(pairs: tuple[tuple[str, str], ...], had_quorum: bool) -> ClusterOpt
         return values.get(name, values.get(_LEGACY.get(name, name)))
 
     def flag(name: str, default: bool) -> bool:
-        found = parse_boolean(text(name))
-        return default if found is None else found
+        value = parse_boolean(text(name))
+        return default if value is None else value
 
     def choice(name: str, choices: tuple[str, ...]) -> str:
-        found = (text(name) or "").lower()
-        return found if found in choices else choices[0]
+        value = (text(name) or "").lower()
+        return value if value in choices else choices[0]
 
     fencing = flag("fencing-enabled", True)
     colours = _health_colours(values)

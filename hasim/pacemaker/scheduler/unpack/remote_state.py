@@ -14,7 +14,7 @@ from hasim.pacemaker.scheduler.unpack.nodes import read_attributes
 
 
 def is_readable(cluster: WorkingSet, node: Node) -> bool:
-    """Whether the history of a remote or guest node can be relied on, because the node is known to be active."""
+    """Return whether the history of a remote or guest node can be relied on, because the node is known to be active."""
     connection = node.connection
     if connection is None:
         return False

@@ -38,7 +38,7 @@ def unpack_resources(cluster: WorkingSet) -> ResourceBuilder:
 
     Returns the builder, to create the resources that are found only in the status section.
     """
-    templates = {each.id: each for each in cluster.cib.resources.all("template")}
+    templates = {template.id: template for template in cluster.cib.resources.all("template")}
     cluster.templates = {name: [] for name in templates}
     cluster.unfencing_used = _uses_unfencing(cluster.cib.resources) or _uses_unfencing(cluster.cib.rsc_defaults)
     builder = ResourceBuilder(cluster, templates)
@@ -86,18 +86,18 @@ class ResourceBuilder:
         self, element: Element, parent: Resource | None = None, instance: int | None = None, *, removed: bool = False
     ) -> Resource | None:
         """The resource that `element` configures, with its parts; None if it is unusable and therefore ignored."""
-        found = self._newest(element)
-        if found is None or not found.id:
+        upgraded = self._newest(element)
+        if upgraded is None or not upgraded.id:
             return None
-        match found.tag:
+        match upgraded.tag:
             case "primitive":
-                return self._primitive(found, parent, instance, removed)
+                return self._primitive(upgraded, parent, instance, removed)
             case "group":
-                return self._group(found, parent, instance, removed)
+                return self._group(upgraded, parent, instance, removed)
             case "clone":
-                return self.clone(found) if parent is None else None
+                return self.clone(upgraded) if parent is None else None
             case "bundle":
-                return make_bundle(self, found) if parent is None else None
+                return make_bundle(self, upgraded) if parent is None else None
         return None
 
     def _newest(self, element: Element) -> Element | None:
@@ -128,9 +128,9 @@ class ResourceBuilder:
 
     def _read_connection_options(self, connection: Primitive) -> None:
         """Read the reconnect_interval of a connection, which is also its failure-timeout, and how it may move."""
-        given = parameters(connection).get("reconnect_interval")
-        if given is not None:
-            connection.reconnect_interval = parse_duration(given)
+        interval = parameters(connection).get("reconnect_interval")
+        if interval is not None:
+            connection.reconnect_interval = parse_duration(interval)
             connection.failure_timeout = to_seconds(connection.reconnect_interval)
         if "container" in connection.meta:
             for node in self.cluster.nodes:
@@ -157,14 +157,14 @@ class ResourceBuilder:
         for block in primitive.element.all("operations"):
             target = resolve(block)
             for operation in target.all("op") if target is not None else ():
-                found = resolve(operation)
-                if found is not None:
-                    key = (found.get("name") or "", parse_duration(found.get("interval")))
-                    primitive.operations.append(found)
+                resolved = resolve(operation)
+                if resolved is not None:
+                    key = (resolved.get("name") or "", parse_duration(resolved.get("interval")))
+                    primitive.operations.append(resolved)
                     if key in primitive.operation_by_key:
                         primitive.ambiguous.add(key)
                     else:
-                        primitive.operation_by_key[key] = found
+                        primitive.operation_by_key[key] = resolved
 
     def _group(self, element: Element, parent: Resource | None, instance: int | None, removed: bool) -> Group:
         group = Group(self.cluster, _full_id(element, instance), element, parent, instance=instance, removed=removed)
@@ -176,7 +176,7 @@ class ResourceBuilder:
         return group
 
     def clone(self, element: Element, parent: Resource | None = None) -> Clone | None:
-        """The clone that `element` configures; None if it is unusable and therefore ignored."""
+        """Return the clone that `element` configures; None if it is unusable and therefore ignored."""
         child = next(iter(element.all("group", "primitive")), None)
         if child is None or not child.id or self._newest(child) is None:
             return None
@@ -211,10 +211,10 @@ class ResourceBuilder:
         if clone.clone_max > MOST_INSTANCES:
             raise CibError(f"clone {clone.id}: clone-max is {clone.clone_max}, more than {MOST_INSTANCES}")
         clone.clone_node_max = _whole(meta.get("clone-node-max"), 1)
-        given = meta.get("globally-unique")
+        configured = meta.get("globally-unique")
         several = clone.clone_node_max > 1 and self.cluster.policy.several_on_a_node_are_unique
-        clone.unique = several if given is None else is_true(given)
-        if clone.unique and not all(each in _ONLY_OCF_KNOWS for each in classes):
+        clone.unique = several if configured is None else is_true(configured)
+        if clone.unique and not all(agent_class in _ONLY_OCF_KNOWS for agent_class in classes):
             clone.unique = False
             clone.clone_max = min(clone.clone_max, known)
         if not clone.unique:
@@ -253,7 +253,7 @@ class ResourceBuilder:
 
 
 def _cannot_be_promoted(primitive: Element, parent: Resource | None) -> bool:
-    """Whether the primitive is in a promotable clone although its agent class does not support promotion."""
+    """Return whether the primitive is in a promotable clone although its agent class does not support promotion."""
     return parent is not None and parent.top.promotable and primitive.get("class") != "ocf"
 
 
@@ -292,7 +292,7 @@ def _read_options(resource: Resource) -> None:
 
 
 def _threshold(text: str, invalid: int) -> int:
-    """The migration threshold; `invalid` for a text that is no score."""
+    """Return the migration threshold; `invalid` for a text that is no score."""
     score = parse_score(text, invalid)
     return score if score >= 0 else INFINITY
 
@@ -308,7 +308,7 @@ def _read_management(resource: Resource) -> None:
 
 
 def _target_role(resource: Resource) -> Role:
-    """The target-role if it is Stopped, or Unpromoted in a promotable clone; else UNKNOWN."""
+    """Return the target-role if it is Stopped, or Unpromoted in a promotable clone; else UNKNOWN."""
     role = Role.parse(resource.meta.get("target-role"))
     if role is Role.UNPROMOTED:
         top = resource.top

@@ -24,10 +24,12 @@ def with_template(element: Element, template: Element) -> Element:
 
 def _merged(theirs: Element, own: Element) -> Element:
     taken = {_purpose(operation) for operation in own.all("op")}
-    return own.with_children((*own.children, *(each for each in theirs.all("op") if _purpose(each) not in taken)))
+    return own.with_children(
+        (*own.children, *(inherited for inherited in theirs.all("op") if _purpose(inherited) not in taken))
+    )
 
 
 def _purpose(operation: Element) -> tuple[str, str]:
-    """The name and role of an operation; Unpromoted (or Slave) counts as Started."""
+    """Return the name and role of an operation; Unpromoted (or Slave) counts as Started."""
     role = operation.get("role") or "Started"
     return operation.get("name") or "", "Started" if role in ("Unpromoted", "Slave") else role

@@ -25,9 +25,9 @@ def unpack_ticket(cluster: WorkingSet, element: Element) -> None:
     cluster.tickets.setdefault(name, Ticket(name))
     sets = list(resource_sets(cluster, element))
     role = element.get("rsc-role")
-    for each in sets:
-        for resource in set_members(cluster, each):
-            _constrain(cluster, element, resource, each.get("role"))
+    for resource_set in sets:
+        for resource in set_members(cluster, resource_set):
+            _constrain(cluster, element, resource, resource_set.get("role"))
     if not sets:
         for resource in resolve(cluster, element.get("rsc") or ""):
             _constrain(cluster, element, resource, role)
