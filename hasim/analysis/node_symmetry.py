@@ -115,7 +115,7 @@ def normalize_world(world: World, excluded: frozenset[str] = frozenset()) -> Has
         if cib is not None:
             holders.setdefault(id(cib), (cib, set()))[1].add(name)
     documents = frozenset((_normalize_cib(cib), frozenset(names)) for cib, names in holders.values())
-    imported = frozenset(world.brought.failures), str(world.brought.promotion)
+    imported = frozenset(world.imported_status.failures), str(world.imported_status.promotion)
     return normalize_network(world), frozenset(machines), documents, imported, excluded
 
 

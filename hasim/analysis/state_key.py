@@ -29,7 +29,7 @@ def compute_state_key(world: World | MutableCluster) -> str:
     nodes = tuple(
         (name, _digest(normalize_machine(world.machines[name])), _digest_stack(world.stacks[name])) for name in machines
     )
-    return _digest((_digest(normalize_network(world)), nodes, frozenset(world.brought.failures)))
+    return _digest((_digest(normalize_network(world)), nodes, frozenset(world.imported_status.failures)))
 
 
 @lru_cache(maxsize=2000)

@@ -1,7 +1,7 @@
 """The state of the whole simulation at one moment of simulated time, as a frozen value.
 
-To play an input, a :class:`~hasim.linux.mutable_world.MutableWorld` is made from a world; freezing the stage gives the next world,
-which shares all parts that the input did not change.
+An input is applied to a :class:`~hasim.linux.mutable_world.MutableWorld`. Freezing that gives the next world, which
+shares all unchanged parts with the previous one.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ class ScheduledEvent(NamedTuple, Generic[Data_co]):
     """An event on the agenda: at ``time`` (ms since the start) the handlers for the type of ``data`` are called.
 
     ``number`` identifies the event, for example to cancel it, and orders events of the same millisecond by age. A
-    ``period`` (ms) above 0 marks an event that can be dormant: see :meth:`hasim.linux.mutable_world.MutableWorld.schedule_dormant`.
+    ``period`` (ms) above 0 marks an event that can be dormant: see `MutableWorld.schedule_dormant`.
     """
 
     time: int

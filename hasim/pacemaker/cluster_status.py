@@ -241,7 +241,7 @@ def read_unique_instances(copy: Cib, now: int, timezone: str) -> dict[str, list[
 
 def _is_running_on(world: World, primitive: Element, instances: Iterable[str]) -> list[str]:
     names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
-    agent = find_agent(*names, world.stand_ins)
+    agent = find_agent(*names, world.stub_agents)
     if agent is None:
         return []
     if agent.in_executor:

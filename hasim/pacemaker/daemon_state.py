@@ -133,14 +133,14 @@ class RecurringMonitor:
 
 @dataclass(frozen=True, slots=True)
 class ExecutorState:
-    """The local executor: ``flights`` has the operation in progress of each resource, ``queue`` those that wait.
+    """The local executor: ``in_flight`` has the operation in progress of each resource, ``queue`` those that wait.
 
     ``devices`` are the fence devices that were started on this node.
     """
 
     pid: int
     next_call: int = 2
-    flights: Mapping[str, InFlightOperation] = field(default_factory=dict)
+    in_flight: Mapping[str, InFlightOperation] = field(default_factory=dict)
     queue: tuple[OperationRequest, ...] = ()
     recurring: Mapping[str, RecurringMonitor] = field(default_factory=dict)
     devices: frozenset[str] = frozenset()
@@ -197,7 +197,7 @@ class ActiveTransition:
     """A transition that the DC is executing; ``aborted`` is the reason to stop it, "" if it goes on.
 
     ``followers`` maps an action to the positions of the synapses that wait for it. ``open`` has the positions of the
-    synapses to check next, ``flying`` the actions in progress. ``last`` means that the DC itself leaves after the
+    synapses to check next, ``pending`` the actions in progress. ``last`` means that the DC itself leaves after the
     transition, ``look`` is the time (ms) of the next planned check.
     """
 
@@ -207,7 +207,7 @@ class ActiveTransition:
     followers: Mapping[int, tuple[int, ...]] = field(default_factory=dict)
     open: frozenset[int] = frozenset()
     fired: frozenset[int] = frozenset()
-    flying: frozenset[int] = frozenset()
+    pending: frozenset[int] = frozenset()
     confirmed: frozenset[int] = frozenset()
     failed: frozenset[int] = frozenset()
     aborted: str = ""
@@ -216,7 +216,7 @@ class ActiveTransition:
 
     def in_flight(self) -> list[GraphAction]:
         """Return the actions that were started and are not confirmed yet."""
-        return [self.graph.actions[number] for number in sorted(self.flying)]
+        return [self.graph.actions[number] for number in sorted(self.pending)]
 
 
 def create_active_transition(number: int, graph: Transition, source: str) -> ActiveTransition:

@@ -54,7 +54,7 @@ FaultTarget = Process | AddressTarget | StateFileTarget | MountTarget
 def find_fault_target(world: World, node: str, primitive: Element) -> FaultTarget | None:
     """Return the target whose loss stops the resource on the node, or None if there is none or it is not running."""
     names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
-    agent = find_agent(*names, world.stand_ins)
+    agent = find_agent(*names, world.stub_agents)
     machine, parameters = world.machines[node], read_parameters(primitive)
     if agent is None or agent.in_executor or not is_running(machine, agent, parameters):
         return None

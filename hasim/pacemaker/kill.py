@@ -67,7 +67,7 @@ def find_kill_targets(world: World, resource: Resource, nodes: Sequence[str] = (
 def can_kill(world: World, target: KillTarget) -> bool:
     """Return whether the target is running and is not a fence device."""
     primitive, node = target
-    agent = find_agent(primitive.agent_class, primitive.provider, primitive.type, world.stand_ins)
+    agent = find_agent(primitive.agent_class, primitive.provider, primitive.type, world.stub_agents)
     if agent is None or primitive.is_fence_device:
         return False
     if primitive.is_remote_connection:
@@ -96,7 +96,7 @@ def _build_native_command(world: World, target: KillTarget) -> str | None:
     """Return an operating system command that stops the target, or None if only its agent can."""
     primitive, node = target
     machine, parameters = world.machines[node], read_parameters(target.element)
-    agent = find_agent(primitive.agent_class, primitive.provider, primitive.type, world.stand_ins)
+    agent = find_agent(primitive.agent_class, primitive.provider, primitive.type, world.stub_agents)
     match agent:
         case Drbd():
             name = parameters.get("drbd_resource", "")

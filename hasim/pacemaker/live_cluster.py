@@ -84,7 +84,7 @@ class LiveCluster(FencerClient):
         """
         self._require_cib()
         if cib.configuration is not get_cib(self.stage, self.node).configuration:
-            reject_unsupported(cib, self.stage.machines[self.node], self.stage.stand_ins)
+            reject_unsupported(cib, self.stage.machines[self.node], self.stage.stub_agents)
         if wait := get_delivery_delay(self.stage, self.node):
             before = get_cib(self.stage, self.node)
             self.stage.wait(wait)

@@ -138,17 +138,20 @@ def _parts(world: World, element: Element, known: Cib) -> list[ServicePart]:
     inside = {primitive.id for primitive in element.walk() if primitive.tag == "primitive"}
     unique = read_unique_instances(known, int(world.now), world.timezone)
     parts = (
-        read_part(primitive, world.stand_ins, unique.get(primitive.id, ()))
+        read_part(primitive, world.stub_agents, unique.get(primitive.id, ()))
         for primitive in list_primitives(known)
         if primitive.id in inside
     )
     return [part for part in parts if part is not None and part.has_clients]
 
 
-def read_part(primitive: Element, stand_ins: Collection[str], instances: Iterable[str]) -> ServicePart | None:
+def read_part(primitive: Element, stub_agents: Collection[str], instances: Iterable[str]) -> ServicePart | None:
     """Look up the agent and parameters of a primitive. Return None if the agent is not installed."""
     standard, provider, type_ = (primitive.get(name) or "" for name in ("class", "provider", "type"))
-    agent, parameters = find_agent(standard, provider, type_, stand_ins), list_instance_parameters(primitive, instances)
+    agent, parameters = (
+        find_agent(standard, provider, type_, stub_agents),
+        list_instance_parameters(primitive, instances),
+    )
     if agent is None:
         return None
     has_clients = standard != "stonith" and type_ not in WATCHERS and not agent.in_executor

@@ -15,17 +15,17 @@ MAX_GUESTS = 24
 """Machines that run within others: virtual machines that are nodes, and containers of bundles."""
 
 
-def reject_unsupported(cib: Cib, machine: Machine, stand_ins: Collection[str] = ()) -> None:
+def reject_unsupported(cib: Cib, machine: Machine, stub_agents: Collection[str] = ()) -> None:
     """Raise Unsupported for features and resource agents that hasim does not model in a running cluster.
 
-    An agent in ``stand_ins`` is allowed, as its stub acts for it. So is an agent that is not installed on
+    An agent in ``stub_agents`` is allowed, as its stub acts for it. So is an agent that is not installed on
     ``machine``: as in a real cluster, its operations will fail.
     """
     for feature in find_unsupported_features(cib):
         raise feature
     for primitive in list_primitives(cib):
         names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
-        if find_agent(*names, stand_ins) is None and _is_installed(primitive, machine):
+        if find_agent(*names, stub_agents) is None and _is_installed(primitive, machine):
             full = ":".join(name for name in names if name)
             raise Unsupported(f"the resource agent {full} in a running cluster", "primitive", primitive.id)
 

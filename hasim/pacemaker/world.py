@@ -43,14 +43,14 @@ class ImportedStatus:
 class World(world.World):
     """All machines with their cluster software.
 
-    ``stand_ins`` names the agents (such as ``ocf:heartbeat:galera``) that are replaced by a stub. ``brought``
+    ``stub_agents`` names the agents (such as ``ocf:heartbeat:galera``) that are replaced by a stub. ``imported_status``
     holds the status that an imported cluster started from. ``disks`` maps paths to the shared SBD disks.
     ``setup_transitions`` records the transitions that started the scenario's resources before time 0.
     """
 
     stacks: Mapping[str, NodeStack] = field(default_factory=dict)
-    stand_ins: frozenset[str] = frozenset()
-    brought: ImportedStatus = ImportedStatus()
+    stub_agents: frozenset[str] = frozenset()
+    imported_status: ImportedStatus = ImportedStatus()
     disks: Mapping[str, SbdDisk] = field(default_factory=dict)
     setup_transitions: tuple[world.EventRecord, ...] = ()
 
@@ -61,13 +61,15 @@ class MutableCluster(mutable_world.MutableWorld):
     def __init__(self, world: World) -> None:
         super().__init__(world)
         self.world: World = world
-        self.stand_ins = world.stand_ins
-        self.brought = world.brought
+        self.stub_agents = world.stub_agents
+        self.imported_status = world.imported_status
         self.stacks: dict[str, NodeStack] = dict(world.stacks)
         self.disks: dict[str, SbdDisk] = dict(world.disks)
 
     def freeze(self, **more: Any) -> World:
         """Return the current state as a frozen world."""
-        frozen = super().freeze(stacks=dict(self.stacks), brought=self.brought, disks=dict(self.disks), **more)
+        frozen = super().freeze(
+            stacks=dict(self.stacks), imported_status=self.imported_status, disks=dict(self.disks), **more
+        )
         assert isinstance(frozen, World)
         return frozen

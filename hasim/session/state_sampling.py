@@ -154,14 +154,14 @@ def _explain_outage(service: Service, served: ServiceState, activity: Mapping[st
 def _read_catalog(cib: Cib, world: World | MutableCluster) -> ResourceCatalog:
     cluster = unpack_cached(cib, int(world.now), world.timezone)
     unique = read_unique_instances(cib, int(world.now), world.timezone)
-    parts = {one.id: read_part(one, world.stand_ins, unique.get(one.id, ())) for one in list_primitives(cib)}
+    parts = {one.id: read_part(one, world.stub_agents, unique.get(one.id, ())) for one in list_primitives(cib)}
     configured = tuple(parts)
     enabled = {leaf.configured_id for leaf in cluster.leaves() if leaf.target_role is not Role.STOPPED}
     for bundle in cluster.resources:
         if isinstance(bundle, Bundle) and bundle.element.first("primitive") is None:
             containers = [replica.container for replica in bundle.replicas]
             template = containers[0].element.with_attributes({"id": bundle.id})
-            parts[bundle.id] = read_part(template, world.stand_ins, (one.id for one in containers))
+            parts[bundle.id] = read_part(template, world.stub_agents, (one.id for one in containers))
             if containers[0].id in enabled:
                 enabled.add(bundle.id)
     promoted_max = {

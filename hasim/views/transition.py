@@ -131,7 +131,7 @@ def _read_running(world: World, dc: str, number: int | None) -> nx.DiGraph[int] 
         return None
     graph = _convert(run.graph, status="running", number=run.number, dc=dc)
     _set_state(graph, run.confirmed, "completed")
-    _set_state(graph, run.flying, "in-flight")
+    _set_state(graph, run.pending, "in-flight")
     _set_state(graph, run.failed, "failed")
     return graph
 

@@ -42,7 +42,7 @@ def story(name: str) -> Session:
         session.run("node1", "crm node standby node1")
         while session.step() is not None:
             controller = session.world.stacks["node1"].controller or session.world.stacks["node2"].controller
-            if controller is not None and controller.run is not None and controller.run.flying:
+            if controller is not None and controller.run is not None and controller.run.pending:
                 break
     return session
 

@@ -147,7 +147,13 @@ def _compute_key(world: World) -> Hashable:
     The operation history is irrelevant, because the configuration never changes.
     """
     network = world.network
-    broken = network.unplugged, network.cuts, network.unreachable, network.down, frozenset(world.brought.failures)
+    broken = (
+        network.unplugged,
+        network.cuts,
+        network.unreachable,
+        network.down,
+        frozenset(world.imported_status.failures),
+    )
     nodes = []
     for name in world.nodes:
         corosync = world.stacks[name].corosync

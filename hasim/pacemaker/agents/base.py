@@ -146,10 +146,10 @@ def list_agents() -> Mapping[str, ResourceAgent]:
     return dict(_agents)
 
 
-def find_agent(agent_class: str, provider: str, type_: str, stand_ins: Collection[str] = ()) -> ResourceAgent | None:
-    """Return the agent with this name, its stub if it is in ``stand_ins``, or None if it is not installed."""
+def find_agent(agent_class: str, provider: str, type_: str, stub_agents: Collection[str] = ()) -> ResourceAgent | None:
+    """Return the agent with this name, its stub if it is in ``stub_agents``, or None if it is not installed."""
     name = format_agent_name(agent_class, provider, type_)
-    if name in stand_ins:
+    if name in stub_agents:
         return _agents[FENCE_STUB if agent_class == "stonith" else "stand-in"]
     return _agents.get(name) or _agents.get(f"{agent_class}:*")
 

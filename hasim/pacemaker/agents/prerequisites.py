@@ -89,14 +89,14 @@ def find_dependent_processes(call: AgentCall) -> list[Process]:
 def _is_ready(call: AgentCall, primitive: Element, promoted: bool) -> bool:
     """Return whether a resource runs on the machine and has finished starting or being promoted."""
     names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
-    agent, parameters = find_agent(*names, call.stage.stand_ins), read_parameters(primitive)
+    agent, parameters = find_agent(*names, call.stage.stub_agents), read_parameters(primitive)
     if agent is None or not is_running(call.machine, agent, parameters):
         return False
     runs = call.stage.stacks[call.node].executor
-    flights = runs.flights.values() if runs is not None else ()
+    in_flight = runs.in_flight.values() if runs is not None else ()
     under_way = {
         operation.request.operation
-        for operation in flights
+        for operation in in_flight
         if operation.request.resource.partition(":")[0] == primitive.id
     }
     return not under_way & {"start", "promote"} and (not promoted or agent.is_promoted(call.machine, parameters))

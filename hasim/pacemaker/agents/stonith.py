@@ -63,7 +63,7 @@ class StonithResource(ResourceAgent):
 
     def _check(self, call: AgentCall) -> FenceResult:
         """Run the fence agent's monitor; `pcmk_monitor_retries` is how often a device that does not answer is tried."""
-        kind = find_fence_agent(call.request.type, call.stage.stand_ins)
+        kind = find_fence_agent(call.request.type, call.stage.stub_agents)
         assert kind is not None, f"no fence agent {call.request.type}"
         effect = kind.monitor(FenceCall(call.stage, call.node, call.parameters))
         text = call.parameters.get("pcmk_monitor_retries", "")

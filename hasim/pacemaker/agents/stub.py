@@ -75,7 +75,7 @@ class StubAgent(ResourceAgent):
             score = (
                 None
                 if promoted is None
-                else _read_promotion_score(call.stage.brought.promotion.get(resource), call.node, promoted)
+                else _read_promotion_score(call.stage.imported_status.promotion.get(resource), call.node, promoted)
             )
             attributes.update(call.stage, call.node, call.node, f"master-{resource}", score)
 

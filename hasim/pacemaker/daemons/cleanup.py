@@ -34,7 +34,7 @@ def delete_history(stage: MutableCluster, event: ScheduledEvent[events.HistoryDe
     if host and stage.stacks[host].controller is not None and stage.stacks[host].cib is not None:
         executor.unregister(stage, node, resource)
         drop_history(stage, node, resource)
-        stage.brought = stage.brought.without(node, resource)
+        stage.imported_status = stage.imported_status.without(node, resource)
         stage.record(
             CleanupRecord(stage.time, node, f"the history of {resource} on {node} is cleaned up", resource=resource)
         )
@@ -96,7 +96,7 @@ def delete_all_histories(stage: MutableCluster, event: ScheduledEvent[events.Rep
         for resource in list(get_history(stage, node)):
             executor.unregister(stage, node, resource)
             drop_history(stage, node, resource)
-            stage.brought = stage.brought.without(node, resource)
+            stage.imported_status = stage.imported_status.without(node, resource)
         stage.emit(events.StatusChanged(), host)
     if event.data.asker:
         stage.schedule(REPLY // 2, events.ControllerReplied(), event.data.asker)

@@ -67,7 +67,7 @@ def submit(stage: MutableCluster, node: str, request: OperationRequest, *, known
     call = executor.next_call + (0 if known else REGISTRATION)
     request = replace(request, call=call)
     executor = replace(executor, next_call=call + 1)
-    if request.resource in executor.flights:
+    if request.resource in executor.in_flight:
         update_stack(stage, node, executor=replace(executor, queue=(*executor.queue, request)))
     else:
         update_stack(stage, node, executor=executor)
@@ -117,11 +117,11 @@ def cancel_all_recurring(stage: MutableCluster, event: ScheduledEvent[events.Con
 def _abandon_operation(stage: MutableCluster, node: str, resource: str, names: set[str]) -> None:
     """Abandon a run in progress of a recurring operation that was cancelled."""
     executor = get_executor(stage, node)
-    flight = executor.flights.get(resource) if executor else None
+    flight = executor.in_flight.get(resource) if executor else None
     if executor and flight and flight.request.name in names:
         stage.cancel(flight.event)
-        rest = {key: operation for key, operation in executor.flights.items() if key != resource}
-        update_stack(stage, node, executor=replace(executor, flights=rest))
+        rest = {key: operation for key, operation in executor.in_flight.items() if key != resource}
+        update_stack(stage, node, executor=replace(executor, in_flight=rest))
         _start_next(stage, node, resource)
 
 
@@ -161,7 +161,7 @@ def _advance(stage: MutableCluster, node: str, flight: InFlightOperation) -> Non
 
 def _call_agent(stage: MutableCluster, node: str, flight: InFlightOperation) -> ActionOutcome:
     request = flight.request
-    agent = find_agent(request.agent_class, request.provider, request.type, stage.stand_ins)
+    agent = find_agent(request.agent_class, request.provider, request.type, stage.stub_agents)
     if agent is None:
         return _missing(stage, request.type)
     return agent.execute(AgentCall(stage, node, request, flight.phase, flight.begun))
@@ -169,7 +169,11 @@ def _call_agent(stage: MutableCluster, node: str, flight: InFlightOperation) -> 
 
 def _repeat_imported_failure(stage: MutableCluster, node: str, request: OperationRequest) -> ActionResult | None:
     """Repeat a failure that the recorded status has for this operation, as its cause on the real machine is unknown."""
-    known = stage.brought.failures.get((node, request.resource, request.operation)) if not request.interval else None
+    known = (
+        stage.imported_status.failures.get((node, request.resource, request.operation))
+        if not request.interval
+        else None
+    )
     if known is None:
         return None
     after = request.timeout + 1 if known.status == TIMED_OUT else known.exec_ms
@@ -188,7 +192,7 @@ def _check_agent_file(stage: MutableCluster, node: str, flight: InFlightOperatio
     a recurring operation, they have the file's whole path.
     """
     request = flight.request
-    agent = find_agent(request.agent_class, request.provider, request.type, stage.stand_ins)
+    agent = find_agent(request.agent_class, request.provider, request.type, stage.stub_agents)
     packaged = request.type in AGENTS.get(request.provider, ()) or (agent is not None and not agent.has_metadata)
     if request.agent_class != "ocf" or not packaged:
         return None
@@ -205,8 +209,8 @@ def _check_agent_file(stage: MutableCluster, node: str, flight: InFlightOperatio
 def _set_in_flight(stage: MutableCluster, node: str, flight: InFlightOperation) -> None:
     executor = get_executor(stage, node)
     if executor:
-        flights = {**executor.flights, flight.request.resource: flight}
-        update_stack(stage, node, executor=replace(executor, flights=flights))
+        in_flight = {**executor.in_flight, flight.request.resource: flight}
+        update_stack(stage, node, executor=replace(executor, in_flight=in_flight))
 
 
 def _get_in_flight(
@@ -214,7 +218,7 @@ def _get_in_flight(
 ) -> InFlightOperation | None:
     """Return the operation in progress that an event belongs to; None if the operation has ended or was replaced."""
     executor = get_executor(stage, event.node)
-    flight = executor.flights.get(event.data.resource) if executor else None
+    flight = executor.in_flight.get(event.data.resource) if executor else None
     return flight if flight and flight.event == event.number else None
 
 
@@ -251,8 +255,8 @@ def _complete_operation(
     if executor is None:
         return
     request = flight.request
-    rest = {key: operation for key, operation in executor.flights.items() if key != request.resource}
-    update_stack(stage, node, executor=replace(executor, flights=rest))
+    rest = {key: operation for key, operation in executor.in_flight.items() if key != request.resource}
+    update_stack(stage, node, executor=replace(executor, in_flight=rest))
     result = OperationResult(request, rc, status, reason, flight.begun, stage.time - flight.begun, flight.repeat)
     news = _update_recurring(stage, node, flight, result) if request.interval else True
     if news:
@@ -278,7 +282,7 @@ def _update_recurring(stage: MutableCluster, node: str, flight: InFlightOperatio
 
 def _schedule_recurring(stage: MutableCluster, node: str, request: OperationRequest, exec_ms: int) -> int:
     """Schedule the next run one interval after the end of this one; it is skipped as long as nothing changes."""
-    agent = find_agent(request.agent_class, request.provider, request.type, stage.stand_ins)
+    agent = find_agent(request.agent_class, request.provider, request.type, stage.stub_agents)
     wide = agent is not None and agent.wide
     period = request.interval + exec_ms
     return stage.schedule_dormant(period, events.MonitorDue(request.name), node, first=request.interval, wide=wide)
@@ -291,7 +295,7 @@ def on_recurring_due(stage: MutableCluster, event: ScheduledEvent[events.Monitor
     recurring = executor.recurring.get(event.data.name) if executor else None
     if executor is None or recurring is None or recurring.event != event.number:
         return
-    if recurring.request.resource in executor.flights:
+    if recurring.request.resource in executor.in_flight:
         number = stage.schedule(recurring.request.interval, events.MonitorDue(name=event.data.name), event.node)
         changed = {**executor.recurring, event.data.name: replace(recurring, event=number)}
         update_stack(stage, event.node, executor=replace(executor, recurring=changed))
@@ -303,7 +307,7 @@ def _start_next(stage: MutableCluster, node: str, resource: str) -> None:
     """Start the operation that has waited longest for this resource."""
     executor = get_executor(stage, node)
     waiting = next((request for request in executor.queue if request.resource == resource), None) if executor else None
-    if executor and waiting and resource not in executor.flights:
+    if executor and waiting and resource not in executor.in_flight:
         rest = tuple(request for request in executor.queue if request is not waiting)
         update_stack(stage, node, executor=replace(executor, queue=rest))
         _begin(stage, node, waiting)

@@ -85,7 +85,7 @@ def _migration(request: OperationRequest) -> dict[str, str]:
 
 def _restart_digest(stage: MutableCluster, request: OperationRequest) -> dict[str, str]:
     """Return the parameters that need a restart and their digest, for agents that can reload."""
-    agent = find_agent(request.agent_class, request.provider, request.type, stage.stand_ins)
+    agent = find_agent(request.agent_class, request.provider, request.type, stage.stub_agents)
     if agent is None or agent.reloadable is None or request.interval or not stage.dialect.records_partial_digests:
         return {}
     names = [name for name in reversed(agent.parameters) if name not in agent.reloadable]
@@ -95,7 +95,7 @@ def _restart_digest(stage: MutableCluster, request: OperationRequest) -> dict[st
 
 def _secure_digest(stage: MutableCluster, request: OperationRequest) -> dict[str, str]:
     """Return the names of an agent's secret parameters, and the digest of all others."""
-    agent = find_agent(request.agent_class, request.provider, request.type, stage.stand_ins)
+    agent = find_agent(request.agent_class, request.provider, request.type, stage.stub_agents)
     names = [name for name in reversed(agent.parameters) if name in SECRET] if agent is not None else []
     if not names or not stage.dialect.records_partial_digests:
         return {}

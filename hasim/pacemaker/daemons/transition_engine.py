@@ -145,14 +145,14 @@ def fire(stage: MutableCluster, event: ScheduledEvent[events.GraphExecutionDue])
     if not run.aborted:
         run = _fire_ready(stage, dc, run)
     set_controller(stage, dc, run=replace(run, look=None))
-    if not run.flying:
+    if not run.pending:
         _finish_transition(stage, dc, run)
 
 
 def _fire_ready(stage: MutableCluster, dc: str, run: ActiveTransition) -> ActiveTransition:
     """Start all actions that are ready; pseudo-actions are confirmed at once, which may make further actions ready."""
     crowds, limits = _ActionCounts.from_transition(run), _ActionLimits.from_cluster(stage, dc)
-    waiting, fired, flying, confirmed = set(run.open), set(run.fired), set(run.flying), set(run.confirmed)
+    waiting, fired, pending, confirmed = set(run.open), set(run.fired), set(run.pending), set(run.confirmed)
     progress, held = True, set[int]()
     while progress:
         progress, held = False, set()
@@ -172,9 +172,9 @@ def _fire_ready(stage: MutableCluster, dc: str, run: ActiveTransition) -> Active
                     confirmed.add(action.id)
                     waiting.update(run.followers.get(action.id, ()))
                 else:
-                    flying.add(action.id)
+                    pending.add(action.id)
             progress = True
-    sets = {"open": held, "fired": fired, "flying": flying, "confirmed": confirmed}
+    sets = {"open": held, "fired": fired, "pending": pending, "confirmed": confirmed}
     return replace(run, **{name: frozenset(numbers) for name, numbers in sets.items()})
 
 
@@ -261,8 +261,8 @@ def confirm(stage: MutableCluster, dc: str, transition: int, action: int, *, fai
         stage.schedule(CONFIRM, events.GraphExecutionDue(), dc)
         look = stage.time + CONFIRM
     marks = run.failed | {action} if failed else run.failed
-    flying, confirmed = run.flying - {action}, run.confirmed | {action}
-    run = replace(run, open=waiting, flying=flying, confirmed=confirmed, failed=marks, look=look)
+    pending, confirmed = run.pending - {action}, run.confirmed | {action}
+    run = replace(run, open=waiting, pending=pending, confirmed=confirmed, failed=marks, look=look)
     set_controller(stage, dc, run=run)
 
 

@@ -126,7 +126,7 @@ def list_configured_devices(stage: MutableCluster, node: str) -> list[FenceDevic
     """Return the enabled devices in the node's copy of the CIB, by id."""
     cib = stage.stacks[node].cib
     return (
-        list(_read_devices_cached(_CacheKey(cib), int(stage.now), stage.timezone, stage.stand_ins))
+        list(_read_devices_cached(_CacheKey(cib), int(stage.now), stage.timezone, stage.stub_agents))
         if cib is not None
         else []
     )
@@ -153,17 +153,19 @@ class _CacheKey:
 
 
 @lru_cache(maxsize=32)
-def _read_devices_cached(key: _CacheKey, now: int, timezone: str, stand_ins: frozenset[str]) -> tuple[FenceDevice, ...]:
+def _read_devices_cached(
+    key: _CacheKey, now: int, timezone: str, stub_agents: frozenset[str]
+) -> tuple[FenceDevice, ...]:
     bare = key.cib.with_section(Element("status"))
     cluster = unpack_cluster(bare, now, zone=get_timezone(timezone))
     primitives = [leaf for leaf in cluster.leaves() if leaf.is_fence_device and leaf.target_role is not Role.STOPPED]
     for element in bare.constraints.all("rsc_location") if primitives else ():
         unpack_location(cluster, element)
-    devices = {leaf.configured_id: _build_device(leaf, cluster, stand_ins) for leaf in primitives}
+    devices = {leaf.configured_id: _build_device(leaf, cluster, stub_agents) for leaf in primitives}
     return tuple(devices[name] for name in sorted(devices))
 
 
-def _build_device(leaf: Primitive, cluster: WorkingSet, stand_ins: frozenset[str]) -> FenceDevice:
+def _build_device(leaf: Primitive, cluster: WorkingSet, stub_agents: frozenset[str]) -> FenceDevice:
     """Build a device; it is banned from nodes on which its location constraints, or its parents', do not allow it."""
     scores: dict[str, int] = {}
     for location in cluster.locations:
@@ -172,7 +174,7 @@ def _build_device(leaf: Primitive, cluster: WorkingSet, stand_ins: frozenset[str
                 scores[entry.node.name] = add(scores.get(entry.node.name, 0), entry.score)
     unnamed = 0 if cluster.options.symmetric else -INFINITY
     banned = frozenset(node.name for node in cluster.nodes if scores.get(node.name, unnamed) < 0)
-    agent = find_fence_agent(leaf.type, stand_ins)
+    agent = find_fence_agent(leaf.type, stub_agents)
     return FenceDevice(leaf.configured_id, leaf.type, dict(parameters(leaf)), banned, agent)
 
 

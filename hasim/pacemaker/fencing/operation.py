@@ -198,7 +198,7 @@ def run_agent(stage: MutableCluster, event: ScheduledEvent[events.FenceAgentDue]
         return
     action = device.action(attempt.action)
     effect = device.agent.plan_action(build_call(stage, attempt.peer, device, operation.target), action)
-    if (attempt.peer, device.id, "start") in stage.brought.failures:  # it could not be started on the real node
+    if (attempt.peer, device.id, "start") in stage.imported_status.failures:  # it could not be started on the real node
         effect = replace(effect, reason=UNREACHABLE)
     limit = device.timeout(attempt.action, operation.timeout)
     call = operation.id, attempt.device, attempt.peer

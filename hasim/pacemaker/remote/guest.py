@@ -71,10 +71,8 @@ def find_guest_process(stage: MutableCluster, name: str) -> tuple[str, Process] 
     """Return the process that runs a machine, and its host; None if the machine is no guest or does not run."""
     host = stage.network.carriers.get(name, "")
     processes = stage.machines[host].processes.by_pid.values() if host in stage.machines else ()
-    return next(
-        ((host, process) for process in processes if _inside(process) is not None and _inside(process).name == name),
-        None,
-    )  # type: ignore[union-attr]
+    matches = (process for process in processes if (spec := _inside(process)) and spec.name == name)
+    return next(((host, process) for process in matches), None)
 
 
 def _inside(process: Process) -> GuestSpec | None:

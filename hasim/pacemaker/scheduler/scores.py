@@ -2,7 +2,7 @@
 
 A resource's table has one entry per node it may be considered for. Every change of a score goes through
 `ScoreEntry.add`, `ScoreEntry.put` or `ScoreEntry.ban`, which keep the causes beside the number, so that the causes
-of an entry, summed with INFINITY arithmetic from 0, always give its score. Causes are kept only if `Cluster.explain`
+of an entry, summed with INFINITY arithmetic from 0, always give its score. Causes are kept only if `WorkingSet.explain`
 is set; otherwise callers pass None.
 
 Corresponds to `pcmk__add_scores` in Pacemaker.

@@ -56,7 +56,7 @@ def build_imported(plan: ScenarioOptions) -> World:
         name: _set_remote_port(stack, needs.connections.get(name, ("", ""))[1]) for name, stack in world.stacks.items()
     }
     network = replace(world.network, hosts=world.network.hosts | needs.hosts)
-    fit = replace(world, machines=machines, stacks=stacks, network=network, stand_ins=needs.stub_agents)
+    fit = replace(world, machines=machines, stacks=stacks, network=network, stub_agents=needs.stub_agents)
     return apply_initial_config(fit, plan, "") if status is None else restore_status(fit, plan.cib, status)
 
 

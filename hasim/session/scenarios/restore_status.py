@@ -84,7 +84,9 @@ def restore_status(world: World, cib: Cib, cluster: WorkingSet) -> World:
     _restore_lost_nodes(stage, lost)
     stage.run_until(0)
     _restore_quorum(stage, cib)
-    stage.brought = ImportedStatus(dict(_find_persistent_failures(places)), _read_promotion_scores(cluster, places))
+    stage.imported_status = ImportedStatus(
+        dict(_find_persistent_failures(places)), _read_promotion_scores(cluster, places)
+    )
     _restore_daemon_state(stage, cib, places)
     stage.records.clear()
     return stage.freeze()
@@ -174,7 +176,7 @@ def _run_operations(stage: MutableCluster, operation: str, places: list[_Recorde
         waiting, pause = [], 0
         for call in calls:
             names = call.request.agent_class, call.request.provider, call.request.type
-            agent = find_agent(*names, stage.stand_ins)
+            agent = find_agent(*names, stage.stub_agents)
             outcome = agent.execute(call) if agent is not None else None
             if isinstance(outcome, ActionPending):
                 waiting.append(replace(call, phase=outcome.phase))

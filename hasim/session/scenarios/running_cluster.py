@@ -146,7 +146,7 @@ def commit_config(stage: MutableCluster, cib: Cib) -> None:
         raise ValueError("the cluster of this scenario did not come up")
     for one in find_invalid_ids(cib.configuration):
         raise CibError(f"<{one.tag}> has the id {one.id!r}: an id has letters, digits, '.', '-' and '_' only")
-    reject_unsupported(cib, stage.machines[first], stage.stand_ins)
+    reject_unsupported(cib, stage.machines[first], stage.stub_agents)
     update_configuration(stage, first, cib, "cibadmin", "root")
 
 

@@ -155,7 +155,7 @@ def _call_agent(run: Invocation, agent: _AgentCall, action: str) -> ActionResult
 
 def _run(context: NodeContext, agent: _AgentCall, action: str) -> ActionResult:
     stage, node = context.stage, context.node
-    kind = find_agent(agent.standard, agent.provider, agent.type, stage.stand_ins)
+    kind = find_agent(agent.standard, agent.provider, agent.type, stage.stub_agents)
     if kind is None or (action == "validate-all" and not hasattr(kind, "validate_all")):
         raise Unsupported(f"the action {action} of {agent.name}", "command", action)
     names = agent.resource or "test", agent.standard, agent.provider, agent.type

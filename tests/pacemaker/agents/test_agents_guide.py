@@ -46,7 +46,7 @@ def test_the_tools_check_its_parameters() -> None:
 
 def test_it_runs_itself_in_a_cluster_of_ones_own() -> None:
     session = Session("own", cib=_configuration())
-    assert session.world.stand_ins == frozenset()
+    assert session.world.stub_agents == frozenset()
     (place,) = session.running()["c"]
     assert session.run(place, "cat /run/lesson-counter").stdout == "1\n"
 
